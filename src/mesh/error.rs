@@ -19,6 +19,7 @@ pub(super) mod code {
     pub(in crate::mesh) const REPLACED: u32 = 5;
     pub(in crate::mesh) const SHUTDOWN: u32 = 6;
     pub(in crate::mesh) const NAME_IN_USE: u32 = 7;
+    pub(in crate::mesh) const SELF_CONNECTION: u32 = 8;
 }
 
 /// Why a mesh could not be started, or stopped running.
@@ -167,7 +168,8 @@ impl ConnectError {
     /// The error code of the close frame.
     pub(super) const fn code(&self) -> VarInt {
         VarInt::from_u32(match self {
-            Self::Duplicate | Self::SelfConnection => code::DUPLICATE,
+            Self::Duplicate => code::DUPLICATE,
+            Self::SelfConnection => code::SELF_CONNECTION,
             Self::Leaving => code::LEAVING,
             Self::NameInUse(_) => code::NAME_IN_USE,
             _ => code::REFUSED,
@@ -190,6 +192,7 @@ impl From<ConnectionError> for ConnectError {
                 match u32::try_from(close.error_code.into_inner()).unwrap_or(u32::MAX) {
                     code::REFUSED | code::PROTOCOL_ERROR => Self::RefusedByPeer(reason),
                     code::DUPLICATE | code::REPLACED => Self::Duplicate,
+                    code::SELF_CONNECTION => Self::SelfConnection,
                     code::LEAVING => Self::Leaving,
                     code::NAME_IN_USE => Self::NameInUseAtPeer,
                     _ => Self::Unreachable(format!("closed by the peer: {reason}")),

@@ -24,6 +24,23 @@ async fn two_nodes_connect_through_a_seed() {
     b.stop().await;
 }
 
+#[tokio::test]
+async fn a_node_does_not_report_its_own_address_among_the_seeds() {
+    let cluster = Cluster::new(&["a"]);
+    // Either end of the connection can be the first to notice.
+    for _ in 0..10 {
+        let address = std::net::UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let options = MeshOptions::new("a", address, cluster.certs());
+        let node = Node::start(MeshOptions { seeds: vec![address.to_string()], ..options });
+        loop {
+            tokio::time::sleep(Duration::from_millis(50)).await;
+            let Some(seed) = node.handle.peers().pop() else { break };
+            assert_eq!(seed.state, PeerState::Connecting { last_error: None });
+        }
+        node.stop().await;
+    }
+}
+
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn three_nodes_with_a_common_seed_are_all_linked() {
     let cluster = Cluster::new(&["a", "b", "c"]);
