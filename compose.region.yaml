@@ -29,6 +29,9 @@ x-environment: &environment
   HONGYAN_MESH_SEEDS: node-1:7400,node-2:7400,node-3:7400
   HONGYAN_MESH_PUBLIC_URL: http://localhost:8080
   HONGYAN_SESSIONS_DRAIN_TIMEOUT: "20"
+  # All clients have the address of the load balancer, which limits their connections instead.
+  HONGYAN_LIMITS_SESSIONS_PER_ADDRESS: "0"
+  HONGYAN_LIMITS_CONNECTIONS_PER_ADDRESS: "0"
 
 services:
   database:
@@ -37,7 +40,7 @@ services:
       POSTGRES_USER: hongyan
       POSTGRES_PASSWORD: ${DATABASE_PASSWORD}
     healthcheck:
-      test: pg_isready --username hongyan
+      test: pg_isready --host 127.0.0.1 --username hongyan
       interval: 2s
     volumes:
       - database:/var/lib/postgresql/data
@@ -107,6 +110,8 @@ services:
 
   load-balancer:
     image: nginx:1
+    # nginx looks up their addresses when it starts.
+    depends_on: [node-1, node-2, node-3]
     ports:
       - "127.0.0.1:8080:80"
     configs:
@@ -121,14 +126,17 @@ configs:
         server node-2:8080 max_fails=1 fail_timeout=5s;
         server node-3:8080 max_fails=1 fail_timeout=5s;
       }
+      limit_conn_zone $$binary_remote_addr zone=clients:10m;
       server {
         listen 80;
+        limit_conn clients 2000;
         location / {
           proxy_pass http://nodes;
           proxy_http_version 1.1;
           proxy_set_header Upgrade $$http_upgrade;
           proxy_set_header Connection "upgrade";
           proxy_set_header Host $$http_host;
+          proxy_connect_timeout 1s;
           proxy_read_timeout 120s;
           proxy_next_upstream error timeout http_503;
         }
