@@ -1,6 +1,7 @@
 //! The store thread. It writes one batch at a time, with one fsync each. Meanwhile, the state machine collects the next batch.
 
 use crate::{
+    log::Item,
     metrics::Metrics,
     store::{Appended, Batch, Store, StoreError},
 };
@@ -9,9 +10,13 @@ use std::{
     panic::AssertUnwindSafe,
     sync::{Arc, mpsc},
     thread::JoinHandle,
-    time::Instant,
+    time::{Duration, Instant},
 };
 use tokio::sync::Notify;
+
+/// While other nodes write to the same store, a node reads or writes it at most once in this time. Fewer and larger transactions need less CPU
+/// time of the database.
+const INTERVAL: Duration = Duration::from_millis(5);
 
 /// The result of the last batch.
 #[derive(Default)]
@@ -22,42 +27,66 @@ struct Outcome {
 
 /// The handle of the store thread. Dropping it waits for the batch that is being written.
 pub(super) struct Appender {
-    batches: Option<mpsc::Sender<Batch>>,
+    /// The next batch, until the store begins to write it.
+    batch: Arc<Mutex<Option<Batch>>>,
+    /// Reports a new batch.
+    start: Option<mpsc::Sender<()>>,
     outcome: Arc<Outcome>,
     thread: Option<JoinHandle<()>>,
 }
 
 impl Appender {
     pub fn start(store: Arc<dyn Store>, metrics: Arc<Metrics>) -> std::io::Result<Self> {
-        let (batches, waiting) = mpsc::channel::<Batch>();
-        let outcome = Arc::new(Outcome::default());
-        let theirs = outcome.clone();
+        let (start, starts) = mpsc::channel();
+        let (batch, outcome) = (Arc::<Mutex<Option<Batch>>>::default(), Arc::new(Outcome::default()));
+        let (next, theirs) = (batch.clone(), outcome.clone());
         let thread = std::thread::Builder::new().name("store".into()).spawn(move || {
-            while let Ok(batch) = waiting.recv() {
+            let mut earliest = Instant::now();
+            while starts.recv().is_ok() {
+                std::thread::sleep(earliest.saturating_duration_since(Instant::now()));
                 let started = Instant::now();
+                let mut count = 0;
+                let write = || {
+                    let is_empty = next.lock().as_ref().is_none_or(|batch| batch.items.is_empty());
+                    let begun = if is_empty { Ok(()) } else { store.begin() };
+                    // Items that arrive from now on are for the next batch.
+                    let batch = next.lock().take().unwrap_or_default();
+                    count = batch.items.len();
+                    begun.and_then(|()| store.append(&batch))
+                };
                 // After a panic, nobody knows what was written, as after other fatal errors.
-                let result = std::panic::catch_unwind(AssertUnwindSafe(|| store.append(&batch)))
+                let result = std::panic::catch_unwind(AssertUnwindSafe(write))
                     .unwrap_or_else(|_| Err(StoreError::Failed("the store panicked, see the log".into())));
                 match &result {
-                    Ok(_) => {
-                        metrics.store_write_items.observe(batch.items.len() as u64);
+                    Ok(new) => {
+                        if new.others > 0 && new.done {
+                            earliest = started + INTERVAL;
+                        }
+                        metrics.store_write_items.observe(count as u64);
                         metrics.store_write_duration.observe_time(started.elapsed());
                     }
                     Err(_) => metrics.store_write_errors.inc(),
                 }
-                drop(batch);
                 *theirs.result.lock() = Some(result);
                 theirs.done.notify_one();
             }
         })?;
-        Ok(Self { batches: Some(batches), outcome, thread: Some(thread) })
+        Ok(Self { batch, start: Some(start), outcome, thread: Some(thread) })
     }
 
     /// Starts to write a batch. The previous one must be finished.
     pub fn append(&self, batch: Batch) {
-        if let Some(batches) = &self.batches {
+        *self.batch.lock() = Some(batch);
+        if let Some(start) = &self.start {
             // The thread ends only when this sender is dropped.
-            let _ = batches.send(batch);
+            let _ = start.send(());
+        }
+    }
+
+    /// Adds items to the last batch, unless the store has begun to write it.
+    pub fn extend(&self, items: Vec<Arc<Item>>) {
+        if let Some(batch) = &mut *self.batch.lock() {
+            batch.items.extend(items);
         }
     }
 
@@ -74,7 +103,7 @@ impl Appender {
 
 impl Drop for Appender {
     fn drop(&mut self) {
-        self.batches = None;
+        self.start = None;
         if let Some(thread) = self.thread.take() {
             // It catches panics, so there is no error.
             let _ = thread.join();

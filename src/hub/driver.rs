@@ -381,6 +381,7 @@ impl Driver {
                 self.writing = Some(Instant::now());
                 self.appender.append(batch);
             }
+            Effect::Extend(items) => self.appender.extend(items),
             Effect::Read(query) => self.read(query),
             Effect::Send(to, frame) => self.peers.send(to, &frame),
             Effect::Disconnect(peer, why) => self.peers.close(peer, why),

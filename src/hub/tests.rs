@@ -72,6 +72,33 @@ async fn a_disk_that_hangs_is_reported_until_it_responds() {
 }
 
 #[tokio::test]
+async fn items_that_arrive_before_the_store_can_write_are_in_the_same_batch() {
+    let (waits, batches) = (Arc::new(AtomicBool::new(true)), Arc::new(AtomicUsize::new(0)));
+    let (blocked, written) = (waits.clone(), batches.clone());
+    let hub = hub(move |name| {
+        while name == "begin" && blocked.load(Ordering::Acquire) {
+            std::thread::sleep(Duration::from_millis(5));
+        }
+        if name == "append" {
+            written.fetch_add(1, Ordering::AcqRel);
+        }
+        Ok(())
+    })
+    .await;
+    // The calls are made in this order, and the status is answered after them.
+    let mut calls = futures_util::future::join_all((0..20).map(|_| set_name(&hub)));
+    tokio::select! {
+        biased;
+        _ = &mut calls => panic!("the store could not write yet"),
+        status = hub.status() => assert!(status.is_some()),
+    }
+    let before = batches.load(Ordering::Acquire);
+    waits.store(false, Ordering::Release);
+    assert!(calls.await.iter().all(|answer| *answer == Ok(Answer::Done)));
+    assert_eq!(batches.load(Ordering::Acquire), before + 1);
+}
+
+#[tokio::test]
 async fn a_request_whose_read_panics_is_answered() {
     let hub = hub(|name| if name == "history" { panic!("damaged") } else { Ok(()) }).await;
     let recall = Request::Recall { kind: Kind::Private, to: "bo".into(), id: MessageId(7), extra: "".into() };

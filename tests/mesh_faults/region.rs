@@ -67,7 +67,10 @@ async fn a_region_loses_nothing_while_its_parts_fail() {
     let Some(run) = TestRun::begin() else { return };
     let Some(mut server) = Server::start() else { return };
     let mut links = Vec::new();
-    let settings = format!("[store]\nurl = \"postgres://hongyan@{DATABASE}/postgres\"");
+    let settings = format!(
+        "[store]\nurl = \"{}\"",
+        server.url().replace(&server.port.to_string(), &DATABASE.port().to_string())
+    );
     let connect = |namespaces: &[Namespace]| {
         links.extend(namespaces.iter().map(|namespace| Link::new(namespace, server.port)));
     };

@@ -46,6 +46,6 @@ mod trim;
 pub use check::{Finding, LostBatches};
 pub use embedded::Embedded;
 pub use options::Options;
-pub use postgres::Postgres;
+pub use postgres::{Inspection, Postgres, Schema};
 pub use repair::{RepairReport, inspect, repair};
 pub use space::{Standbys, Usage};

@@ -20,15 +20,20 @@ async fn messages_move_to_a_database_and_back() {
             fs::write(&path, format!("data = \"{}\"\n[store]\nurl = \"{url}\"\n", data.display())).unwrap();
             path.display().to_string()
         };
-        let url = format!("postgres://hongyan@127.0.0.1:{}/postgres", server.port);
+        let url = server.url();
         let new = directory.path().join("new");
         let files = [file("old", data, ""), file("database", &new, &url), file("new.toml", &new, "")];
         for [from, to] in [[&files[0], &files[1]], [&files[1], &files[2]]] {
             let output = run(&["--config", to, "import", from]);
             assert_eq!(output.code, 0, "{output:?}");
         }
-        let same = run(&["--config", &files[0], "import", &files[0]]);
-        assert!(same.code == 1 && same.err.contains("both configurations use the same store"), "{same:?}");
+        for [from, to] in [[&files[0], &files[0]], [&files[1], &file("same", data, &url)]] {
+            let same = run(&["--config", to, "import", from]);
+            assert!(
+                same.code == 1 && same.err.contains("both configurations use the same store"),
+                "{same:?}"
+            );
+        }
         fs::remove_dir_all(data).unwrap();
         fs::rename(new, data).unwrap();
     };

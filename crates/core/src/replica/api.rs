@@ -89,6 +89,8 @@ pub enum Problem {
 pub enum Effect {
     /// Append this to the log, then report [`Input::Appended`]. There is one at a time.
     Append(Batch),
+    /// Add items to the last batch, unless the store has already begun to write it.
+    Extend(Vec<Arc<Item>>),
     /// Read this on another thread, then report [`Input::Found`].
     Read(Query),
     /// Send a frame to another node. Dropped if there is no link.

@@ -33,6 +33,8 @@ pub enum Fault {
     StoreAgain,
     /// Does not read what other nodes have written to the same store.
     IgnoreOthers,
+    /// Assumes that the store has written all items that were added to a batch.
+    TrustExtension,
     /// Decides by the order of arrival who is a member, instead of by time.
     ArrivalOrder,
 }

@@ -47,8 +47,10 @@ pub(super) struct Writer {
     pub stored: Arc<Vector>,
     /// What is on disk or on its way there.
     accepted: Vector,
-    /// Items of this node for the next batch.
+    /// Items of this node that are not in [`Self::writing`].
     next: Vec<Arc<Item>>,
+    /// How many of them the store can add to that batch. `None` once the store has responded: a batch that is repeated does not grow, so that it ends.
+    offered: Option<usize>,
     /// Encoded items of this node that are not on disk yet, in bytes.
     bytes: usize,
     /// The batch that the disk is writing.
@@ -125,6 +127,7 @@ impl Writer {
             stored: Arc::new(state.vector.clone()),
             accepted: state.vector.clone(),
             next: Vec::new(),
+            offered: None,
             bytes: 0,
             writing: None,
             waiting: BTreeMap::new(),
@@ -288,11 +291,16 @@ impl Writer {
         self.waiting.retain(|_, queue| !queue.received.is_empty());
     }
 
-    /// Starts the next batch if the disk is idle and there is something to write.
+    /// Starts the next batch if the disk is idle and there is something to write. Otherwise, adds new items to the last one: the store may
+    /// still wait for other nodes.
     ///
     /// * `nodes`: the nodes with which this one has been linked.
     pub fn advance(&mut self, turn: &mut Turn, nodes: &BTreeSet<NodeId>) {
         if self.writing.is_some() {
+            if let Some(offered) = self.offered.filter(|offered| *offered < self.next.len()) {
+                turn.push(Effect::Extend(self.next[offered..].to_vec()));
+                self.offered = Some(self.next.len());
+            }
             return;
         }
         let mut items = std::mem::take(&mut self.next);
@@ -306,6 +314,7 @@ impl Writer {
         let (complete, nodes) = (self.progress != Progress::Behind, nodes.clone());
         let batch = Batch { at: turn.now, items, skipped, complete, nodes };
         self.writing = Some(batch.clone());
+        self.offered = Some(0);
         turn.push(Effect::Append(batch));
     }
 
@@ -316,6 +325,11 @@ impl Writer {
         self.learn(turn, new.items.iter().map(|item| item.id));
         self.accepted.merge(&new.state.vector);
         self.stored = Arc::new(new.state.vector.clone());
+        let written = match self.offered.take() {
+            Some(offered) if self.fault == Some(Fault::TrustExtension) => offered,
+            _ => self.next.iter().take_while(|item| self.stored.covers(item.id)).count(),
+        };
+        self.next.drain(..written);
         if new.state.complete {
             self.progress = Progress::Recorded;
         }
@@ -347,7 +361,8 @@ impl Writer {
     }
 
     /// Writes the same batch again, after the store has refused it for the moment.
-    pub fn retry(&self, turn: &mut Turn) {
+    pub fn retry(&mut self, turn: &mut Turn) {
+        self.offered = None;
         if let Some(batch) = &self.writing {
             turn.push(Effect::Append(batch.clone()));
         }

@@ -80,6 +80,7 @@ fn planted_faults_are_found() {
         Fault::ForgetLate,
         Fault::StoreAgain,
         Fault::IgnoreOthers,
+        Fault::TrustExtension,
     ];
     // Some faults show in one of 500 runs.
     let is_found = |fault| (0..10_000).any(|seed| run(seed, Some(fault)).is_err());

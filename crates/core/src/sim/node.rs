@@ -128,6 +128,14 @@ impl Node {
                 assert!(self.append.is_none(), "two batches at a time");
                 self.append = Some(batch);
             }
+            Effect::Extend(mut items) => {
+                if let Some(batch) = &mut self.append {
+                    // As if the disk had already begun to write every other batch.
+                    if batch.items.len() % 2 == 0 {
+                        batch.items.append(&mut items);
+                    }
+                }
+            }
             Effect::Read(query) => self.reads.push(query),
             Effect::Send(to, frame) => sent.push((to, frame)),
             Effect::Disconnect(_, why) => self.halted = Some(why),
@@ -153,9 +161,14 @@ impl Node {
         }
     }
 
-    /// The disk refuses the batch.
-    pub fn refuse(&mut self) -> Option<Input> {
-        self.append.take().map(|_| Input::NotAppended(StoreError::Full))
+    /// The store reports an error. `written`: it has stored the batch, but the response was lost.
+    pub fn refuse(&mut self, written: bool) -> Option<Input> {
+        let batch = self.append.take()?;
+        if written {
+            let _ = self.store.share().append(&batch);
+            return Some(Input::NotAppended(StoreError::Unavailable("connection closed".into())));
+        }
+        Some(Input::NotAppended(StoreError::Full))
     }
 
     /// The disk finishes the batch.

@@ -144,9 +144,10 @@ impl World {
 
     /// Feeds a node and puts its frames on the links.
     pub fn feed(&mut self, at: usize, inputs: impl IntoIterator<Item = Input>) {
-        let before = self.nodes[at].append.is_some();
+        let size = |node: &Node| node.append.as_ref().map(|batch| batch.items.len());
+        let before = size(&self.nodes[at]);
         let sent = self.nodes[at].feed(self.now, inputs);
-        if !before && self.nodes[at].append.is_some() {
+        if size(&self.nodes[at]) != before {
             self.observe(at);
         }
         let from = self.nodes[at].id;
@@ -157,7 +158,7 @@ impl World {
         }
     }
 
-    /// Records the items of a new batch for `verify`.
+    /// Records the items of a new or extended batch for `verify`.
     fn observe(&mut self, at: usize) {
         let node = &self.nodes[at];
         let Some(batch) = &node.append else { return };
@@ -332,7 +333,8 @@ impl World {
             return;
         }
         let refuses = !self.repaired && self.rng.chance(20);
-        let finished = if refuses { Ok(self.nodes[at].refuse()) } else { self.nodes[at].write() };
+        let written = refuses && self.nodes[at].shares_store && self.rng.below(2) == 0;
+        let finished = if refuses { Ok(self.nodes[at].refuse(written)) } else { self.nodes[at].write() };
         match finished {
             Ok(Some(input)) => self.feed(at, [input]),
             Ok(None) => {}

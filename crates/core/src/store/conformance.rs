@@ -284,6 +284,7 @@ pub fn nodes_that_share_a_store_read_the_same_log(provider: &mut impl Provider) 
     assert_eq!(other.state().unwrap().seq, 0, "it has not returned the items yet");
     let written = other.append(&batch(&second)).unwrap();
     assert_eq!((written.others, written.items), (2, [&first[..], &second[1..]].concat()));
+    store.begin().unwrap();
     let read = store.append(&Batch::default()).unwrap();
     assert_eq!((read.others, &read.items[..], &read.state), (1, &second[1..], &written.state));
     assert_eq!(store.append(&Batch::default()).unwrap().items, []);
@@ -293,15 +294,20 @@ pub fn nodes_that_share_a_store_read_the_same_log(provider: &mut impl Provider) 
     let many: Vec<_> = (0..count).map(|ms| east.message("ann", Kind::Private, "bo", ms, "x")).collect();
     store.append(&batch(&many)).unwrap();
     let last = batch(&[west.message("bo", Kind::Private, "ann", 3, "last")]);
-    let mut read = Vec::new();
-    for _ in 0..2 {
+    let (mut read, mut pages) = (Vec::new(), 0);
+    let page = loop {
         let page = other.append(&last).unwrap();
-        assert!(!page.done && page.items.len() == super::MAX_NEW as usize);
+        if page.done {
+            break page;
+        }
+        assert!(page.items.len() as u64 <= super::MAX_NEW);
         assert_eq!(page.state.vector.get(many[0].id.series), page.items.last().unwrap().id.number);
         read.extend(page.items);
-    }
-    let page = other.append(&last).unwrap();
-    assert!(page.done && page.others == 1 && page.items.last() == last.items.last());
+        pages += 1;
+        let end = store.append(&Batch::default()).unwrap().state;
+        assert!(end.vector.covers(last.items[0].id), "a node writes before it has read everything");
+    };
+    assert!(pages >= 2 && page.items.last() == last.items.last());
     read.extend(page.items);
     assert_eq!(read.len() as u64, count + 1);
     assert_eq!(store.append(&Batch::default()).unwrap().state, page.state);

@@ -36,6 +36,7 @@ macro_rules! intercept {
 
 intercept! {
     state() -> State;
+    begin() -> ();
     append(batch: &Batch) -> Appended;
     log(after: Seq, upto: Seq, limit: usize, bytes: usize) -> Vec<Stored>;
     items(seqs: &[Seq]) -> Vec<Option<Arc<Item>>>;

@@ -152,15 +152,15 @@ impl Store for MemoryStore {
             if (new.others as u64) < upto - seen.seq {
                 return Err(StoreError::TooOld);
             }
-            if upto < tables.state.seq {
-                new.items.iter().for_each(|item| seen.push(item, batch.at));
-                new.state = seen.clone();
-                return Ok(new);
-            }
         }
+        let is_behind = seen.seq + (new.others as u64) < tables.state.seq;
         let plan = self.indexer.plan(&tables.state, batch, &*tables)?;
         plan.changes.into_iter().for_each(|change| tables.apply(change));
         tables.state = plan.state;
+        if is_behind {
+            new.items.iter().for_each(|item| seen.push(item, batch.at));
+            return Ok(Appended { state: seen.clone(), ..new });
+        }
         *seen = tables.state.clone();
         new.items.extend(plan.items);
         Ok(Appended { state: seen.clone(), done: true, ..new })

@@ -61,11 +61,11 @@ pub struct Batch {
 pub struct Appended {
     /// Items that were added to the log since the last call, in the order of the log.
     pub items: Vec<Arc<Item>>,
-    /// How many of them others have written to the shared store. They come first.
+    /// How many of them were in the shared store before this call. They come first.
     pub others: usize,
     /// The end of the log after these items.
     pub state: State,
-    /// Whether the batch is on disk. If not, other nodes have written more to a shared store than one call returns. Repeat the call.
+    /// Whether the log contains the batch up to `state`. If not, other nodes have written more to a shared store than one call returns. Repeat the call.
     pub done: bool,
 }
 
@@ -214,6 +214,11 @@ pub enum StoreError {
     /// No space is left. Nothing was written; the call may be repeated later.
     #[error("the disk is full")]
     Full,
+    /// The database has reached the configured size. Nothing was written; the call may be repeated later.
+    #[error(
+        "the database is larger than store.max_size. Make sure that its disk has space, then raise this limit on all nodes"
+    )]
+    TooLarge,
     /// A write has not finished for several seconds. It may still succeed.
     #[error("the store does not respond")]
     Stalled,
@@ -223,6 +228,12 @@ pub enum StoreError {
     /// Other nodes have deleted items of a shared store before this one has read them. It has to start again.
     #[error("this node was stopped for longer than messages are kept")]
     TooOld,
+    /// A shared store lacks items that this node has read from it. The node has to start again.
+    #[error(
+        "the database has lost its newest messages: a backup was restored, or an asynchronous standby has become the primary. Start this \
+         node again to continue with the remaining data"
+    )]
+    RolledBack,
     /// Something that was written cannot be read.
     #[error("{} is damaged: {what}. {advice}", file.display())]
     Damaged {
@@ -242,7 +253,7 @@ impl StoreError {
     /// Whether the same call may succeed later.
     #[must_use]
     pub const fn is_temporary(&self) -> bool {
-        matches!(self, Self::Full | Self::Stalled | Self::Unavailable(_))
+        matches!(self, Self::Full | Self::TooLarge | Self::Stalled | Self::Unavailable(_))
     }
 }
 
@@ -254,6 +265,12 @@ pub type Result<T, E = StoreError> = std::result::Result<T, E>;
 pub trait Store: Send + Sync + 'static {
     /// The end of the log, as the last call of [`append`](Self::append) has returned it.
     fn state(&self) -> Result<State>;
+
+    /// If other nodes write to the same store, waits until this one can write. Others then wait until it calls [`append`](Self::append).
+    /// This call is not necessary, but the batch can grow in the meantime.
+    fn begin(&self) -> Result<()> {
+        Ok(())
+    }
 
     /// Appends the items that are not in the log yet, with their index rows. Returns after everything is on disk.
     ///

@@ -1,156 +1,68 @@
 //! Appends batches.
 
 use super::{
-    Postgres, Writer,
-    session::{Error, Params, Purpose, Session},
+    Postgres,
+    error::malformed,
+    rows::Rows,
+    session::{Error, Purpose, Session},
+    tail::{self, Tail},
 };
-use crate::codec::{self, FACTS, HISTORY, INBOX, KEYSPACES, LOG, Malformed};
+use crate::codec::{self, FACTS};
 use hongyan_core::{
-    hash::{Map, Set, map, set},
-    log::{Body, Fact, FactKey, GroupKey, Item, RecallKey},
+    log::{Body, Fact, FactKey, GroupKey, Item, ItemId, RecallKey},
     model::{ConversationId, MessageId},
-    store::{
-        Appended, Batch, Change, Lookup, MAX_NEW, Plan, Result, Row, Seq, State, Store as _, StoreError,
-    },
+    store::{Appended, Batch, Lookup, Plan, Result, Row, Seq, State, Store as _, StoreError},
 };
 use std::{
-    collections::{BTreeMap, HashMap, HashSet},
-    sync::{Arc, atomic::Ordering},
+    collections::{HashMap, HashSet},
+    sync::Arc,
     time::Instant,
 };
 
-/// Longest key that an index accepts, in bytes.
-const MAX_KEY: usize = 2_600;
-
-pub(super) const LOCK: &str = "select value from meta where key = 'lock' for update";
-const END: &str = "select value from ends order by key desc limit 1";
-const NEW: &str = "select key, value from log where key > $1 order by key limit $2";
-
-/// Keys and values, in separate lists.
-type Columns = (Vec<Vec<u8>>, Vec<Vec<u8>>);
-
-/// Rows for a transaction, in the order of their keys.
-#[derive(Default)]
-pub(super) struct Rows(BTreeMap<(usize, Vec<u8>), Option<Vec<u8>>>);
-
-pub(super) fn malformed(table: usize, error: Malformed) -> StoreError {
-    StoreError::Failed(format!("a row of the table {} cannot be decoded: {error}", KEYSPACES[table]))
+/// The connection for appending, and what this node has read through it.
+pub(super) struct Writer {
+    session: Option<Session>,
+    /// The last item that this node has read.
+    last: Option<ItemId>,
+    /// The greatest id of a recalled message that this node has read.
+    newest_recall: MessageId,
+    /// The last read has not reached the end of the log. The node reads the rest before it locks the log again.
+    is_behind: bool,
 }
 
-pub(super) fn encode_state(state: &State) -> Result<Vec<u8>> {
-    postcard::to_stdvec(state)
-        .map_err(|error| StoreError::Failed(format!("the state cannot be encoded: {error}")))
-}
-
-fn decode_state(rows: &[tokio_postgres::Row]) -> Result<State> {
-    let Some(row) = rows.first() else { return Ok(State::default()) };
-    postcard::from_bytes(row.get(0))
-        .map_err(|error| StoreError::Failed(format!("the table ends cannot be decoded: {error}")))
-}
-
-fn stored(row: &tokio_postgres::Row) -> Result<(Seq, Arc<Item>)> {
-    let read = || Ok((codec::read_seq(row.get(0))?, codec::read_log(row.get(1))?));
-    read().map_err(|error| malformed(LOG, error))
-}
-
-/// The end of the log.
-pub(super) async fn read_end(session: &Session) -> Result<State, Error> {
-    Ok(decode_state(&session.client.query(END, &[]).await?)?)
-}
-
-/// The end of the log and the newest recall. Waits for a commit that a previous process of this node may have left behind.
-pub(super) async fn end(session: &Session) -> Result<(State, MessageId), Error> {
-    let client = &session.client;
-    client.batch_execute("begin").await?;
-    client.execute(LOCK, &[]).await?;
-    let state = read_end(session).await?;
-    let recall = client.query_opt("select key from recalls order by key desc limit 1", &[]).await?;
-    client.batch_execute("commit").await?;
-    let recall = recall.and_then(|row| row.get::<_, &[u8]>(0).first_chunk().copied());
-    Ok((state, MessageId(recall.map_or(0, u128::from_be_bytes))))
-}
-
-impl Rows {
-    pub fn change(&mut self, change: &Change, buffers: &mut (Vec<u8>, Vec<u8>)) -> Result<()> {
-        let encoded = codec::rows(change, buffers, |table, key, value| {
-            if key.len() > MAX_KEY {
-                tracing::error!(
-                    bytes = key.len(),
-                    table = KEYSPACES[table],
-                    "an item was not indexed, because an id in it is too long"
-                );
-                return;
-            }
-            self.0.insert((table, key.to_vec()), value.map(<[u8]>::to_vec));
-        });
-        encoded.map_err(|error| malformed(LOG, error))
-    }
-
-    /// Writes the rows and the new end of the log, and commits. Sends everything at once.
-    ///
-    /// * `before`: the old end of the log. Rows of later items are new.
-    pub async fn commit(self, session: &mut Session, before: Seq, state: &State) -> Result<(), Error> {
-        // Per table: rows to insert, rows to replace, and keys to delete.
-        let mut tables: BTreeMap<usize, [Columns; 3]> = BTreeMap::new();
-        for ((table, key), value) in self.0 {
-            let is_new = matches!(table, LOG | HISTORY | INBOX)
-                && key.last_chunk().is_some_and(|seq| u64::from_be_bytes(*seq) > before);
-            let [insert, replace, delete] = tables.entry(table).or_default();
-            let (keys, values) = match value {
-                None => delete,
-                Some(_) if is_new => insert,
-                Some(_) => replace,
-            };
-            keys.push(key);
-            values.extend(value);
-        }
-        let mut statements = Vec::new();
-        for (table, lists) in &tables {
-            let table = KEYSPACES[*table];
-            let insert = format!("insert into {table} select * from unnest($1::bytea[], $2::bytea[])");
-            let replace = format!("{insert} on conflict (key) do update set value = excluded.value");
-            let delete = format!("delete from {table} where key = any($1::bytea[])");
-            for ((keys, values), sql) in lists.iter().zip([insert, replace, delete]) {
-                if !keys.is_empty() {
-                    statements.push((session.prepare(&sql).await?, keys, values));
-                }
-            }
-        }
-        let put_end =
-            "insert into ends values ($1, $2) on conflict (key) do update set value = excluded.value";
-        let put_end = session.prepare(put_end).await?;
-        let remove_ends = session.prepare("delete from ends where key < $1").await?;
-        let client = &session.client;
-        let (key, value) = (state.seq.to_be_bytes(), encode_state(state)?);
-        let written = futures_util::future::try_join_all(statements.iter().map(
-            |(statement, keys, values)| async move {
-                if statement.params().len() == 1 {
-                    client.execute(statement, &[keys]).await
-                } else {
-                    client.execute(statement, &[keys, values]).await
-                }
-            },
-        ));
-        let key = &key[..];
-        let (end, old): (Params<'_>, Params<'_>) = (&[&key, &value], &[&key]);
-        let end = async {
-            tokio::try_join!(
-                biased;
-                client.execute(&put_end, end),
-                client.execute(&remove_ends, old),
-                client.batch_execute("commit"),
-            )
-        };
-        tokio::try_join!(biased; written, end)?;
-        Ok(())
+impl Writer {
+    /// Starts at the end of the log, and returns this end. Waits for a commit that a previous process of this node has left behind.
+    pub async fn start(mut session: Session) -> Result<(Self, State), Error> {
+        let end = tail::lock(&mut session, Seq::MAX).await?.end;
+        let last = tail::item_at(&mut session, end.seq).await?;
+        let recall = session.query("select key from recalls order by key desc limit 1", &[]).await?;
+        session.client.batch_execute("commit").await?;
+        let recall = recall.first().and_then(|row| row.get::<_, &[u8]>(0).first_chunk().copied());
+        let newest_recall = MessageId(recall.map_or(0, u128::from_be_bytes));
+        Ok((Self { session: Some(session), last, newest_recall, is_behind: false }, end))
     }
 }
 
-/// What the index needs to know, read in advance. Recalls need more, which is read when it is needed.
+/// The greatest id of a message that these items recall.
+fn newest_recall(items: &[Arc<Item>]) -> MessageId {
+    let recalls = items.iter().filter(|item| matches!(item.body, Body::Recall(_)));
+    recalls.map(|item| item.concerned().message).max().unwrap_or(MessageId(0))
+}
+
+/// Whether a log that ends with `end` contains everything in a batch.
+fn contains(end: &State, batch: &Batch) -> bool {
+    batch.items.iter().all(|item| end.vector.covers(item.id))
+        && end.vector.includes(&batch.skipped)
+        && (end.complete || !batch.complete)
+}
+
+/// What the index needs to know about a batch, read in advance. Recalls need more, which is read when it is needed.
 struct Tables<'a> {
     store: &'a Postgres,
-    facts: Map<FactKey, Option<Fact>>,
-    recalled: Set<RecallKey>,
+    /// Keys and values of facts.
+    facts: HashMap<Vec<u8>, Fact>,
+    /// Keys of recalled messages.
+    recalled: HashSet<Vec<u8>>,
 }
 
 impl Lookup for Tables<'_> {
@@ -165,25 +77,12 @@ impl Lookup for Tables<'_> {
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
-        self.facts.get(key).cloned().map_or_else(|| self.store.fact(key), Ok)
+        Ok(self.facts.get(&encoded(key)).cloned())
     }
 
     fn is_recalled(&self, message: &RecallKey) -> Result<bool> {
-        Ok(self.recalled.contains(message))
+        Ok(self.recalled.contains(&codec::recall_key(message)[..]))
     }
-}
-
-/// Keys of the facts that the index will ask for.
-fn facts_of(batch: &Batch) -> Vec<FactKey> {
-    let key = |item: &Arc<Item>| match &item.body {
-        Body::Fact(key, _) => Some(key.clone()),
-        Body::Read(mark) if !mark.conversation.kind.is_between_two() => {
-            let group = mark.user.sibling(&mark.conversation.target).ok()?;
-            Some(FactKey::ReadUpto(GroupKey::new(mark.conversation.kind, group), mark.user.id().into()))
-        }
-        _ => None,
-    };
-    batch.items.iter().filter_map(key).collect()
 }
 
 fn encoded(key: &FactKey) -> Vec<u8> {
@@ -192,92 +91,115 @@ fn encoded(key: &FactKey) -> Vec<u8> {
     bytes
 }
 
-/// The result of the first request: what is new in the log, and what the index needs.
-struct Begun {
-    state: State,
-    new: Vec<(Seq, Arc<Item>)>,
-    facts: Vec<(Vec<u8>, Fact)>,
-    recalled: HashSet<Vec<u8>>,
+/// The fact that the index will ask for.
+fn fact_of(item: &Arc<Item>) -> Option<Vec<u8>> {
+    match &item.body {
+        Body::Fact(key, _) => Some(encoded(key)),
+        Body::Read(mark) if !mark.conversation.kind.is_between_two() => {
+            let group = mark.user.sibling(&mark.conversation.target).ok()?;
+            let group = GroupKey::new(mark.conversation.kind, group);
+            Some(encoded(&FactKey::ReadUpto(group, mark.user.id().into())))
+        }
+        _ => None,
+    }
 }
 
 impl Postgres {
-    pub(super) fn append_batch(&self, batch: &Batch) -> Result<Appended> {
-        if !batch.items.is_empty() && self.is_full.load(Ordering::Relaxed) {
-            return Err(StoreError::Full);
-        }
+    /// Calls a function with the connection for appending. After an error, this is closed, and the database ends the transaction.
+    fn with_session<T>(&self, call: impl FnOnce(&mut Writer, &mut Session) -> Result<T>) -> Result<T> {
         let mut writer = self.writer.lock();
         let mut session = match writer.session.take().filter(|session| !session.client.is_closed()) {
             Some(session) => session,
-            None => self.run(self.connector.connect(Purpose::Append))?,
+            None => self.run(self.reconnect(writer.last))?,
         };
-        // After an error, the connection is closed, and the database ends the transaction.
-        let appended = self.append_with(&mut writer, &mut session, batch)?;
+        let result = call(&mut writer, &mut session)?;
         writer.session = Some(session);
-        Ok(appended)
+        Ok(result)
+    }
+
+    /// Opens a connection for appending. Fails if the server has another item in the place of `last`.
+    async fn reconnect(&self, last: Option<ItemId>) -> Result<Session, Error> {
+        let mut session = self.connector.connect(Purpose::Append).await?;
+        let seq = self.state.read().seq;
+        // A log that is too short is detected later, in `tail`. The lock prevents others from extending it until then.
+        let tail = tail::lock(&mut session, seq).await?;
+        if tail::item_at(&mut session, seq).await?.is_some_and(|item| last.is_some_and(|last| item != last)) {
+            return Err(StoreError::RolledBack.into());
+        }
+        session.locked = Some(tail);
+        Ok(session)
+    }
+
+    pub(super) fn begin_batch(&self) -> Result<()> {
+        self.check_size()?;
+        self.with_session(|writer, session| {
+            if !writer.is_behind && session.locked.is_none() {
+                let seq = self.state.read().seq;
+                session.locked = Some(self.run(tail::lock(session, seq))?);
+            }
+            Ok(())
+        })
+    }
+
+    pub(super) fn append_batch(&self, batch: &Batch) -> Result<Appended> {
+        self.with_session(|writer, session| self.append_with(writer, session, batch))
     }
 
     fn append_with(&self, writer: &mut Writer, session: &mut Session, batch: &Batch) -> Result<Appended> {
+        if !batch.items.is_empty() {
+            self.check_size()?;
+        }
         let mut seen = self.state.read().clone();
-        let has_news = !batch.items.is_empty()
-            || !seen.vector.includes(&batch.skipped)
-            || batch.complete && !seen.complete;
-        let writes = has_news || session.is_new;
-        let facts = facts_of(batch);
-        let begun = self.run(begin(seen.seq, writer.newest_recall, session, batch, &facts, writes))?;
+        let writes =
+            session.locked.is_some() || session.is_new || !(writer.is_behind || contains(&seen, batch));
+        let tail = match session.locked.take() {
+            Some(tail) => tail,
+            None if writes => self.run(tail::lock(session, seen.seq))?,
+            None => self.run(tail::read(session, seen.seq))?,
+        };
+        tail.check(&seen)?;
+        let Tail { mut end, items } = tail;
+        let mut items: Vec<_> = items.into_iter().map(|(_, item)| item).collect();
+        let others = items.len();
+        let is_behind = seen.seq + (others as u64) < end.seq;
 
-        // What others have appended.
-        let Begun { state: end, mut new, facts: known, recalled } = begun;
-        let upto = end.seq.min(seen.seq + MAX_NEW);
-        new.retain(|(seq, _)| *seq <= upto);
-        if new.len() as u64 != upto.saturating_sub(seen.seq) {
-            return Err(StoreError::TooOld);
-        }
-        let mut appended =
-            Appended { items: new.into_iter().map(|(_, item)| item).collect(), ..Appended::default() };
-        appended.others = appended.items.len();
-        let mut tables = Tables { store: self, facts: map(), recalled: set() };
-        for item in &appended.items {
-            if let Body::Recall(_) = item.body {
-                let key = item.concerned().recall_key();
-                writer.newest_recall = writer.newest_recall.max(key.0);
-                tables.recalled.insert(key);
-            }
-        }
-        if upto < end.seq || !writes {
-            if upto < end.seq {
-                appended.items.iter().for_each(|item| seen.push(item, batch.at));
-                seen.trimmed = end.trimmed;
-                if writes {
-                    // Ends the transaction, and waits until the standby has these items.
-                    self.run(Rows::default().commit(session, end.seq, &end))?;
-                    session.is_new = false;
-                }
+        // A node that is behind writes, too. Otherwise, it would never write while the others are busy.
+        let mut written = Vec::new();
+        if writes {
+            let recall = if is_behind {
+                MessageId(u128::MAX)
             } else {
-                seen = end;
-                appended.done = true;
-            }
-            *self.state.write() = seen.clone();
-            return Ok(Appended { state: seen, ..appended });
+                writer.newest_recall.max(newest_recall(&items))
+            };
+            (end, written) = self.write(session, &end, batch, recall)?;
         }
+        if is_behind {
+            items.iter().for_each(|item| seen.push(item, batch.at));
+            seen.trimmed = end.trimmed;
+        } else {
+            items.append(&mut written);
+            seen = end;
+        }
+        writer.is_behind = is_behind;
+        writer.last = items.last().map(|item| item.id).or(writer.last);
+        writer.newest_recall = writer.newest_recall.max(newest_recall(&items));
+        *self.state.write() = seen.clone();
+        let done = !is_behind && (writes || contains(&seen, batch));
+        Ok(Appended { items, others, state: seen, done })
+    }
 
-        let known: HashMap<Vec<u8>, Fact> = known.into_iter().collect();
-        tables.facts.extend(facts.into_iter().map(|key| {
-            let fact = known.get(&encoded(&key)).cloned();
-            (key, fact)
-        }));
-        for item in &batch.items {
-            let key = item.concerned().recall_key();
-            if item.message().is_some() && recalled.contains(&codec::recall_key(&key)[..]) {
-                tables.recalled.insert(key);
-            }
-        }
-        let Plan { state, items, changes } = self.indexer.plan(&end, batch, &tables)?;
+    /// Writes a batch to the locked log, and commits. Returns the new end of the log and the items that were new.
+    fn write(
+        &self,
+        session: &mut Session,
+        end: &State,
+        batch: &Batch,
+        newest_recall: MessageId,
+    ) -> Result<(State, Vec<Arc<Item>>)> {
+        let tables = self.run(self.look_up(session, batch, newest_recall))?;
+        let Plan { state, items, changes } = self.indexer.plan(end, batch, &tables)?;
         let (mut rows, mut buffers) = (Rows::default(), Default::default());
-        let mut newest_recall = writer.newest_recall;
         for change in &changes {
-            if let Change::Recalled((message, ..)) = change {
-                newest_recall = newest_recall.max(*message);
-            }
             rows.change(change, &mut buffers)?;
         }
         let started = Instant::now();
@@ -286,51 +208,37 @@ impl Postgres {
             observer(started.elapsed());
         }
         session.is_new = false;
-        writer.newest_recall = newest_recall;
-        *self.state.write() = state.clone();
-        appended.items.extend(items);
-        Ok(Appended { state, done: true, ..appended })
+        Ok((state, items))
     }
-}
 
-/// Reads what is new. If the batch will be written, locks the log before, and reads what the index needs. Sends everything at once.
-async fn begin(
-    after: Seq,
-    newest_recall: MessageId,
-    session: &mut Session,
-    batch: &Batch,
-    facts: &[FactKey],
-    writes: bool,
-) -> Result<Begun, Error> {
-    let [lock, end, new] =
-        [session.prepare(LOCK).await?, session.prepare(END).await?, session.prepare(NEW).await?];
-    let find_facts = session.prepare("select key, value from facts where key = any($1::bytea[])").await?;
-    let find_recalls = session.prepare("select key from recalls where key = any($1::bytea[])").await?;
-    let after = &after.to_be_bytes()[..];
-    let facts: Vec<Vec<u8>> = facts.iter().map(encoded).collect();
-    // Messages that are newer than the newest recall cannot have been recalled.
-    let messages = batch.items.iter().filter(|item| item.message().is_some());
-    let keys = messages.map(|item| item.concerned().recall_key()).filter(|key| key.0 <= newest_recall);
-    let recalls: Vec<Vec<u8>> = keys.map(|key| codec::recall_key(&key).to_vec()).collect();
-    let client = &session.client;
-    let range: Params<'_> = &[&after, &(MAX_NEW as i64)];
-    let (.., end, new, facts, recalls) = tokio::try_join!(
-        biased;
-        async { if writes { client.batch_execute("begin").await } else { Ok(()) } },
-        async { if writes { client.execute(&lock, &[]).await } else { Ok(0) } },
-        client.query(&end, &[]),
-        client.query(&new, range),
-        async { if facts.is_empty() { Ok(Vec::new()) } else { client.query(&find_facts, &[&facts]).await } },
-        async { if recalls.is_empty() { Ok(Vec::new()) } else { client.query(&find_recalls, &[&recalls]).await } },
-    )?;
-    let fact = |row: &tokio_postgres::Row| {
-        let fact = postcard::from_bytes(row.get(1)).map_err(|error| malformed(FACTS, error.into()))?;
-        Ok((row.get(0), fact))
-    };
-    Ok(Begun {
-        state: decode_state(&end)?,
-        new: new.iter().map(stored).collect::<Result<_>>()?,
-        facts: facts.iter().map(fact).collect::<Result<_>>()?,
-        recalled: recalls.iter().map(|row| row.get(0)).collect(),
-    })
+    /// Reads what the index needs to know about a batch.
+    async fn look_up(
+        &self,
+        session: &mut Session,
+        batch: &Batch,
+        newest_recall: MessageId,
+    ) -> Result<Tables<'_>, Error> {
+        let mut tables = Tables { store: self, facts: HashMap::new(), recalled: HashSet::new() };
+        let facts: Vec<_> = batch.items.iter().filter_map(fact_of).collect();
+        if !facts.is_empty() {
+            for row in
+                session.query("select key, value from facts where key = any($1::bytea[])", &[&facts]).await?
+            {
+                let fact =
+                    postcard::from_bytes(row.get(1)).map_err(|error| malformed(FACTS, error.into()))?;
+                tables.facts.insert(row.get(0), fact);
+            }
+        }
+        // Messages that are newer than the newest recall cannot have been recalled.
+        let messages = batch.items.iter().filter(|item| item.message().is_some());
+        let messages =
+            messages.map(|item| item.concerned().recall_key()).filter(|key| key.0 <= newest_recall);
+        let messages: Vec<_> = messages.map(|key| codec::recall_key(&key).to_vec()).collect();
+        if !messages.is_empty() {
+            let found =
+                session.query("select key from recalls where key = any($1::bytea[])", &[&messages]).await?;
+            tables.recalled.extend(found.iter().map(|row| row.get(0)));
+        }
+        Ok(tables)
+    }
 }

@@ -1,8 +1,13 @@
 //! Explains errors of the database.
 
 use super::session::Error;
+use crate::codec::{KEYSPACES, Malformed};
 use hongyan_core::store::StoreError;
 use tokio_postgres::error::SqlState;
+
+pub(super) fn malformed(table: usize, error: Malformed) -> StoreError {
+    StoreError::Failed(format!("a row of the table {} cannot be decoded: {error}", KEYSPACES[table]))
+}
 
 /// What an operator can do about an error.
 fn advice(code: &SqlState) -> &'static str {
@@ -12,13 +17,30 @@ fn advice(code: &SqlState) -> &'static str {
         }
         SqlState::INVALID_CATALOG_NAME => "Create the database, or correct its name in store.url",
         SqlState::INSUFFICIENT_PRIVILEGE => {
-            "The user in store.url has to own the database, or needs the right to create tables in it"
+            "The user in store.url needs the right to create tables in the database, and has to own those that exist"
         }
         SqlState::READ_ONLY_SQL_TRANSACTION => {
-            "This server is a read-only standby. List all servers in store.url, separated by commas"
+            "This server is a read-only standby. List all servers in store.url, separated by commas, and check that one is the primary"
         }
-        SqlState::TOO_MANY_CONNECTIONS => "Each node needs up to 9 connections. Raise max_connections",
+        SqlState::TOO_MANY_CONNECTIONS => "Each node needs up to 10 connections. Raise max_connections",
+        SqlState::LOCK_NOT_AVAILABLE => {
+            "Check that a synchronous standby is connected, and that no other program locks the tables"
+        }
+        SqlState::DISK_FULL => "Enlarge the disk of the database server",
         _ => "See the log of the database",
+    }
+}
+
+/// The same for errors that the server has not reported. The library has no codes for them.
+fn connection_advice(text: &str) -> &'static str {
+    if text.contains("does not allow writes") {
+        advice(&SqlState::READ_ONLY_SQL_TRANSACTION)
+    } else if text.contains("password") {
+        advice(&SqlState::INVALID_PASSWORD)
+    } else if text.contains("TLS") {
+        "Check that the server uses TLS, and that its certificate matches store.ca and the host in store.url"
+    } else {
+        "Check that the servers in store.url are running, and that this machine can reach them"
     }
 }
 
@@ -34,20 +56,15 @@ pub(super) fn explain(error: &Error) -> StoreError {
             text = format!("{text}: {cause}");
             source = cause.source();
         }
-        if text.contains("does not allow writes") {
-            text = format!("{text}. {}", advice(&SqlState::READ_ONLY_SQL_TRANSACTION));
-        }
-        return StoreError::Unavailable(text);
+        return StoreError::Unavailable(format!("{text}. {}", connection_advice(&text)));
     };
     let code = reported.code();
     let text = format!("{} (code {}). {}", reported.message(), code.code(), advice(code));
     // The classes of errors that do not concern the statement, and those after which a transaction may be repeated.
     let is_temporary = ["08", "25", "28", "3D", "40", "42501", "53", "55", "57", "58"];
-    match code {
-        &SqlState::DISK_FULL => StoreError::Full,
-        code if is_temporary.iter().any(|class| code.code().starts_with(class)) => {
-            StoreError::Unavailable(text)
-        }
-        _ => StoreError::Failed(text),
+    if is_temporary.iter().any(|class| code.code().starts_with(class)) {
+        StoreError::Unavailable(text)
+    } else {
+        StoreError::Failed(text)
     }
 }

@@ -1,7 +1,7 @@
 //! The shared store: [`Postgres`] implements `Store` for several nodes with one PostgreSQL database.
 //!
-//! Each keyspace of the embedded store is a table here, with the same keys and values, see `codec`. Facts are in `log`, too. The table `ends`
-//! has the end of the log.
+//! Each keyspace of the embedded store is a table here, with the same keys and values, see `codec`. Only the rows of `log` are different: they
+//! can contain several items, and facts are there, too. The table `ends` has the end of the log.
 //!
 //! **Appending:** a transaction locks the log, reads new items of other nodes, and writes a batch. All nodes therefore read the same log, and
 //! its positions have no gaps.
@@ -9,21 +9,25 @@
 //! **If a connection breaks during a commit,** the node sends the batch again. Items that are in the log are not stored twice.
 //!
 //! **Failover.** A commit returns after the standby has stored it. A server that restarts after a crash can also show commits that the standby
-//! lacks. The first append on each connection therefore writes something: when it returns, the standby has all earlier commits.
+//! lacks. The first append on each connection therefore writes something: when it returns, the standby has all earlier commits. If a server lacks
+//! items that this node has read, appending fails with `StoreError::RolledBack`.
 
 mod append;
 mod error;
+mod log;
 mod read;
+mod rows;
 mod schema;
 mod session;
+mod tail;
 mod trim;
 
+pub use schema::Schema;
+
 use crate::{Standbys, Usage, embedded::CommitObserver};
+use append::Writer;
 use error::explain;
-use hongyan_core::{
-    model::MessageId,
-    store::{Indexer, Result, State, StoreError},
-};
+use hongyan_core::store::{Indexer, Result, State, StoreError};
 use parking_lot::{Mutex, RwLock};
 use session::{Connector, Session};
 use std::{
@@ -54,6 +58,8 @@ pub struct Postgres {
     /// The end of the log that this node has read.
     state: RwLock<State>,
     readers: session::Pool,
+    /// The connection for deleting old items, while more are left.
+    trimmer: Mutex<Option<Session>>,
     /// Largest size of the database in bytes. 0: no limit.
     max_size: AtomicU64,
     /// Whether it is larger.
@@ -63,11 +69,15 @@ pub struct Postgres {
     runtime: Option<Runtime>,
 }
 
-/// For the one call that can append at a time.
-struct Writer {
-    session: Option<Session>,
-    /// The greatest id of a recalled message in the part of the log that this node has read.
-    newest_recall: MessageId,
+/// The result of [`Postgres::inspect`].
+#[derive(Clone, Debug)]
+pub struct Inspection {
+    /// Version of the server.
+    pub version: String,
+    /// The state of the tables.
+    pub schema: Schema,
+    /// Size and standbys.
+    pub usage: Usage,
 }
 
 impl Postgres {
@@ -80,17 +90,11 @@ impl Postgres {
     /// If the URL is invalid, the database cannot be used, or a newer version of this program has written it.
     pub fn open(url: &str, ca: Option<&Path>, indexer: Indexer) -> Result<Self> {
         let connector = Connector::new(url, ca)?;
-        let runtime =
-            Builder::new_multi_thread().worker_threads(1).thread_name("database").enable_all().build();
-        let runtime =
-            runtime.map_err(|error| StoreError::Failed(format!("cannot start a thread: {error}")))?;
-        let opened = runtime.block_on(async {
+        let runtime = runtime()?;
+        let (id, (writer, state)) = run(&runtime, async {
             let session = connector.connect(session::Purpose::Append).await?;
-            let id = schema::create(&session).await?;
-            let (state, newest_recall) = append::end(&session).await?;
-            Ok((id, state, Writer { session: Some(session), newest_recall }))
-        });
-        let (id, state, writer) = opened.map_err(|error| explain(&error))?;
+            Ok((schema::create(&session).await?, Writer::start(session).await?))
+        })?;
         let readers = session::Pool::default();
         Ok(Self {
             connector,
@@ -99,10 +103,28 @@ impl Postgres {
             writer: Mutex::new(writer),
             state: RwLock::new(state),
             readers,
+            trimmer: Mutex::default(),
             max_size: AtomicU64::new(0),
             is_full: AtomicBool::new(false),
             commits: OnceLock::new(),
             runtime: Some(runtime),
+        })
+    }
+
+    /// Checks that a node can use the database. Changes nothing.
+    ///
+    /// # Errors
+    /// The same as for [`Self::open`].
+    pub fn inspect(url: &str, ca: Option<&Path>) -> Result<Inspection> {
+        let connector = Connector::new(url, ca)?;
+        run(&runtime()?, async {
+            let mut session = connector.connect(session::Purpose::Read).await?;
+            let version = "select split_part(current_setting('server_version'), ' ', 1)";
+            Ok(Inspection {
+                version: session.client.query_one(version, &[]).await?.get(0),
+                schema: schema::inspect(&session).await?,
+                usage: decode_usage(&session.query(USAGE, &[]).await?),
+            })
         })
     }
 
@@ -127,25 +149,45 @@ impl Postgres {
     /// # Errors
     /// If the database does not respond.
     pub fn usage(&self) -> Result<Usage> {
-        let found = self.query(USAGE, &[])?;
-        let number = |column: usize| found.first().map_or(0, |row| row.get::<_, i64>(column)) as u64;
-        let (used, connected, visible) = (number(0), number(1), number(2));
-        let standbys = Standbys { connected, synchronous: number(3), lag_ms: number(4) };
+        let usage = decode_usage(&self.query(USAGE, &[])?);
         let max = self.max_size.load(Ordering::Relaxed);
-        self.is_full.store(max > 0 && used > max, Ordering::Relaxed);
-        Ok(Usage { used, free: None, standbys: (visible == connected).then_some(standbys) })
+        self.is_full.store(max > 0 && usage.used > max, Ordering::Relaxed);
+        Ok(usage)
     }
 
-    /// Waits for a request to the database, for at most [`RESPONSE_TIMEOUT`]. After an error, the connection must not be used again.
-    fn run<T>(&self, request: impl Future<Output = Result<T, session::Error>>) -> Result<T> {
-        let Some(runtime) = &self.runtime else {
-            return Err(StoreError::Failed("the store is closed".into()));
-        };
-        let response = runtime.block_on(async { tokio::time::timeout(RESPONSE_TIMEOUT, request).await });
-        let seconds = RESPONSE_TIMEOUT.as_secs();
-        let late = |_| Err(StoreError::Unavailable(format!("it has not responded for {seconds} s")).into());
-        response.unwrap_or_else(late).map_err(|error| explain(&error))
+    /// Fails if the last call of [`Self::usage`] has found the database too large.
+    fn check_size(&self) -> Result<()> {
+        if self.is_full.load(Ordering::Relaxed) { Err(StoreError::TooLarge) } else { Ok(()) }
     }
+
+    /// See [`run`].
+    fn run<T>(&self, request: impl Future<Output = Result<T, session::Error>>) -> Result<T> {
+        run(self.runtime.as_ref().ok_or_else(|| StoreError::Failed("the store is closed".into()))?, request)
+    }
+}
+
+fn runtime() -> Result<Runtime> {
+    let runtime = Builder::new_multi_thread().worker_threads(1).thread_name("database").enable_all().build();
+    runtime.map_err(|error| StoreError::Failed(format!("cannot start a thread: {error}")))
+}
+
+/// Waits for a request to the database, for at most [`RESPONSE_TIMEOUT`]. After an error, the connection must not be used again.
+fn run<T>(runtime: &Runtime, request: impl Future<Output = Result<T, session::Error>>) -> Result<T> {
+    match runtime.block_on(async { tokio::time::timeout(RESPONSE_TIMEOUT, request).await }) {
+        Ok(response) => response.map_err(|error| explain(&error)),
+        Err(_) => Err(StoreError::Unavailable(format!(
+            "it has not responded for {} s. Check the load of the primary, and that its synchronous standby is connected",
+            RESPONSE_TIMEOUT.as_secs()
+        ))),
+    }
+}
+
+/// Decodes the result of [`USAGE`].
+fn decode_usage(rows: &[tokio_postgres::Row]) -> Usage {
+    let number = |column: usize| rows.first().map_or(0, |row| row.get::<_, i64>(column)) as u64;
+    let (used, connected, visible) = (number(0), number(1), number(2));
+    let standbys = Standbys { connected, synchronous: number(3), lag_ms: number(4) };
+    Usage { used, free: None, standbys: (visible == connected).then_some(standbys) }
 }
 
 impl Drop for Postgres {

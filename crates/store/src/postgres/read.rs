@@ -2,7 +2,8 @@
 
 use super::{
     Postgres,
-    append::malformed,
+    error::malformed,
+    log,
     session::{Params, Purpose},
 };
 use crate::codec::{
@@ -16,7 +17,11 @@ use hongyan_core::{
         Stored, Summary, SummaryChange,
     },
 };
-use std::{collections::HashMap, ops::RangeInclusive, sync::Arc};
+use std::{
+    collections::{HashMap, HashSet},
+    ops::RangeInclusive,
+    sync::Arc,
+};
 use tokio_postgres::Row as Found;
 
 /// Joins and leaves that are read at a time.
@@ -113,6 +118,10 @@ impl Store for Postgres {
         Ok(self.state.read().clone())
     }
 
+    fn begin(&self) -> Result<()> {
+        self.begin_batch()
+    }
+
     fn append(&self, batch: &Batch) -> Result<Appended> {
         self.append_batch(batch)
     }
@@ -125,13 +134,16 @@ impl Store for Postgres {
         let (mut found, mut total, mut last) = (Vec::new(), 0, after);
         while last < upto && found.len() < limit && total <= bytes {
             // Items can be large, so each query reads only some.
-            let count = (limit - found.len()).min(256);
-            let range = (last.saturating_add(1).to_be_bytes(), upto.to_be_bytes());
-            let decode = |key: &[u8], value: &[u8]| Ok((codec::read_seq(key)?, codec::read_log(value)?));
-            let page = self.range(LOG, (&range.0, &range.1), false, count, decode)?;
-            last = if page.len() < count { upto } else { page.last().map_or(upto, |(seq, _)| *seq) };
-            for (seq, item) in page {
-                if total > bytes {
+            let count = bounded((limit - found.len()).min(256));
+            let sql = "select key, value from log where key > $1 order by key limit $2";
+            let rows = self.query(sql, &[&&last.to_be_bytes()[..], &count])?;
+            let Some(row) = rows.last() else { break };
+            let is_wanted = |seq| seq > after && seq <= upto;
+            let read = || Ok((codec::read_seq(row.get(0))?, log::read(&rows, is_wanted)?));
+            let items;
+            (last, items) = read().map_err(|error| malformed(LOG, error))?;
+            for (seq, item) in items {
+                if found.len() == limit || total > bytes {
                     break;
                 }
                 total += item.bytes().len();
@@ -146,10 +158,9 @@ impl Store for Postgres {
             return Ok(Vec::new());
         }
         let keys: Vec<_> = seqs.iter().map(|seq| seq.to_be_bytes().to_vec()).collect();
-        let found = self.query("select key, value from log where key = any($1::bytea[])", &[&keys])?;
-        let row = |row: &Found| Ok((codec::read_seq(row.get(0))?, codec::read_log(row.get(1))?));
-        let items: Decoded<HashMap<Seq, Arc<Item>>> = found.iter().map(row).collect();
-        let items = items.map_err(|error| malformed(LOG, error))?;
+        let (rows, wanted) = (self.query(log::FIND, &[&keys])?, seqs.iter().collect::<HashSet<_>>());
+        let items = log::read(&rows, |seq| wanted.contains(&seq)).map_err(|error| malformed(LOG, error))?;
+        let items: HashMap<Seq, Arc<Item>> = items.into_iter().collect();
         Ok(seqs.iter().map(|seq| items.get(seq).cloned()).collect())
     }
 

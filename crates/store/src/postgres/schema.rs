@@ -5,35 +5,104 @@ use crate::codec::KEYSPACES;
 use hongyan_core::store::StoreError;
 
 /// Number `n` upgrades from version `n`. The current version is their number.
-const UPGRADES: [fn() -> String; 1] = [tables];
+const UPGRADES: [fn() -> String; 2] = [tables, initial_end];
+
+/// The tables of Hongyan in the current schema, and whether the user may read and write them.
+const RIGHTS: &str = "select relname::text, bool_and(has_table_privilege(oid, privilege)) \
+    from pg_class, unnest(array['select', 'insert', 'update', 'delete']) privilege \
+    where relname = any($1) and pg_table_is_visible(oid) group by relname";
+
+/// The state of the tables.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Schema {
+    /// They do not exist yet.
+    Missing,
+    /// An older version of Hongyan has created them.
+    Older,
+    /// They need no upgrade.
+    Current,
+}
+
+/// All tables except for `meta`.
+fn names() -> impl Iterator<Item = &'static str> {
+    KEYSPACES.into_iter().filter(|name| *name != "fact_log").chain(["ends"])
+}
 
 fn tables() -> String {
-    let names = KEYSPACES.into_iter().filter(|name| *name != "fact_log").chain(["ends"]);
     let table = |name| format!("create table {name} (key bytea primary key, value bytea not null);");
-    let tables: String = names.map(table).collect();
+    let tables: String = names().map(table).collect();
     // Each commit replaces the only row of `ends`.
     format!(
         "{tables} alter table ends set (autovacuum_vacuum_scale_factor = 0, autovacuum_vacuum_threshold = 5000);"
     )
 }
 
+/// From version 2 on, `ends` always has a row, and rows of `log` can contain several items. Existing rows remain valid.
+fn initial_end() -> String {
+    "insert into ends select int8send(0), '' where not exists (select from ends)".into()
+}
+
+/// The version of the tables, or 0 if there are none. Fails if a node cannot use or create them.
+async fn version(session: &Session) -> Result<usize, Error> {
+    let client = &session.client;
+    let fail = |text: String| Err(StoreError::Failed(text).into());
+    let tables = client.query(RIGHTS, &[&names().chain(["meta"]).collect::<Vec<_>>()]).await?;
+    if let Some(table) = tables.iter().find(|table| !table.get::<_, bool>(1)) {
+        let name: &str = table.get(0);
+        return fail(format!(
+            "the user in store.url may not read and write the table {name}. Make this user the owner of all tables"
+        ));
+    }
+    let Some(table) = tables.first() else {
+        let sql = "select has_schema_privilege(current_schema(), 'create') is true";
+        if client.query_one(sql, &[]).await?.get(0) {
+            return Ok(0);
+        }
+        return fail("the user in store.url needs the right to create tables. Make this user the owner of the database".into());
+    };
+    let mut version = None;
+    if tables.iter().any(|table| table.get::<_, &str>(0) == "meta") {
+        version = client.query_opt("select value from meta where key = 'version'", &[]).await?;
+    }
+    match version.and_then(|row| row.try_get::<_, i64>(0).ok()).map(|version| version as usize) {
+        None => fail(format!(
+            "the database has a table {} that Hongyan has not created. Use a database that nothing else uses",
+            table.get::<_, &str>(0)
+        )),
+        Some(version) if version > UPGRADES.len() => fail(format!(
+            "the database has format {version}, but this version of Hongyan supports only formats up to {}. Install the version that has \
+             written it, or a newer one",
+            UPGRADES.len()
+        )),
+        Some(version) => Ok(version),
+    }
+}
+
+/// Checks the tables without changing them.
+pub(super) async fn inspect(session: &Session) -> Result<Schema, Error> {
+    Ok(match version(session).await? {
+        0 => Schema::Missing,
+        version if version < UPGRADES.len() => Schema::Older,
+        _ => Schema::Current,
+    })
+}
+
 /// Creates or upgrades the tables if necessary. Returns the id of the data.
 pub(super) async fn create(session: &Session) -> Result<u64, Error> {
     let client = &session.client;
     // Two nodes can start at the same time.
-    client.batch_execute("begin; select pg_advisory_xact_lock(7166521940138)").await?;
     client
-        .batch_execute("create table if not exists meta (key text primary key, value bigint not null)")
+        .batch_execute("begin isolation level read committed; select pg_advisory_xact_lock(7166521940138)")
         .await?;
-    let version = client.query_opt("select value from meta where key = 'version'", &[]).await?;
-    let version = version.map_or(0, |row| row.get::<_, i64>(0)) as usize;
-    if version > UPGRADES.len() {
-        let text = format!(
-            "the database has format {version}, but this version of Hongyan supports only formats up to {}. Install the version that has \
-             written it, or a newer one",
-            UPGRADES.len()
+    let version = version(session).await?;
+    if version == 0 {
+        client.batch_execute("create table meta (key text primary key, value bigint not null)").await?;
+    } else if version < UPGRADES.len() {
+        tracing::info!(
+            from = version,
+            to = UPGRADES.len(),
+            "upgrading the tables. Older versions of Hongyan can no longer use them"
         );
-        return Err(StoreError::Failed(text).into());
     }
     for upgrade in &UPGRADES[version..] {
         client.batch_execute(&upgrade()).await?;
@@ -42,10 +111,9 @@ pub(super) async fn create(session: &Session) -> Result<u64, Error> {
         let set = "insert into meta values ('version', $1) on conflict (key) do update set value = $1";
         client.execute(set, &[&(UPGRADES.len() as i64)]).await?;
     }
-    // The lock is a row, because its holder is visible in pg_locks and other engines support it.
     client
         .batch_execute(
-            "insert into meta values ('lock', 0), ('id', (random() * 9e18)::bigint) on conflict do nothing; commit",
+            "insert into meta values ('id', (random() * 9e18)::bigint) on conflict do nothing; commit",
         )
         .await?;
     let id = client.query_one("select value from meta where key = 'id'", &[]).await?;

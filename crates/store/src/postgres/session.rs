@@ -1,5 +1,6 @@
 //! Connections to the database.
 
+use super::tail::Tail;
 use hongyan_core::store::StoreError;
 use parking_lot::{Condvar, Mutex};
 use rustls::{ClientConfig, RootCertStore, pki_types::CertificateDer};
@@ -18,13 +19,19 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// The same for a new connection. Short, because the next server in the list may be the new primary.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Rows are always read in the order of an index. Otherwise, the database may sort a whole conversation to return one page.
+/// Rows are always read in the order of an index. Otherwise, the database may sort a whole conversation to return one page. A query that has to
+/// sort nevertheless gets a huge estimated cost, so JIT compilation is off.
 ///
 /// If a node stops within a transaction, the database ends the transaction after two seconds, so that others can write.
-const SETTINGS: &str = "set enable_seqscan = off; set enable_bitmapscan = off; set enable_sort = off; \
+const SETTINGS: &str = "set enable_seqscan = off; set enable_bitmapscan = off; set enable_sort = off; set jit = off; \
      set plan_cache_mode = force_generic_plan; set idle_in_transaction_session_timeout = '2s'";
-/// These override the defaults of the user and the database. A timeout would cancel commits that wait for the standby.
-const APPEND_SETTINGS: &str = "set synchronous_commit = on; set statement_timeout = 0";
+/// These override the defaults of the user and the database.
+///
+/// * `statement_timeout` would cancel commits that wait for the standby.
+/// * `lock_timeout`: the server gives up before the node does. Otherwise, each attempt would leave a waiting connection behind.
+/// * `tcp_user_timeout` ends the transaction of a node that stops while the server sends to it.
+const APPEND_SETTINGS: &str = "set synchronous_commit = on; set statement_timeout = 0; set lock_timeout = '10s'; \
+     set tcp_user_timeout = '2s'";
 /// Readers write only summaries, which can be calculated again.
 const READER_SETTINGS: &str = "set synchronous_commit = off; set statement_timeout = '10s'";
 
@@ -111,7 +118,7 @@ impl Connector {
         client
             .batch_execute(if purpose == Purpose::Read { READER_SETTINGS } else { APPEND_SETTINGS })
             .await?;
-        Ok(Session { client, statements: HashMap::new(), is_new: true })
+        Ok(Session { client, statements: HashMap::new(), is_new: true, locked: None })
     }
 }
 
@@ -128,6 +135,8 @@ pub(super) struct Session {
     statements: HashMap<String, Statement>,
     /// Nothing has been written yet.
     pub is_new: bool,
+    /// A transaction has locked the log, and has read this.
+    pub locked: Option<Tail>,
 }
 
 impl Session {

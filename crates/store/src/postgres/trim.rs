@@ -1,15 +1,11 @@
 //! Deletes old items.
 
-use super::{
-    Postgres,
-    append::{LOCK, Rows},
-    session::Purpose,
-};
+use super::{Postgres, rows::Rows, session::Purpose, tail};
 use crate::codec::{self, CHECKPOINTS};
 use hongyan_core::{
     log::Body,
     model::Timestamp,
-    store::{Result, State, Store as _},
+    store::{Result, Seq, State, Store as _},
 };
 
 /// Maximum size of the items that one call reads, in bytes.
@@ -19,13 +15,10 @@ const MAX_CHECKPOINTS: usize = 256;
 
 impl Postgres {
     pub(super) fn trim_log(&self, before: Timestamp, limit: usize) -> Result<bool> {
-        let mut session = self.run(self.connector.connect(Purpose::Append))?;
+        let kept = self.trimmer.lock().take().filter(|session| !session.client.is_closed());
+        let mut session = kept.map_or_else(|| self.run(self.connector.connect(Purpose::Append)), Ok)?;
         // Others wait while this reads. Readers use other connections, which see the same, because nobody can write.
-        let end = self.run(async {
-            session.client.batch_execute("begin").await?;
-            session.client.execute(LOCK, &[]).await?;
-            super::append::read_end(&session).await
-        })?;
+        let end = self.run(tail::lock(&mut session, Seq::MAX))?.end;
         let after = end.trimmed + 1;
         let mut checkpoints = self.range(
             CHECKPOINTS,
@@ -61,6 +54,8 @@ impl Postgres {
         let state = State { trimmed, ..end };
         self.run(rows.commit(&mut session, state.seq, &state))?;
         self.state.write().trimmed = trimmed;
-        Ok(more || checkpoints.len() == MAX_CHECKPOINTS)
+        let more = more || checkpoints.len() == MAX_CHECKPOINTS;
+        *self.trimmer.lock() = more.then_some(session);
+        Ok(more)
     }
 }

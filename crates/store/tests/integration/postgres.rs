@@ -14,6 +14,8 @@ use rcgen::{BasicConstraints, CertificateParams, CertifiedIssuer, IsCa, KeyPair}
 use rustix::process::{Pid, Signal, kill_process};
 use std::{
     fs::{self, Permissions},
+    io::{self, Read as _},
+    net::{TcpListener, TcpStream},
     os::unix::fs::{MetadataExt, PermissionsExt, chown},
     path::Path,
     sync::atomic::{AtomicBool, Ordering},
@@ -29,12 +31,8 @@ struct Database {
 
 impl Database {
     fn open(&self) -> Postgres {
-        Postgres::open(&url(&self.server), None, self.indexer).unwrap()
+        Postgres::open(&self.server.url(), None, self.indexer).unwrap()
     }
-}
-
-fn url(server: &Server) -> String {
-    format!("postgres://hongyan@127.0.0.1:{}/postgres", server.port)
 }
 
 impl Provider for Database {
@@ -96,7 +94,7 @@ fn write(url: &str, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<ItemId>) 
 #[test]
 fn nothing_is_lost_or_stored_twice_when_the_server_crashes() {
     let Some(mut server) = Server::start() else { return };
-    let (url, stop) = (url(&server), AtomicBool::new(false));
+    let (url, stop) = (server.url(), AtomicBool::new(false));
     let (results, log) = thread::scope(|scope| {
         let writers = [1, 2, 3].map(|node| {
             scope.spawn({
@@ -128,44 +126,13 @@ fn nothing_is_lost_or_stored_twice_when_the_server_crashes() {
     }
 }
 
-#[test]
-fn errors_say_what_to_do() {
-    let Some(server) = Server::start() else { return };
-    let error = |url: String| Postgres::open(&url, None, Indexer::default()).err().unwrap().to_string();
-    let address = format!("127.0.0.1:{}", server.port);
-    let admin = url(&server);
-    for (url, expected) in [
-        (format!("postgres://hongyan@{address}/chat"), "Create the database"),
-        (format!("postgres://nobody@{address}/postgres"), "user name and password"),
-        (format!("postgres://hongyan@{address}/postgres?sslmode=require"), "TLS"),
-        ("postgres://hongyan@127.0.0.1:1/postgres".into(), "Connection refused"),
-    ] {
-        let text = error(url);
-        assert!(text.contains(expected), "{text}");
-    }
-    // A user without rights.
-    let execute = |sql: &str| execute(&admin, sql);
-    execute("create role guest login");
-    let text = error(format!("postgres://guest@{address}/postgres"));
-    assert!(text.contains("needs the right to create tables"), "{text}");
-    drop(Postgres::open(&admin, None, Indexer::default()).unwrap());
-    execute("update meta set value = 99 where key = 'version'");
-    assert!(
-        error(admin.clone())
-            .contains("has format 99, but this version of Hongyan supports only formats up to 1")
-    );
-    execute("alter database postgres set default_transaction_read_only = on");
-    let text = error(admin);
-    assert!(text.contains("is a read-only standby"), "{text}");
-}
-
 /// Runs a statement. Returns the number of rows.
-fn execute(url: &str, sql: &str) -> usize {
+pub fn execute(url: &str, sql: &str) -> usize {
     query(url, sql).len()
 }
 
 /// Returns the first column of each row.
-fn query(url: &str, sql: &str) -> Vec<String> {
+pub fn query(url: &str, sql: &str) -> Vec<String> {
     tokio::runtime::Runtime::new().unwrap().block_on(async {
         let (client, connection) = tokio_postgres::connect(url, tokio_postgres::NoTls).await.unwrap();
         tokio::spawn(connection);
@@ -196,7 +163,7 @@ fn the_certificate_of_the_server_is_checked() {
     let key = KeyPair::generate().unwrap();
     let certificate =
         CertificateParams::new(["127.0.0.1".to_owned()]).unwrap().signed_by(&key, &issuer).unwrap();
-    let admin = url(&server);
+    let admin = server.url();
     for (setting, content) in [("ssl_cert_file", certificate.pem()), ("ssl_key_file", key.serialize_pem())] {
         let path = query(&admin, &format!("select setting || '/' || current_setting('{setting}') from pg_settings where name = 'data_directory'")).remove(0);
         fs::write(&path, content).unwrap();
@@ -223,7 +190,7 @@ fn the_certificate_of_the_server_is_checked() {
 #[test]
 fn a_node_opens_another_connection_if_the_server_does_not_respond() {
     let Some(server) = Server::start() else { return };
-    let url = url(&server);
+    let url = server.url();
     let store = Postgres::open(&url, None, Indexer::default()).unwrap();
     let item = Author::new(1).message("ann", Kind::Private, "bo", 1_000, "hi");
     let batch = Batch { items: vec![item], ..Batch::default() };
@@ -231,6 +198,21 @@ fn a_node_opens_another_connection_if_the_server_does_not_respond() {
     let error = store.append(&batch).unwrap_err();
     assert!(error.is_temporary() && error.to_string().contains("has not responded for 15 s"), "{error}");
     assert_eq!(store.append(&batch).unwrap().items, batch.items);
+}
+
+#[test]
+fn a_node_that_stops_while_others_wait_does_not_block_them() {
+    let Some(server) = Server::start() else { return };
+    let [one, two] = [(); 2].map(|()| Postgres::open(&server.url(), None, Indexer::default()).unwrap());
+    let [first, second] = [1, 2].map(|node| {
+        let items = vec![Author::new(node).message("ann", Kind::Private, "bo", 1_000, "hi")];
+        Batch { items, ..Batch::default() }
+    });
+    one.append(&first).unwrap();
+    one.begin().unwrap();
+    assert_eq!(two.append(&second).unwrap().items, [&first.items[..], &second.items].concat());
+    // The database has closed its connection. The first call fails if the node has not noticed this yet.
+    assert_eq!(one.append(&first).or_else(|_| one.append(&first)).unwrap().items, second.items);
 }
 
 /// Suspends the server processes of a node's connections, and resumes them when it is dropped.
@@ -262,7 +244,7 @@ impl Drop for Paused {
 #[test]
 fn a_commit_that_the_standby_has_not_confirmed_is_repeated() {
     let Some(server) = Server::start() else { return };
-    let (url, mut author) = (url(&server), Author::new(1));
+    let (url, mut author) = (server.url(), Author::new(1));
     let store = Postgres::open(&url, None, Indexer::default()).unwrap();
     // Commits wait for this standby, which does not exist.
     execute(&url, "alter system set synchronous_standby_names = 'missing'");
@@ -290,4 +272,44 @@ fn a_commit_that_the_standby_has_not_confirmed_is_repeated() {
     assert_eq!((again.items, again.others), (batch.items.clone(), 1), "it had been committed");
     let log = store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap();
     assert_eq!(log.iter().filter(|(_, item)| *item == batch.items[0]).count(), 1);
+}
+
+#[test]
+fn large_items_of_other_nodes_are_read_in_pages() {
+    let Some(server) = Server::start() else { return };
+    let [one, two] = [(); 2].map(|()| Postgres::open(&server.url(), None, Indexer::default()).unwrap());
+    write_18_megabytes(&one);
+    let [first, second] = [(); 2].map(|()| two.append(&Batch::default()).unwrap());
+    assert!(first.items.iter().map(|item| item.bytes().len()).sum::<usize>() <= 16 << 20);
+    assert_eq!((first.done, second.done, first.items.len() + second.items.len()), (false, true, 2_000));
+}
+
+fn write_18_megabytes(store: &Postgres) {
+    let (mut author, text) = (Author::new(1), "x".repeat(9_000));
+    for _ in 0..20 {
+        let items = (0..100).map(|ms| author.message("ann", Kind::Private, "bo", ms, &text)).collect();
+        store.append(&Batch { items, ..Batch::default() }).unwrap();
+    }
+}
+
+#[test]
+fn a_node_that_stops_while_it_receives_items_does_not_block_others() {
+    let Some(server) = Server::start() else { return };
+    let (listener, port) = (TcpListener::bind("127.0.0.1:0").unwrap(), server.port);
+    let url = format!("postgres://hongyan@{}/postgres", listener.local_addr().unwrap());
+    // Forwards only the first 100 kB to the node, and leaves the connections open.
+    let proxy = thread::spawn(move || {
+        let (mut node, database) =
+            (listener.accept().unwrap().0, TcpStream::connect(("127.0.0.1", port)).unwrap());
+        let (mut from, mut to) = (node.try_clone().unwrap(), database.try_clone().unwrap());
+        thread::spawn(move || io::copy(&mut from, &mut to));
+        io::copy(&mut (&database).take(100_000), &mut node).unwrap();
+        database
+    });
+    let [stopped, other] =
+        [url, server.url()].map(|url| Postgres::open(&url, None, Indexer::default()).unwrap());
+    write_18_megabytes(&other);
+    thread::spawn(move || stopped.begin());
+    let _open = proxy.join().unwrap();
+    other.begin().unwrap();
 }

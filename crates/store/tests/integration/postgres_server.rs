@@ -57,12 +57,19 @@ impl Server {
             .output()
             .unwrap();
         assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
+        fs::write(data.join("pg_hba.conf"), "host all hongyan all trust\nhost all all all scram-sha-256\n")
+            .unwrap();
         // Free at this moment.
         let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
         let process = Self::spawn(&postgres, directory.path(), port);
         let server = Self { directory, process, port };
         server.wait();
         Some(server)
+    }
+
+    /// The value of `store.url`, for a superuser.
+    pub fn url(&self) -> String {
+        format!("postgres://hongyan@127.0.0.1:{}/postgres", self.port)
     }
 
     fn spawn(postgres: &Path, directory: &Path, port: u16) -> Child {

@@ -1,0 +1,128 @@
+//! Writes the changes of a transaction, and commits it.
+
+use super::{
+    error::malformed,
+    log,
+    session::{Error, Params, Session},
+};
+use crate::codec::{self, HISTORY, INBOX, KEYSPACES, LOG};
+use hongyan_core::store::{Change, Result, Seq, State, StoreError};
+use std::collections::BTreeMap;
+
+/// Longest key that an index accepts, in bytes.
+const MAX_KEY: usize = 2_600;
+
+/// Adds rows to the tables that grow with each message, and replaces the end of the log.
+///
+/// The key of the end is its position. With a constant key, each commit would have to skip all old versions of the row while `pg_dump` runs.
+const ADD: &str = "with new_log as (insert into log select unnest($1::bytea[]), unnest($2::bytea[])), \
+    new_history as (insert into history select unnest($3::bytea[]), unnest($4::bytea[])), \
+    new_inbox as (insert into inbox select unnest($5::bytea[]), unnest($6::bytea[])) \
+    update ends set key = $8, value = $9 where key = $7";
+
+/// Keys and values of rows.
+type Columns = (Vec<Vec<u8>>, Vec<Vec<u8>>);
+
+/// The changes of a table.
+#[derive(Default)]
+struct Table {
+    added: Columns,
+    replaced: Columns,
+    deleted: Columns,
+}
+
+fn encode_state(state: &State) -> Result<Vec<u8>> {
+    postcard::to_stdvec(state)
+        .map_err(|error| StoreError::Failed(format!("the state cannot be encoded: {error}")))
+}
+
+/// Changes of rows.
+#[derive(Default)]
+pub(super) struct Rows {
+    log: log::Changes,
+    /// Table, key and value, in this order. Rows without a value are deleted.
+    others: BTreeMap<(usize, Vec<u8>), Option<Vec<u8>>>,
+}
+
+impl Rows {
+    pub fn change(&mut self, change: &Change, buffers: &mut (Vec<u8>, Vec<u8>)) -> Result<()> {
+        let item = match change {
+            Change::Log(seq, item) => Some((*seq, Some(item.clone()))),
+            Change::LogDeleted(seq) => Some((*seq, None)),
+            _ => None,
+        };
+        if let Some((seq, item)) = item {
+            self.log.insert(seq, item);
+            return Ok(());
+        }
+        let encoded = codec::rows(change, buffers, |table, key, value| {
+            if key.len() > MAX_KEY {
+                tracing::error!(
+                    bytes = key.len(),
+                    table = KEYSPACES[table],
+                    "an item was not indexed, because an id in it is too long"
+                );
+                return;
+            }
+            self.others.insert((table, key.to_vec()), value.map(<[u8]>::to_vec));
+        });
+        encoded.map_err(|error| malformed(LOG, error))
+    }
+
+    /// Writes the rows and the new end of the log, and commits.
+    ///
+    /// * `before`: the old end of the log. Rows of later items are new.
+    pub async fn commit(mut self, session: &mut Session, before: Seq, state: &State) -> Result<(), Error> {
+        let new = self.log.split_off(&(before + 1));
+        if !self.log.is_empty() {
+            let keys: Vec<_> = self.log.keys().map(|seq| seq.to_be_bytes().to_vec()).collect();
+            for row in session.query(log::FIND, &[&keys]).await? {
+                let (key, value) = log::change(&row, &self.log).map_err(|error| malformed(LOG, error))?;
+                self.others.insert((LOG, key), value);
+            }
+        }
+        let mut tables: [Table; KEYSPACES.len()] = Default::default();
+        let items = new.iter().filter_map(|(seq, item)| Some((*seq, &item.as_ref()?.bytes()[..])));
+        tables[LOG].added = log::rows(&items.collect::<Vec<_>>());
+        for ((table, key), value) in self.others {
+            let is_new = matches!(table, HISTORY | INBOX)
+                && key.last_chunk().is_some_and(|seq| u64::from_be_bytes(*seq) > before);
+            let table = &mut tables[table];
+            let (keys, values) = match value {
+                None => &mut table.deleted,
+                Some(_) if is_new => &mut table.added,
+                Some(_) => &mut table.replaced,
+            };
+            keys.push(key);
+            values.extend(value);
+        }
+
+        let mut statements = Vec::new();
+        for (name, table) in KEYSPACES.iter().zip(&tables) {
+            if !table.replaced.0.is_empty() {
+                let sql = format!(
+                    "insert into {name} select unnest($1::bytea[]), unnest($2::bytea[]) \
+                     on conflict (key) do update set value = excluded.value"
+                );
+                statements.push((session.prepare(&sql).await?, vec![&table.replaced.0, &table.replaced.1]));
+            }
+            if !table.deleted.0.is_empty() {
+                let sql = format!("delete from {name} where key = any($1::bytea[])");
+                statements.push((session.prepare(&sql).await?, vec![&table.deleted.0]));
+            }
+        }
+        let add = session.prepare(ADD).await?;
+        let [(log, items), (history, messages), (inbox, entries)] =
+            [LOG, HISTORY, INBOX].map(|table| &tables[table].added);
+        let (old, key, value) =
+            (&before.to_be_bytes()[..], &state.seq.to_be_bytes()[..], encode_state(state)?);
+        let end: Params<'_> = &[log, items, history, messages, inbox, entries, &old, &key, &value];
+        let client = &session.client;
+        // Sends everything at once.
+        let changes = statements.iter().map(|(statement, params)| client.execute_raw(statement, params));
+        let rest =
+            async { tokio::try_join!(biased; client.execute(&add, end), client.batch_execute("commit")) };
+        tokio::try_join!(biased; futures_util::future::try_join_all(changes), rest)?;
+        Ok(())
+    }
+}
