@@ -32,6 +32,11 @@ install_packages() {
     command -v unshare >/dev/null || missing+=(util-linux)
     # The tests start servers of their own.
     { command -v initdb || ls /usr/lib/postgresql/*/bin/initdb; } >/dev/null 2>&1 || missing+=(postgresql)
+    # The failover test runs only as root.
+    if [ "$(id -u)" -eq 0 ]; then
+        command -v patroni >/dev/null || missing+=(patroni)
+        command -v etcd >/dev/null || missing+=(etcd-server)
+    fi
     # The browser tests render Chinese text and emoji.
     grep -qi 'noto.*cjk' <<<"$fonts" || missing+=(fonts-noto-cjk)
     grep -qi 'noto.*emoji' <<<"$fonts" || missing+=(fonts-noto-color-emoji)

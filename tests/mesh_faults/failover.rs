@@ -33,15 +33,40 @@ impl Failure {
     }
 }
 
-#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
-#[ignore = "takes four minutes, and needs Patroni and etcd"]
-async fn a_region_loses_nothing_when_its_database_fails_over() {
-    let run = TestRun::begin().expect("network namespaces are available");
-    let mut database = Database::start().await;
+async fn start(run: &TestRun) -> (Database, Cluster, Workload) {
+    let database = Database::start().await;
     let settings = format!("[store]\nurl = \"{}\"", database.url());
     let connect = |nodes: &[_]| database.connect_nodes(nodes);
-    let mut cluster = Cluster::prepared(run.seed, &settings, &binary(), connect).await;
-    let mut workload = Workload::with_users(&cluster, run.seed, USERS, TWO_DEVICES).await;
+    let cluster = Cluster::prepared(run.seed, &settings, &binary(), connect).await;
+    let workload = Workload::with_users(&cluster, run.seed, USERS, TWO_DEVICES).await;
+    (database, cluster, workload)
+}
+
+/// The short version of the next test. Failures of nodes are in `region`.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_region_loses_nothing_when_the_primary_is_killed() {
+    let Some(run) = TestRun::begin() else { return };
+    if !Database::missing_packages().is_empty() && std::env::var_os("TEST_NEED_POSTGRES").is_none() {
+        return eprintln!("skipped: Patroni, etcd or PostgreSQL is not installed");
+    }
+    let (mut database, cluster, mut workload) = start(&run).await;
+    workload.run_for(2 * SECOND).await;
+    let old = database.until_redundant().await;
+    database.kill(old.primary);
+    database.until("another server is the primary", |new| new.primary != old.primary).await;
+    workload.run_for(2 * SECOND).await;
+    workload.finish().await;
+    let summary = workload.ledger.summarize(no_message);
+    workload::report("region whose primary is killed", &summary, &[]);
+    summary.assert_valid();
+    workload.verify_nodes(&cluster, &no_message).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "takes four minutes"]
+async fn a_region_loses_nothing_when_its_database_fails_over() {
+    let run = TestRun::begin().expect("network namespaces are available");
+    let (mut database, mut cluster, mut workload) = start(&run).await;
     workload.run_for(5 * SECOND).await;
 
     let old = database.until_redundant().await;

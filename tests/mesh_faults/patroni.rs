@@ -91,14 +91,15 @@ pub struct Database {
 }
 
 impl Database {
+    /// The Debian packages that are needed and not installed.
+    pub fn missing_packages() -> Vec<&'static str> {
+        let packages = [("patroni", "patroni"), ("etcd", "etcd-server"), ("initdb", "postgresql")];
+        packages.iter().filter(|(name, _)| program(name).is_none()).map(|(_, package)| *package).collect()
+    }
+
     /// Starts the servers.
     pub async fn start() -> Self {
-        let packages = [("patroni", "patroni"), ("etcd", "etcd-server"), ("initdb", "postgresql")];
-        let missing: Vec<_> = packages
-            .iter()
-            .filter(|(name, _)| program(name).is_none())
-            .map(|(_, package)| *package)
-            .collect();
+        let missing = Self::missing_packages();
         assert!(missing.is_empty(), "missing packages. Run: apt-get install {}", missing.join(" "));
 
         let switch = Namespace::new().expect("a namespace");
