@@ -19,13 +19,37 @@ groups:
         expr: hongyan_store_refuses_writes == 1
         labels: { severity: critical }
         annotations:
-          summary: "The disk of {{ $labels.instance }} is full or does not respond"
+          summary: "The disk or database of {{ $labels.instance }} is full or does not respond"
       - alert: HongyanDiskAlmostFull
         expr: hongyan_disk_free_bytes < 3 * hongyan_disk_reserve_bytes or predict_linear(hongyan_disk_free_bytes[6h], 4 * 86400) < 0
         for: 10m
         labels: { severity: warning }
         annotations:
           summary: "The disk of {{ $labels.instance }} will soon be full"
+      - alert: HongyanDatabaseAlmostFull
+        expr: hongyan_store_size_bytes / (hongyan_database_max_size_bytes > 0) > 0.8
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of store.max_size"
+      - alert: HongyanStandbyLost
+        expr: hongyan_database_standbys < max_over_time(hongyan_database_standbys[1d])
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "The database of {{ $labels.instance }} has lost a standby during the last day"
+      - alert: HongyanNoSynchronousStandby
+        expr: hongyan_database_synchronous_standbys == 0 and max_over_time(hongyan_database_standbys[1d]) > 0
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "No standby confirms the commits of {{ $labels.instance }}"
+      - alert: HongyanStandbyDelayed
+        expr: hongyan_database_lag_seconds > 60
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "A standby of the database of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
       - alert: HongyanReadErrors
         expr: increase(hongyan_store_read_errors_total[10m]) > 0
         labels: { severity: critical }

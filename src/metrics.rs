@@ -104,13 +104,15 @@ metrics! {
     store_write_duration: Histogram = Histogram::seconds(LATENCY),
         "hongyan_store_write_duration_seconds", "Duration of a write, including index lookups and the fsync.";
     store_commit_duration: Histogram = Histogram::seconds(LATENCY),
-        "hongyan_store_commit_duration_seconds", "Duration of writing to the disk's journal, with one fsync.";
+        "hongyan_store_commit_duration_seconds", "Duration of a commit: one fsync, or until the database and its synchronous standby have stored it.";
     store_items: Gauge = Gauge::new(),
         "hongyan_store_items", "Items in the log of this node.";
     store_size: Gauge = Gauge::new(),
         "hongyan_store_size_bytes", "Disk space that the store occupies.";
     disk_free: Gauge = Gauge::new(),
         "hongyan_disk_free_bytes", "Free space on the disk of the store.";
+    database_max_size: Gauge = Gauge::new(),
+        "hongyan_database_max_size_bytes", "Size of the database beyond which messages are refused (store.max_size). 0: no limit.";
     database_standbys: Gauge = Gauge::new(),
         "hongyan_database_standbys", "Standbys that are connected to the database of store.url.";
     database_synchronous_standbys: Gauge = Gauge::new(),
@@ -126,7 +128,7 @@ metrics! {
     store_read_errors: Counter = Counter::new(),
         "hongyan_store_read_errors_total", "Reads that have failed.";
     store_refuses: Gauge = Gauge::new(),
-        "hongyan_store_refuses_writes", "1 while the store refuses writes, because the disk is full or does not respond.";
+        "hongyan_store_refuses_writes", "1 while the store refuses writes, because the disk or the database is full or does not respond.";
     oldest_missing: Gauge = Gauge::new(),
         "hongyan_replication_oldest_missing_seconds", "Age of the oldest item that a linked node lacks. 0 if none is missing.";
     clock_errors: Counter = Counter::new(),

@@ -1,7 +1,11 @@
-//! `hongyan check`: validate the configuration, print all non-default settings, and check that secrets are private.
+//! `hongyan check`: validate the configuration, print all non-default settings, check that secrets are private, and check the database.
 
 use super::{output, secrets};
-use crate::config::{Loaded, non_default};
+use crate::{
+    config::{Config, Loaded, non_default},
+    node::{Storage, status::Database},
+};
+use hongyan_store::{Inspection, Schema};
 use std::path::Path;
 
 pub(super) fn run(loaded: &Loaded, file: Option<&Path>) -> anyhow::Result<()> {
@@ -19,5 +23,23 @@ pub(super) fn run(loaded: &Loaded, file: Option<&Path>) -> anyhow::Result<()> {
         "all users of this machine can read secrets. Run this command as the owner of the files: chmod o= {}",
         names.join(" ")
     );
+    check_database(&loaded.config)
+}
+
+fn check_database(config: &Config) -> anyhow::Result<()> {
+    let Some(Inspection { version, schema, usage }) = Storage::inspect_database(config)? else {
+        return Ok(());
+    };
+    let tables = match schema {
+        Schema::Missing => "The first node will create the tables.",
+        Schema::Older => {
+            "The tables have an older format. Stop all nodes of older versions. The next node that starts will upgrade the tables."
+        }
+        Schema::Current => "The tables are up to date.",
+    };
+    let database = Database::new(usage, (config.store.max_size as u64) << 20);
+    output::line(&format!("\nPostgreSQL {version} is reachable. {tables}\n{database}"))?;
+    let problems = database.problems();
+    anyhow::ensure!(problems.is_empty(), problems.join("\n"));
     Ok(())
 }

@@ -52,7 +52,7 @@ enum Command {
     /// Create the certificates that nodes use to authenticate each other
     #[command(subcommand)]
     Certs(certs::Command),
-    /// Validate the configuration and print all non-default settings
+    /// Validate the configuration, print all non-default settings, and check the database
     Check,
     /// Check whether the local node is healthy
     Health,

@@ -9,7 +9,6 @@ use crate::{
 };
 use anyhow::{Context as _, bail};
 use clap::Args;
-use hongyan_store::Standbys;
 use std::{
     io::{IsTerminal as _, stdout},
     net::SocketAddr,
@@ -117,14 +116,7 @@ fn table(status: &Status) -> String {
         }
         None => {}
     }
-    if let Some(database) = &status.database {
-        let size = database.size as f64 / f64::from(1 << 30);
-        let standbys = database.standbys.map_or_else(String::new, |of| {
-            let Standbys { connected, synchronous, lag_ms } = of;
-            format!(", {connected} standbys, {synchronous} of them synchronous, {lag_ms} ms behind")
-        });
-        notes.push(format!("Database: {size:.1} GiB{standbys}."));
-    }
+    notes.extend(status.database.map(|database| database.to_string()));
     if let Some(drain) = &status.drain {
         notes.push(format!("{} is draining: {}.", status.node, super::drain::progress(drain)));
     }

@@ -117,6 +117,11 @@ impl Histogram {
         self.observe(u64::try_from(value.as_micros()).unwrap_or(u64::MAX));
     }
 
+    /// The sum of all values.
+    pub fn sum(&self) -> u64 {
+        self.sum.load(Relaxed)
+    }
+
     /// The number of values.
     pub fn count(&self) -> u64 {
         self.buckets.iter().map(|bucket| bucket.load(Relaxed)).sum()

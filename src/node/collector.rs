@@ -14,7 +14,6 @@ use crate::{
     model::NodeId,
     store::StoreError,
 };
-use hongyan_store::Usage;
 use parking_lot::Mutex;
 use serde::Serialize;
 use std::{
@@ -51,7 +50,7 @@ pub(super) struct Collector {
     store: Storage,
     data: PathBuf,
     disk_hangs: AtomicBool,
-    usage: Mutex<Option<Usage>>,
+    database: Mutex<Option<Database>>,
 }
 
 impl Collector {
@@ -76,7 +75,7 @@ impl Collector {
             store: store.clone(),
             data: config.data.clone(),
             disk_hangs: AtomicBool::new(false),
-            usage: Mutex::default(),
+            database: Mutex::default(),
         }
     }
 
@@ -94,16 +93,9 @@ impl Collector {
         self.disk_hangs.store(hangs, Ordering::Relaxed);
     }
 
-    /// The size of the store has been read.
-    pub fn set_usage(&self, usage: Usage) {
-        *self.usage.lock() = Some(usage);
-    }
-
-    /// The database that this node shares with others.
-    fn database(&self) -> Option<Database> {
-        // A database has no disk of its own here.
-        let usage = (*self.usage.lock()).filter(|usage| usage.free.is_none())?;
-        Some(Database { size: usage.used, standbys: usage.standbys })
+    /// The state of the database has been read.
+    pub fn set_database(&self, database: Database) {
+        *self.database.lock() = Some(database);
     }
 
     /// The state of the state machine. `None` if it does not respond, for example at the end of a shutdown.
@@ -138,7 +130,7 @@ impl Collector {
             store_error: hub
                 .store
                 .or_else(|| self.disk_hangs.load(Ordering::Relaxed).then(|| StoreError::Stalled.to_string())),
-            database: self.database(),
+            database: *self.database.lock(),
             nodes,
         };
         if !responds && status.summary.state == State::Ready {
@@ -327,8 +319,12 @@ fn problems(status: &Status, wrong_clock: bool) -> Vec<String> {
         problems.push(format!("the store of {} has failed, see its log", status.node));
     }
     if let Some(error) = &status.store_error {
-        problems.push(format!("the store of {} refuses writes: {error}", status.node));
+        let hangs = status.database.is_some() && *error == StoreError::Stalled.to_string();
+        let advice =
+            if hangs { ". Check that the database has a primary with a synchronous standby" } else { "" };
+        problems.push(format!("the store of {} refuses writes: {error}{advice}", status.node));
     }
+    problems.extend(status.database.iter().flat_map(Database::problems));
     problems.extend(start_problem(status));
     for peer in &status.nodes {
         let (label, error) = (peer.label(), peer.error.as_deref());

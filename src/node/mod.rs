@@ -4,6 +4,7 @@
 //! connects. [`Node::run`] serves until it is stopped, then drains and shuts down.
 
 mod collector;
+mod database;
 mod http;
 mod lifecycle;
 mod monitor;
@@ -176,12 +177,14 @@ impl Node {
             helpers.spawn(edge.clone().report(background.clone()));
             handle
         });
+        let collector =
+            Arc::new(collector::Collector::new(&config, &lifecycle, &edge, &hub, mesh.as_ref(), &store));
+        // A database is always monitored, because of `store.max_size`.
+        if admin.is_some() || store.shared_id().is_some() {
+            helpers.spawn(monitor::run(hub.clone(), collector.clone(), store.clone()));
+        }
         if let Some(admin) = admin {
-            let collector =
-                Arc::new(collector::Collector::new(&config, &lifecycle, &edge, &hub, mesh.as_ref(), &store));
-            let reserve = (config.store.reserve as u64) << 20;
-            helpers.spawn(monitor::run(hub.clone(), collector.clone(), store.clone(), reserve));
-            let mut routes = admin::router(metrics, collector);
+            let mut routes = admin::router(metrics, collector.clone());
             if admin.local_addr().is_ok_and(|address| address.ip().is_loopback()) {
                 routes = routes.layer(axum::middleware::from_fn(admin::only_local_names));
             }
@@ -191,7 +194,7 @@ impl Node {
                 }
             });
         }
-        drop(store);
+        drop((store, collector));
         let accepts = tracker.spawn(server.run(listener, accepting.clone()));
 
         let end = tokio::select! {
@@ -202,8 +205,9 @@ impl Node {
             accepting.cancel();
             lifecycle.fail();
             return Err(match end {
-                Ok(DriverEnd::StoreFailed(error)) => anyhow!(error)
-                    .context("stopped because the store has failed (all acknowledged messages are on disk)"),
+                Ok(DriverEnd::StoreFailed(error)) => {
+                    anyhow!(error).context("the node has stopped, because it cannot use its store")
+                }
                 Ok(DriverEnd::Stopped) => anyhow!("the state machine has stopped without a request"),
                 Err(_) => anyhow!("the state machine has panicked, see the log above"),
             });

@@ -1,6 +1,10 @@
 //! Updates the metrics that are not counted where something happens, and notices when the disk or the database does not respond.
 
-use super::{collector::Collector, storage::Storage};
+use super::{
+    collector::Collector,
+    database::{Commits, Database},
+    storage::Storage,
+};
 use crate::{admin::Operations as _, hub::Hub};
 use hongyan_store::Usage;
 use std::{sync::Arc, time::Duration};
@@ -12,11 +16,9 @@ const INTERVAL: Duration = Duration::from_secs(5);
 const DISK_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// Updates the metrics at regular intervals. Never returns.
-///
-/// * `reserve`: the value of `store.reserve` in bytes.
-pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage, reserve: u64) {
+pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage) {
     let metrics = hub.metrics();
-    metrics.disk_reserve.set(reserve as usize);
+    let mut commits = Commits::default();
     loop {
         if let Some(usage) = check_disk(&hub, &collector, &store).await {
             metrics.store_size.set(usage.used as usize);
@@ -26,7 +28,11 @@ pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage, res
                 metrics.database_synchronous_standbys.set(standbys.synchronous as usize);
                 metrics.database_lag.set((standbys.lag_ms / 1_000) as usize);
             }
-            collector.set_usage(usage);
+            if store.shared_id().is_some() {
+                let commit_us = commits.update(&metrics.store_commit_duration);
+                let database = Database::new(usage, metrics.database_max_size.get() as u64);
+                collector.set_database(Database { commit_us, ..database });
+            }
         }
         metrics.ready.set(collector.ready().await.is_ok().into());
         if let Some(status) = collector.hub_status().await {

@@ -2,8 +2,9 @@
 //!
 //! Fields are never renamed or removed. Unknown values are omitted.
 
+pub use super::database::Database;
+
 use super::Drain;
-use hongyan_store::Standbys;
 use serde::{Deserialize, Serialize};
 
 /// Nodes compare their newest 8,192 items. A node with this lag can lack more items.
@@ -45,16 +46,6 @@ pub struct Status {
     pub nodes: Vec<Peer>,
     /// One sentence for each problem.
     pub problems: Vec<String>,
-}
-
-/// A database that nodes share.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Database {
-    /// Its size in bytes.
-    pub size: u64,
-    /// Its standbys. Omitted if the user of the database may not see them.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub standbys: Option<Standbys>,
 }
 
 /// The phase of a node.

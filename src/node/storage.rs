@@ -5,7 +5,7 @@ use crate::{
     metrics::Metrics,
     store::{Indexer, Result, Store, StoreError},
 };
-use hongyan_store::{Embedded, Options, Postgres, Usage};
+use hongyan_store::{Embedded, Inspection, Options, Postgres, Usage};
 use std::{
     fs::{self, DirBuilder},
     os::unix::fs::DirBuilderExt as _,
@@ -23,13 +23,13 @@ pub(crate) enum Storage {
 impl Storage {
     /// Opens the store that the configuration names. Blocks.
     pub fn open(config: &Config, metrics: &Arc<Metrics>) -> anyhow::Result<Self> {
-        let metrics = metrics.clone();
-        let observe = move |duration| metrics.store_commit_duration.observe_time(duration);
+        let observed = metrics.clone();
+        let observe = move |duration| observed.store_commit_duration.observe_time(duration);
         let mib = |mib: usize| (mib as u64) << 20;
         let settings = &config.store;
         if !settings.url.is_empty() {
-            let ca = (!settings.ca.as_os_str().is_empty()).then_some(&*settings.ca);
-            let store = Postgres::open(&settings.url, ca, Indexer::default())?;
+            let store = Postgres::open(&settings.url, authority(config), Indexer::default())?;
+            metrics.database_max_size.set(settings.max_size << 20);
             store.set_max_size(mib(settings.max_size));
             store.observe_commits(observe);
             return Ok(Self::Postgres(Arc::new(store)));
@@ -47,9 +47,16 @@ impl Storage {
             reserve: mib(settings.reserve),
             ..Options::default()
         };
+        metrics.disk_reserve.set(settings.reserve << 20);
         let store = Embedded::open(config.store_directory(), &options)?;
         store.observe_commits(observe);
         Ok(Self::Embedded(Arc::new(store)))
+    }
+
+    /// Checks the database without changing it. `None` if `store.url` is not set. Blocks.
+    pub fn inspect_database(config: &Config) -> Result<Option<Inspection>> {
+        let url = &config.store.url;
+        (!url.is_empty()).then(|| Postgres::inspect(url, authority(config))).transpose()
     }
 
     /// For the state machine.
@@ -111,4 +118,9 @@ impl Storage {
         }
         result
     }
+}
+
+/// The file in `store.ca`, if there is one.
+fn authority(config: &Config) -> Option<&Path> {
+    Some(&*config.store.ca).filter(|path| !path.as_os_str().is_empty())
 }

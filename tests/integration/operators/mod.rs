@@ -1,6 +1,7 @@
 //! `hongyan demo`, `status` and `drain` with several nodes.
 
 mod backup;
+mod database;
 mod documents;
 mod import;
 mod metrics;

@@ -1,0 +1,53 @@
+//! `hongyan check`, `hongyan status` and the metrics with a shared database.
+
+use super::{
+    postgres_server::Server,
+    program::{run, status},
+};
+use crate::common::{TestNode, until};
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn check_status_and_metrics_describe_the_database() {
+    let Some(server) = Server::start() else { return };
+    let check = |url: &str, max_size: usize| {
+        run(&["check", "--set", &format!("store.url={url}"), "--set", &format!("store.max_size={max_size}")])
+    };
+    let new = check(&server.url(), 0);
+    assert!(new.code == 0 && new.out.contains("The first node will create the tables."), "{new:?}");
+    let wrong = check(&server.url().replace("hongyan", "ann:hunter2"), 0);
+    assert!(wrong.code == 1 && wrong.err.contains("Check the user name and password"), "{wrong:?}");
+    assert!(!format!("{wrong:?}").contains("hunter2"), "{wrong:?}");
+
+    let node = TestNode::with_config(|config| {
+        (config.store.url, config.store.max_size) = (server.url(), 500);
+        config.admin_listen = Some("127.0.0.1:0".parse().unwrap());
+    })
+    .await;
+    let full = check(&server.url(), 1);
+    assert!(full.out.contains("The tables are up to date."), "{full:?}");
+    assert!(full.code == 1 && full.err.contains("% of store.max_size"), "{full:?}");
+
+    let admin = node.admin.unwrap();
+    node.connect("ann").await.say("bo", "hi").await;
+    until("the commit time is known", async || status(admin).1["database"]["commit_us"].is_u64()).await;
+    let table = run(&["status", "--admin-listen", &admin.to_string()]);
+    assert!(table.out.contains(" MiB of 500 MiB") && table.out.contains("\nStandbys: none."), "{table:?}");
+    let metrics = node.hub.metrics();
+    // With a reserve, the alert for a full disk would fire.
+    assert_eq!((metrics.database_max_size.get(), metrics.disk_reserve.get()), (500 << 20, 0));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn the_size_limit_applies_without_an_admin_address() {
+    let Some(server) = Server::start() else { return };
+    let node =
+        TestNode::with_config(|config| (config.store.url, config.store.max_size) = (server.url(), 1)).await;
+    until("the size is known", async || node.hub.metrics().store_size.get() > 0).await;
+    let mut ann = node.connect("ann").await;
+    let refusal = async || node.hub.status().await.unwrap().store;
+    tokio::select! {
+        _ = ann.say("bo", "hi") => panic!("the message was stored"),
+        () = until("the store refuses the message", async || refusal().await.is_some()) => {}
+    }
+    assert!(refusal().await.unwrap().contains("larger than store.max_size"));
+}
