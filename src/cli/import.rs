@@ -26,13 +26,14 @@ pub(super) struct Arguments {
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
     let sources = Sources { file: Some(arguments.from.clone()), ..Sources::default() };
     let old = config::load(&sources)?.config;
-    let same = "both configurations use the same store. Set store.url or data in one of them";
-    let are_files = old.store.url.is_empty() && config.store.url.is_empty();
-    anyhow::ensure!(!are_files || old.store_directory() != config.store_directory(), same);
+    let are_files = old.store.url.is_empty();
+    anyhow::ensure!(
+        old.store.url != config.store.url || are_files && old.store_directory() != config.store_directory(),
+        "both configurations use the same store. Set store.url or data in one of them"
+    );
     let metrics = Arc::new(Metrics::default());
     let from = Storage::open(&old, &metrics).context("cannot open the old store")?;
     let to = Storage::open(config, &metrics).context("cannot open the new store")?;
-    anyhow::ensure!(from.shared_id().is_none_or(|id| to.shared_id() != Some(id)), same);
     let (from, to) = (from.store(), to.store());
     let total = from.state()?.seq;
     let mut reported = 0;

@@ -33,7 +33,7 @@ const DAY: u64 = 86_400_000_000;
 
 #[derive(Debug)]
 pub(super) struct Writer {
-    node: NodeId,
+    pub node: NodeId,
     fault: Option<Fault>,
     /// When this node was started.
     pub started: Timestamp,
@@ -343,6 +343,10 @@ impl Writer {
             self.writing = None;
         } else {
             self.retry(turn);
+        }
+        if self.is_idle() {
+            // A message is smaller if it was recalled before this node has read it from a shared store.
+            self.bytes = 0;
         }
         // Peers count these as stored, and send more.
         if new.others > 0 {

@@ -7,13 +7,14 @@ use super::{
     session::{Error, Purpose, Session},
     tail::{self, Tail},
 };
-use crate::codec::{self, FACTS};
+use crate::codec::{self, FACTS, HISTORY};
 use hongyan_core::{
     log::{Body, Fact, FactKey, GroupKey, Item, ItemId, RecallKey},
     model::{ConversationId, MessageId},
-    store::{Appended, Batch, Lookup, Plan, Result, Row, Seq, State, Store as _, StoreError},
+    store::{Appended, Batch, Lookup, Plan, Result, Row, Seq, State, StoreError},
 };
 use std::{
+    cell::RefCell,
     collections::{HashMap, HashSet},
     sync::Arc,
     time::Instant,
@@ -34,9 +35,10 @@ impl Writer {
     /// Starts at the end of the log, and returns this end. Waits for a commit that a previous process of this node has left behind.
     pub async fn start(mut session: Session) -> Result<(Self, State), Error> {
         let end = tail::lock(&mut session, Seq::MAX).await?.end;
-        let last = tail::item_at(&mut session, end.seq).await?;
+        let last = tail::item_at(&mut session, end.seq).await?.map(|item| item.id);
         let recall = session.query("select key from recalls order by key desc limit 1", &[]).await?;
-        session.client.batch_execute("commit").await?;
+        // Writes the same end again, to wait until the standby has everything before it.
+        Rows::default().commit(&mut session, end.seq, &end).await?;
         let recall = recall.first().and_then(|row| row.get::<_, &[u8]>(0).first_chunk().copied());
         let newest_recall = MessageId(recall.map_or(0, u128::from_be_bytes));
         Ok((Self { session: Some(session), last, newest_recall, is_behind: false }, end))
@@ -59,6 +61,8 @@ fn contains(end: &State, batch: &Batch) -> bool {
 /// What the index needs to know about a batch, read in advance. Recalls need more, which is read when it is needed.
 struct Tables<'a> {
     store: &'a Postgres,
+    /// The connection that has the lock. The database would close it if it were idle during many reads.
+    session: RefCell<&'a mut Session>,
     /// Keys and values of facts.
     facts: HashMap<Vec<u8>, Fact>,
     /// Keys of recalled messages.
@@ -67,13 +71,15 @@ struct Tables<'a> {
 
 impl Lookup for Tables<'_> {
     fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        // Nobody else can write at the moment, so another connection reads the same.
-        let rows = self.store.history(conversation, id..=id, false, Seq::MAX, usize::MAX)?;
-        Ok(rows.into_iter().map(|(_, row)| row).collect())
+        let [from, upto] = [0, Seq::MAX].map(|seq| codec::history_key(conversation, id, seq).to_vec());
+        let sql = "select key, value from history where key >= $1 and key <= $2 order by key";
+        let found = self.store.run(self.session.borrow_mut().query(sql, &[&from, &upto]))?;
+        let rows = found.iter().map(|row| codec::read_history(row.get(0), row.get(1)));
+        rows.map(|row| row.map(|(_, row)| row).map_err(|error| malformed(HISTORY, error))).collect()
     }
 
     fn item(&self, seq: Seq) -> Result<Option<Arc<Item>>> {
-        Ok(self.store.items(&[seq])?.pop().flatten())
+        self.store.run(tail::item_at(&mut self.session.borrow_mut(), seq))
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
@@ -123,7 +129,10 @@ impl Postgres {
         let seq = self.state.read().seq;
         // A log that is too short is detected later, in `tail`. The lock prevents others from extending it until then.
         let tail = tail::lock(&mut session, seq).await?;
-        if tail::item_at(&mut session, seq).await?.is_some_and(|item| last.is_some_and(|last| item != last)) {
+        if tail::item_at(&mut session, seq)
+            .await?
+            .is_some_and(|item| last.is_some_and(|last| item.id != last))
+        {
             return Err(StoreError::RolledBack.into());
         }
         session.locked = Some(tail);
@@ -212,13 +221,13 @@ impl Postgres {
     }
 
     /// Reads what the index needs to know about a batch.
-    async fn look_up(
-        &self,
-        session: &mut Session,
+    async fn look_up<'a>(
+        &'a self,
+        session: &'a mut Session,
         batch: &Batch,
         newest_recall: MessageId,
-    ) -> Result<Tables<'_>, Error> {
-        let mut tables = Tables { store: self, facts: HashMap::new(), recalled: HashSet::new() };
+    ) -> Result<Tables<'a>, Error> {
+        let (mut known, mut recalled) = (HashMap::new(), HashSet::new());
         let facts: Vec<_> = batch.items.iter().filter_map(fact_of).collect();
         if !facts.is_empty() {
             for row in
@@ -226,7 +235,7 @@ impl Postgres {
             {
                 let fact =
                     postcard::from_bytes(row.get(1)).map_err(|error| malformed(FACTS, error.into()))?;
-                tables.facts.insert(row.get(0), fact);
+                known.insert(row.get(0), fact);
             }
         }
         // Messages that are newer than the newest recall cannot have been recalled.
@@ -237,8 +246,8 @@ impl Postgres {
         if !messages.is_empty() {
             let found =
                 session.query("select key from recalls where key = any($1::bytea[])", &[&messages]).await?;
-            tables.recalled.extend(found.iter().map(|row| row.get(0)));
+            recalled.extend(found.iter().map(|row| row.get(0)));
         }
-        Ok(tables)
+        Ok(Tables { store: self, session: RefCell::new(session), facts: known, recalled })
     }
 }

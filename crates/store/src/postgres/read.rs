@@ -133,8 +133,8 @@ impl Store for Postgres {
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
         let (mut found, mut total, mut last) = (Vec::new(), 0, after);
         while last < upto && found.len() < limit && total <= bytes {
-            // Items can be large, so each query reads only some.
-            let count = bounded((limit - found.len()).min(256));
+            // A row can contain a large item or many small ones, so each query reads only some.
+            let count = bounded((limit - found.len()).min((upto - last).min(64) as usize));
             let sql = "select key, value from log where key > $1 order by key limit $2";
             let rows = self.query(sql, &[&&last.to_be_bytes()[..], &count])?;
             let Some(row) = rows.last() else { break };

@@ -7,9 +7,10 @@ use super::{
 };
 use crate::codec::LOG;
 use hongyan_core::{
-    log::ItemId,
+    log::Item,
     store::{MAX_NEW, Result, Seq, State, StoreError, Stored},
 };
+use std::sync::Arc;
 use tokio_postgres::Row;
 
 /// A lock on a table takes less time than one on a row. It does not block `pg_dump`.
@@ -73,9 +74,9 @@ pub(super) async fn lock(session: &mut Session, after: Seq) -> Result<Tail, Erro
     Ok(Tail::decode(rows)?)
 }
 
-/// The id of the item at a position, unless it was deleted.
-pub(super) async fn item_at(session: &mut Session, seq: Seq) -> Result<Option<ItemId>, Error> {
+/// The item at a position, unless it was deleted.
+pub(super) async fn item_at(session: &mut Session, seq: Seq) -> Result<Option<Arc<Item>>, Error> {
     let rows = session.query(log::FIND, &[&vec![seq.to_be_bytes().to_vec()]]).await?;
     let items = log::read(&rows, |found| found == seq).map_err(|error| malformed(LOG, error))?;
-    Ok(items.first().map(|(_, item)| item.id))
+    Ok(items.into_iter().next().map(|(_, item)| item))
 }

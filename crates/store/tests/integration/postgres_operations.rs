@@ -135,3 +135,24 @@ fn a_node_that_gives_up_waiting_leaves_no_connection_behind() {
         assert!(error.is_temporary() && error.to_string().contains("synchronous standby"), "{error}");
     });
 }
+
+#[test]
+fn a_node_that_starts_waits_for_the_standby() {
+    let Some(server) = Server::start() else { return };
+    let url = server.url();
+    drop(open(&url));
+    let set_standby = |name: &str| {
+        execute(&url, &format!("alter system set synchronous_standby_names = '{name}'"));
+        execute(&url, "select pg_reload_conf()");
+    };
+    set_standby("missing");
+    // The setting takes effect after a moment.
+    thread::scope(|scope| {
+        let starts = scope.spawn(|| (0..20).for_each(|_| drop(open(&url))));
+        while execute(&url, "select from pg_stat_activity where wait_event = 'SyncRep'") == 0 {
+            assert!(!starts.is_finished(), "no node has waited");
+            thread::sleep(Duration::from_millis(20));
+        }
+        set_standby("");
+    });
+}
