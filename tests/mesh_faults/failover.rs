@@ -29,7 +29,9 @@ struct Failure {
 
 impl Failure {
     fn begins(what: &'static str, users: impl IntoIterator<Item = usize>, max_delay: Duration) -> Self {
-        Self { what, users: users.into_iter().collect(), began: Instant::now(), max_delay }
+        // Messages that are in flight are delayed by this failure, not by the previous one.
+        let began = Instant::now().checked_sub(SECOND / 4).expect("the test has run for longer");
+        Self { what, users: users.into_iter().collect(), began, max_delay }
     }
 }
 
