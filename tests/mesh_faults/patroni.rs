@@ -231,7 +231,9 @@ postgresql:
         let address = SocketAddr::from((address(server), 8_008));
         let stream = self.machines[ETCD].namespace.connect(address).await.ok()?;
         let request = common::http_over(stream, address, "GET /cluster", &[], "");
-        let status = tokio::time::timeout(SECOND, request).await.ok()??.json();
+        let response = tokio::time::timeout(SECOND, request).await.ok()??;
+        // A server that is killed can send only a part of its response.
+        let status: Value = serde_json::from_slice(&response.body).ok()?;
         let members = status["members"].as_array()?;
         let runs = |member: &&Value| ["running", "streaming"].iter().any(|state| member["state"] == *state);
         let find =
