@@ -23,7 +23,8 @@ type Chunk = fn(u64) -> Vec<u8>;
 
 /// One node for each attack, because the node refuses those that break the protocol again and again.
 const ATTACKERS: [(&str, Lane, Chunk); 7] = [
-    ("junk", Lane::Chat, |round| round.to_le_bytes().repeat(1_000)),
+    // No frame starts with these bytes.
+    ("junk", Lane::Chat, |_| vec![0xff; 8_000]),
     ("forger", Lane::Chat, |round| {
         log(1, (0..FRAMES).map(|n| message("another-node", round * FRAMES + n)).collect())
     }),
