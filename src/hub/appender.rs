@@ -14,8 +14,8 @@ use std::{
 };
 use tokio::sync::Notify;
 
-/// While other nodes write to the same store, a node reads or writes it at most once in this time. Fewer and larger transactions need less CPU
-/// time of the database.
+/// Minimum time between two appends while other nodes write to the same store. Fewer, larger transactions reduce the CPU
+/// load of the database.
 const INTERVAL: Duration = Duration::from_millis(5);
 
 /// The result of the last batch.

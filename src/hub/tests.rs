@@ -85,7 +85,7 @@ async fn items_that_arrive_before_the_store_can_write_are_in_the_same_batch() {
         Ok(())
     })
     .await;
-    // The calls are made in this order, and the status is answered after them.
+    // The hub handles requests in order. Once it returns the status, it has received all 20 calls.
     let mut calls = futures_util::future::join_all((0..20).map(|_| set_name(&hub)));
     tokio::select! {
         biased;

@@ -93,7 +93,7 @@ impl Collector {
         self.disk_hangs.store(hangs, Ordering::Relaxed);
     }
 
-    /// The state of the database has been read.
+    /// Records the latest state of the database.
     pub fn set_database(&self, database: Database) {
         *self.database.lock() = Some(database);
     }

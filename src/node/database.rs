@@ -5,9 +5,9 @@ use hongyan_store::{Standbys, Usage};
 use serde::{Deserialize, Serialize};
 use std::fmt;
 
-/// Commits that take longer on average are reported, in microseconds.
+/// Warning threshold for the average commit time, in microseconds.
 const SLOW_COMMIT: u64 = 250_000;
-/// A database that uses this many percent of `store.max_size` is reported.
+/// Warning threshold for the database size, as a percentage of `store.max_size`.
 const ALMOST_FULL: u64 = 90;
 
 /// A database that nodes share.

@@ -179,7 +179,7 @@ impl Node {
         });
         let collector =
             Arc::new(collector::Collector::new(&config, &lifecycle, &edge, &hub, mesh.as_ref(), &store));
-        // A database is always monitored, because of `store.max_size`.
+        // The monitor enforces `store.max_size`, so a database needs it even without an admin address.
         if admin.is_some() || store.shared_id().is_some() {
             helpers.spawn(monitor::run(hub.clone(), collector.clone(), store.clone()));
         }

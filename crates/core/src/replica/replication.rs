@@ -431,7 +431,7 @@ impl Replication {
     /// The log contains new items. The peers that have sent them learn this, and those that can now read them.
     pub fn stored(&mut self, turn: &mut Turn, new: &Appended, writer: &mut Writer) {
         let items = &new.items;
-        // A node that was behind reads its own items after it has written them.
+        // During catch-up, `new.others` also counts this node's own items.
         let wrote = items.len() > new.others || items.iter().any(|item| item.id.series.node == writer.node);
         for (peer, link) in &mut self.links {
             // The author of a fact waits until all nodes have it.

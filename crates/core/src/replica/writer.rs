@@ -49,7 +49,7 @@ pub(super) struct Writer {
     accepted: Vector,
     /// Items of this node that are not in [`Self::writing`].
     next: Vec<Arc<Item>>,
-    /// How many of them the store can add to that batch. `None` once the store has responded: a batch that is repeated does not grow, so that it ends.
+    /// Number of items in `next` that were passed to [`Effect::Extend`]. `None` during retries, which do not extend the batch.
     offered: Option<usize>,
     /// Encoded items of this node that are not on disk yet, in bytes.
     bytes: usize,
@@ -345,7 +345,7 @@ impl Writer {
             self.retry(turn);
         }
         if self.is_idle() {
-            // A message is smaller if it was recalled before this node has read it from a shared store.
+            // The subtraction above leaves a remainder if a recall has erased a message before this node read it back.
             self.bytes = 0;
         }
         // Peers count these as stored, and send more.

@@ -130,7 +130,7 @@ impl Node {
             }
             Effect::Extend(mut items) => {
                 if let Some(batch) = &mut self.append {
-                    // As if the disk had already begun to write every other batch.
+                    // Ignore about half of the extensions, as if the write had already started.
                     if batch.items.len() % 2 == 0 {
                         batch.items.append(&mut items);
                     }

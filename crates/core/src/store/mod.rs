@@ -65,7 +65,7 @@ pub struct Appended {
     pub others: usize,
     /// The end of the log after these items.
     pub state: State,
-    /// Whether the log contains the batch up to `state`. If not, other nodes have written more to a shared store than one call returns. Repeat the call.
+    /// Whether the batch is stored and all new items have been returned. If not, repeat the call with the same batch.
     pub done: bool,
 }
 
@@ -266,8 +266,9 @@ pub trait Store: Send + Sync + 'static {
     /// The end of the log, as the last call of [`append`](Self::append) has returned it.
     fn state(&self) -> Result<State>;
 
-    /// If other nodes write to the same store, waits until this one can write. Others then wait until it calls [`append`](Self::append).
-    /// This call is not necessary, but the batch can grow in the meantime.
+    /// Acquires the write lock of a shared store. The next [`append`](Self::append) releases it.
+    ///
+    /// This call is optional. It lets the caller add items to the batch while it waits for the lock.
     fn begin(&self) -> Result<()> {
         Ok(())
     }

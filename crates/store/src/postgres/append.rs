@@ -20,7 +20,7 @@ use std::{
     time::Instant,
 };
 
-/// The connection for appending, and what this node has read through it.
+/// The write connection and this node's read progress.
 pub(super) struct Writer {
     session: Option<Session>,
     /// The last item that this node has read.
@@ -32,12 +32,12 @@ pub(super) struct Writer {
 }
 
 impl Writer {
-    /// Starts at the end of the log, and returns this end. Waits for a commit that a previous process of this node has left behind.
+    /// Creates a writer and returns the current state of the log. Waits for any commit in progress.
     pub async fn start(mut session: Session) -> Result<(Self, State), Error> {
         let end = tail::lock(&mut session, Seq::MAX).await?.end;
         let last = tail::item_at(&mut session, end.seq).await?.map(|item| item.id);
         let recall = session.query("select key from recalls order by key desc limit 1", &[]).await?;
-        // Writes the same end again, to wait until the standby has everything before it.
+        // This write changes nothing, but it returns only after the standby has all earlier commits.
         Rows::default().commit(&mut session, end.seq, &end).await?;
         let recall = recall.first().and_then(|row| row.get::<_, &[u8]>(0).first_chunk().copied());
         let newest_recall = MessageId(recall.map_or(0, u128::from_be_bytes));
@@ -58,10 +58,10 @@ fn contains(end: &State, batch: &Batch) -> bool {
         && (end.complete || !batch.complete)
 }
 
-/// What the index needs to know about a batch, read in advance. Recalls need more, which is read when it is needed.
+/// Index lookups for one batch. Most are prefetched. Messages that the batch recalls are fetched on demand.
 struct Tables<'a> {
     store: &'a Postgres,
-    /// The connection that has the lock. The database would close it if it were idle during many reads.
+    /// The connection that holds the lock. Lookups use it to avoid the idle transaction timeout.
     session: RefCell<&'a mut Session>,
     /// Keys and values of facts.
     facts: HashMap<Vec<u8>, Fact>,
@@ -111,7 +111,7 @@ fn fact_of(item: &Arc<Item>) -> Option<Vec<u8>> {
 }
 
 impl Postgres {
-    /// Calls a function with the connection for appending. After an error, this is closed, and the database ends the transaction.
+    /// Runs `call` with the write connection. An error closes the connection, which aborts the transaction.
     fn with_session<T>(&self, call: impl FnOnce(&mut Writer, &mut Session) -> Result<T>) -> Result<T> {
         let mut writer = self.writer.lock();
         let mut session = match writer.session.take().filter(|session| !session.client.is_closed()) {
@@ -123,11 +123,13 @@ impl Postgres {
         Ok(result)
     }
 
-    /// Opens a connection for appending. Fails if the server has another item in the place of `last`.
+    /// Reconnects and locks the log. Fails if `last`, the last item read, has been replaced by another item.
+    ///
+    /// The next append commits this transaction, and so waits for the standby.
     async fn reconnect(&self, last: Option<ItemId>) -> Result<Session, Error> {
         let mut session = self.connector.connect(Purpose::Append).await?;
         let seq = self.state.read().seq;
-        // A log that is too short is detected later, in `tail`. The lock prevents others from extending it until then.
+        // Lock first, so that the check below and `Tail::check` see the same log.
         let tail = tail::lock(&mut session, seq).await?;
         if tail::item_at(&mut session, seq)
             .await?
@@ -159,8 +161,7 @@ impl Postgres {
             self.check_size()?;
         }
         let mut seen = self.state.read().clone();
-        let writes =
-            session.locked.is_some() || session.is_new || !(writer.is_behind || contains(&seen, batch));
+        let writes = session.locked.is_some() || !(writer.is_behind || contains(&seen, batch));
         let tail = match session.locked.take() {
             Some(tail) => tail,
             None if writes => self.run(tail::lock(session, seen.seq))?,
@@ -172,7 +173,7 @@ impl Postgres {
         let others = items.len();
         let is_behind = seen.seq + (others as u64) < end.seq;
 
-        // A node that is behind writes, too. Otherwise, it would never write while the others are busy.
+        // Write even if unread items remain. Otherwise, busy nodes could starve this one.
         let mut written = Vec::new();
         if writes {
             let recall = if is_behind {
@@ -216,7 +217,6 @@ impl Postgres {
         if let Some(observer) = self.commits.get() {
             observer(started.elapsed());
         }
-        session.is_new = false;
         Ok((state, items))
     }
 

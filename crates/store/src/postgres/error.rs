@@ -31,7 +31,7 @@ fn advice(code: &SqlState) -> &'static str {
     }
 }
 
-/// The same for errors that the server has not reported. The library has no codes for them.
+/// Advice for connection errors. They have no SQLSTATE code, so this matches the message text.
 fn connection_advice(text: &str) -> &'static str {
     if text.contains("does not allow writes") {
         advice(&SqlState::READ_ONLY_SQL_TRANSACTION)

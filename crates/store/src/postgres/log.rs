@@ -1,7 +1,9 @@
 //! Rows of the table `log`. Small items that are written together share a row, because this takes less time to write and to read.
 //!
-//! The key of a row is the position of its last item. The value is 0 and one item, or 1 and several. Each of several items begins with its distance
-//! from the key and its length, in four bytes each.
+//! The key of a row is the position of its last item. The first byte of the value selects the layout:
+//!
+//! * 0: a single item follows.
+//! * 1: a list follows. Each entry consists of `key - position` (`u32`), the item's length (`u32`) and the item.
 
 use crate::codec::{self, Decoded, Malformed, Reader};
 use bytes::Bytes;
@@ -91,7 +93,7 @@ pub(super) fn change(row: &Row, changes: &Changes) -> Decoded<(Vec<u8>, Option<V
     Ok((row.get(0), encode(key, &items)))
 }
 
-/// The items in these rows whose positions are wanted.
+/// Decodes the items whose positions match `is_wanted`.
 pub(super) fn read(rows: &[Row], is_wanted: impl Fn(Seq) -> bool) -> Decoded<Vec<Stored>> {
     let mut found = Vec::new();
     for row in rows {

@@ -1,7 +1,7 @@
 //! The shared store: [`Postgres`] implements `Store` for several nodes with one PostgreSQL database.
 //!
 //! Each keyspace of the embedded store is a table here, with the same keys and values, see `codec`. Only the rows of `log` are different: they
-//! can contain several items, and facts are there, too. The table `ends` has the end of the log.
+//! can contain several items, including facts. The table `ends` stores the current [`State`] of the log.
 //!
 //! **Appending:** a transaction locks the log, reads new items of other nodes, and writes a batch. All nodes therefore read the same log, and
 //! its positions have no gaps.
@@ -9,7 +9,7 @@
 //! **If a connection breaks during a commit,** the node sends the batch again. Items that are in the log are not stored twice.
 //!
 //! **Failover.** A commit returns after the standby has stored it. A server that restarts after a crash can also show commits that the standby
-//! lacks. The first append on each connection therefore writes something: when it returns, the standby has all earlier commits. If a server lacks
+//! lacks. Each write connection therefore starts with a commit, which returns once the standby has all earlier commits. If a server lacks
 //! items that this node has read, appending fails with `StoreError::RolledBack`.
 
 mod append;
@@ -58,7 +58,7 @@ pub struct Postgres {
     /// The end of the log that this node has read.
     state: RwLock<State>,
     readers: session::Pool,
-    /// The connection for deleting old items, while more are left.
+    /// The connection that deletes old items. It is closed when none are left.
     trimmer: Mutex<Option<Session>>,
     /// Largest size of the database in bytes. 0: no limit.
     max_size: AtomicU64,

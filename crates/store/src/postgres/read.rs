@@ -133,7 +133,7 @@ impl Store for Postgres {
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
         let (mut found, mut total, mut last) = (Vec::new(), 0, after);
         while last < upto && found.len() < limit && total <= bytes {
-            // A row can contain a large item or many small ones, so each query reads only some.
+            // Rows can be large, so fetch at most 64 per query.
             let count = bounded((limit - found.len()).min((upto - last).min(64) as usize));
             let sql = "select key, value from log where key > $1 order by key limit $2";
             let rows = self.query(sql, &[&&last.to_be_bytes()[..], &count])?;

@@ -12,9 +12,10 @@ use std::collections::BTreeMap;
 /// Longest key that an index accepts, in bytes.
 const MAX_KEY: usize = 2_600;
 
-/// Adds rows to the tables that grow with each message, and replaces the end of the log.
+/// Inserts new rows into `log`, `history` and `inbox`, and updates the row in `ends`.
 ///
-/// The key of the end is its position. With a constant key, each commit would have to skip all old versions of the row while `pg_dump` runs.
+/// The key in `ends` is the last log position, so it changes with each batch. A constant key would slow down commits during
+/// `pg_dump`, because its snapshot keeps all old row versions.
 const ADD: &str = "with new_log as (insert into log select unnest($1::bytea[]), unnest($2::bytea[])), \
     new_history as (insert into history select unnest($3::bytea[]), unnest($4::bytea[])), \
     new_inbox as (insert into inbox select unnest($5::bytea[]), unnest($6::bytea[])) \
@@ -36,11 +37,11 @@ fn encode_state(state: &State) -> Result<Vec<u8>> {
         .map_err(|error| StoreError::Failed(format!("the state cannot be encoded: {error}")))
 }
 
-/// Changes of rows.
+/// The pending changes of a transaction.
 #[derive(Default)]
 pub(super) struct Rows {
     log: log::Changes,
-    /// Table, key and value, in this order. Rows without a value are deleted.
+    /// New values by table and key. `None` deletes the row.
     others: BTreeMap<(usize, Vec<u8>), Option<Vec<u8>>>,
 }
 
@@ -71,7 +72,7 @@ impl Rows {
 
     /// Writes the rows and the new end of the log, and commits.
     ///
-    /// * `before`: the old end of the log. Rows of later items are new.
+    /// * `before`: the last log position before this transaction.
     pub async fn commit(mut self, session: &mut Session, before: Seq, state: &State) -> Result<(), Error> {
         let new = self.log.split_off(&(before + 1));
         if !self.log.is_empty() {
@@ -118,7 +119,7 @@ impl Rows {
             (&before.to_be_bytes()[..], &state.seq.to_be_bytes()[..], encode_state(state)?);
         let end: Params<'_> = &[log, items, history, messages, inbox, entries, &old, &key, &value];
         let client = &session.client;
-        // Sends everything at once.
+        // Pipelined: one round trip.
         let changes = statements.iter().map(|(statement, params)| client.execute_raw(statement, params));
         let rest =
             async { tokio::try_join!(biased; client.execute(&add, end), client.batch_execute("commit")) };

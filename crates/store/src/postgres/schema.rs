@@ -37,7 +37,9 @@ fn tables() -> String {
     )
 }
 
-/// From version 2 on, `ends` always has a row, and rows of `log` can contain several items. Existing rows remain valid.
+/// Upgrade to version 2: inserts the initial row of `ends`.
+///
+/// Version 2 also allows several items per `log` row. Existing rows need no conversion.
 fn initial_end() -> String {
     "insert into ends select int8send(0), '' where not exists (select from ends)".into()
 }

@@ -19,8 +19,8 @@ const TIMEOUT: Duration = Duration::from_secs(5);
 /// The same for a new connection. Short, because the next server in the list may be the new primary.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Rows are always read in the order of an index. Otherwise, the database may sort a whole conversation to return one page. A query that has to
-/// sort nevertheless gets a huge estimated cost, so JIT compilation is off.
+/// Rows are always read in the order of an index. Otherwise, the database may sort a whole conversation to return one page.
+/// These planner settings inflate cost estimates. JIT is disabled so that they do not trigger it.
 ///
 /// If a node stops within a transaction, the database ends the transaction after two seconds, so that others can write.
 const SETTINGS: &str = "set enable_seqscan = off; set enable_bitmapscan = off; set enable_sort = off; set jit = off; \
@@ -118,7 +118,7 @@ impl Connector {
         client
             .batch_execute(if purpose == Purpose::Read { READER_SETTINGS } else { APPEND_SETTINGS })
             .await?;
-        Ok(Session { client, statements: HashMap::new(), is_new: true, locked: None })
+        Ok(Session { client, statements: HashMap::new(), locked: None })
     }
 }
 
@@ -133,9 +133,7 @@ fn certificates(ca: Option<&Path>) -> Result<Vec<CertificateDer<'static>>, Store
 pub(super) struct Session {
     pub client: Client,
     statements: HashMap<String, Statement>,
-    /// Nothing has been written yet.
-    pub is_new: bool,
-    /// A transaction has locked the log, and has read this.
+    /// The tail of the log, while this connection holds the lock.
     pub locked: Option<Tail>,
 }
 

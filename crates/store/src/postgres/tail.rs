@@ -15,7 +15,7 @@ use tokio_postgres::Row;
 
 /// A lock on a table takes less time than one on a row. It does not block `pg_dump`.
 const LOCK: &str = "begin; lock table meta in exclusive mode";
-/// The end of the log, in a row without a key, and up to 16 MiB of the log between two positions.
+/// Returns the state of the log (with a null key), and up to 16 MiB of log rows between two positions.
 const READ: &str = "(select null::bytea, value from ends order by key desc limit 1) union all \
     (select key, value from (\
         select key, value, sum(length(value)) over (order by key rows unbounded preceding) bytes \
@@ -45,7 +45,7 @@ impl Tail {
         Ok(Self { end, items: log::read(&items, |_| true).map_err(|error| malformed(LOG, error))? })
     }
 
-    /// Fails unless this continues the log that ended with `seen`.
+    /// Checks that the tail directly follows `seen`, the state that this node last read.
     pub fn check(&self, seen: &State) -> Result<()> {
         if self.end.seq < seen.seq || !self.end.vector.includes(&seen.vector) {
             return Err(StoreError::RolledBack);
@@ -69,7 +69,7 @@ pub(super) async fn read(session: &mut Session, after: Seq) -> Result<Tail, Erro
 pub(super) async fn lock(session: &mut Session, after: Seq) -> Result<Tail, Error> {
     let (read, [after, upto]) = (session.prepare(READ).await?, range(after));
     let (client, range): (_, Params<'_>) = (&session.client, &[&after, &upto]);
-    // Sends both at once.
+    // Pipelined: one round trip.
     let ((), rows) = tokio::try_join!(biased; client.batch_execute(LOCK), client.query(&read, range))?;
     Ok(Tail::decode(rows)?)
 }

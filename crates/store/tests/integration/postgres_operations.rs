@@ -77,7 +77,7 @@ fn older_tables_are_upgraded() {
     let schema = || Postgres::inspect(&url, None).unwrap().schema;
     assert_eq!([schema(), schema()], [Schema::Missing; 2]);
     let id = open(&url).id();
-    // Version 1 has no end while the log is empty, and one item in each row.
+    // Imitate version 1: `ends` starts empty, and each `log` row holds one item.
     execute(&url, "delete from ends");
     let mut written = Vec::new();
     for count in [1, 5] {
