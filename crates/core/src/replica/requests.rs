@@ -25,6 +25,10 @@ const MAX_DIFFERENCE: u64 = 60_000_000;
 const MAX_AGE: u64 = 7 * 86_400 * 1_000_000;
 /// How long the requests of a device wait for items that the device has and this node lacks, in microseconds.
 const MAX_WAIT: u64 = 1_000_000;
+/// The delay after which a client should resend a refused message.
+const RETRY_AFTER: Duration = Duration::from_millis(500);
+/// How long a refused message blocks later messages of its session, in microseconds. The client may never resend it.
+const RESEND_TIMEOUT: u64 = 2_000_000;
 /// Acknowledgements that may wait for other nodes.
 const MAX_REPLICATING: usize = 16_384;
 /// Requests of the server API that may wait for a read of the store.
@@ -68,6 +72,15 @@ impl Replica {
                 if session.requests.len() >= MAX_REQUESTS {
                     let busy = Refused::Busy(Duration::from_millis(200));
                     return turn.push(Effect::Reply(caller, Err(busy)));
+                }
+                if let (Request::Send(out), Some((first, at))) = (&request, session.refused)
+                    && !out.flags.has(Flags::STATUS)
+                {
+                    // The client may have sent this message before it received the refusal.
+                    if out.cid > first && turn.steady.since(at) < RESEND_TIMEOUT {
+                        return turn.push(Effect::Reply(caller, Err(Refused::Busy(RETRY_AFTER))));
+                    }
+                    session.refused = None;
                 }
                 session.requests.push_back((r, request));
                 if session.requests.len() == 1 {
@@ -316,7 +329,7 @@ impl Replica {
             || self.acknowledgements.replicating() > MAX_REPLICATING;
         // Before the node is ready, it may continue an epoch of which its disk has lost items.
         if full || self.refused.is_some() || !self.is_ready() {
-            return self.refuse(turn, caller);
+            return self.refuse(turn, caller, &body);
         }
         match self.writer.accept(body) {
             Some(item) if self.options.fault == Some(super::Fault::AnswerEarly) => {
@@ -331,22 +344,22 @@ impl Replica {
     }
 
     /// Refuses a request, and all messages that wait behind it. Otherwise, they could be accepted before the client repeats this one.
-    fn refuse(&mut self, turn: &mut Turn, caller: Caller) {
-        let mut refuse = |caller| {
-            let busy = Refused::Busy(Duration::from_millis(500));
-            turn.push(Effect::Reply(caller, Err(busy)));
-        };
+    fn refuse(&mut self, turn: &mut Turn, caller: Caller, body: &Body) {
+        let mut refuse = |caller| turn.push(Effect::Reply(caller, Err(Refused::Busy(RETRY_AFTER))));
         refuse(caller);
         if let Caller::Session(id, _) = caller
             && let Some(session) = self.sessions.all.get_mut(&id)
         {
+            let mut first = if let Body::Message(message) = body { Some(message.cid) } else { None };
             session.requests.retain(|(r, request)| {
-                let is_message = matches!(request, Request::Send(_));
-                if is_message {
-                    refuse(Caller::Session(id, *r));
+                let Request::Send(out) = request else { return true };
+                if !out.flags.has(Flags::STATUS) {
+                    first.get_or_insert(out.cid);
                 }
-                !is_message
+                refuse(Caller::Session(id, *r));
+                false
             });
+            session.refused = first.map(|cid| (cid, turn.steady)).or(session.refused);
         }
     }
 

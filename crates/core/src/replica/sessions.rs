@@ -65,6 +65,8 @@ pub(super) struct Session {
     /// Requests that are not answered yet, in order. The first one may wait for a check.
     pub requests: VecDeque<(u64, Request)>,
     pub lookup: Lookup,
+    /// The first message that was refused as busy and has not been resent yet, and the time of the refusal.
+    pub refused: Option<(MessageId, Timestamp)>,
     pub watching: Vec<UserId>,
 }
 
@@ -129,6 +131,7 @@ impl Sessions {
             touched: false,
             requests: VecDeque::new(),
             lookup: Lookup::None,
+            refused: None,
             watching: Vec::new(),
         };
         self.all.insert(open.session, session);

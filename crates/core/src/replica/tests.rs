@@ -1,5 +1,6 @@
 //! Cases that the simulator does not reach.
 
+mod busy;
 mod hostile_peer;
 
 use super::{
