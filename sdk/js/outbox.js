@@ -34,7 +34,7 @@ const MAX_TIMED_OUT = 256;
  * @property {boolean} again a server may have received it with this id
  * @property {boolean} hasNewId the server has refused the time in its first id
  * @property {number} deadline milliseconds; 0: none
- * @property {boolean} delayed it had to wait for a connection, so the page could not limit its rate
+ * @property {boolean} delayed it had to wait for a connection or a busy server, so the page could not limit its rate
  * @property {boolean} early the server has not named its user yet, who can be another one than that of the earlier sends
  *
  * @typedef {object} Request
@@ -63,6 +63,9 @@ export class Outbox {
 
   /** No messages are sent before this time, because the server was busy. */
   pausedUntil = 0;
+
+  /** The current pause follows a `busy` response. */
+  #serverWasBusy = false;
 
   /**
    * @param {string} key
@@ -159,6 +162,8 @@ export class Outbox {
     }
     if (now < this.pausedUntil) return { frames, refused };
     this.pausedUntil = 0;
+    if (this.#serverWasBusy) for (const send of this.#sends.values()) send.delayed = true;
+    this.#serverWasBusy = false;
     if (this.#sendsInFlight < Math.min(MAX_IN_FLIGHT, this.#sends.size)) {
       for (const send of this.#sends.values()) {
         if (this.#sendsInFlight >= MAX_IN_FLIGHT) break;
@@ -212,8 +217,9 @@ export class Outbox {
       return null;
     }
     // Nothing was stored, and the send keeps its place. `rate_limited` is reported to the page, which
-    // can then send more slowly, unless the send had to wait for a connection.
+    // can then send more slowly, unless the send had to wait for a connection or a busy server.
     if (error.code === 'busy' || (error.code === 'rate_limited' && send.delayed)) {
+      this.#serverWasBusy ||= error.code === 'busy';
       send.r = 0;
       this.#sendsInFlight -= 1;
       this.pausedUntil = Math.max(this.pausedUntil, now + (error.retryAfter ?? BUSY_PAUSE));

@@ -88,6 +88,19 @@ describe('sends', () => {
     assert.deepEqual(texts(transmitted(harness.pass(700), 'send')), ['late']);
   });
 
+  test('that have queued up while the server was busy are repeated if they are rate limited', () => {
+    const harness = new SessionHarness();
+    const refuse = (code, effects) =>
+      harness.frames(...transmitted(effects, 'send').map(({ r }) => ({ t: 'err', r, code, retry_after: 700 })));
+    harness.connect();
+    refuse('busy', harness.send('c1'));
+    harness.send('c2');
+    refuse('rate_limited', harness.pass(700));
+    assert.deepEqual(texts(transmitted(harness.pass(700), 'send')), ['c1', 'c2']);
+    refuse('rate_limited', harness.send('c3'));
+    assert.equal(harness.settled('c3').error.code, 'rate_limited');
+  });
+
   test('are rejected if the receiver has blocked the sender', () => {
     const harness = new SessionHarness();
     harness.connect();
