@@ -5,6 +5,7 @@ use crate::{
     metrics::Metrics,
     store::{Appended, Batch, Store, StoreError},
 };
+use bytes::Bytes;
 use parking_lot::Mutex;
 use std::{
     panic::AssertUnwindSafe,
@@ -27,6 +28,7 @@ struct Outcome {
 
 /// The handle of the store thread. Dropping it waits for the batch that is being written.
 pub(super) struct Appender {
+    store: Arc<dyn Store>,
     /// The next batch, until the store begins to write it.
     batch: Arc<Mutex<Option<Batch>>>,
     /// Reports a new batch.
@@ -39,7 +41,7 @@ impl Appender {
     pub fn start(store: Arc<dyn Store>, metrics: Arc<Metrics>) -> std::io::Result<Self> {
         let (start, starts) = mpsc::channel();
         let (batch, outcome) = (Arc::<Mutex<Option<Batch>>>::default(), Arc::new(Outcome::default()));
-        let (next, theirs) = (batch.clone(), outcome.clone());
+        let (next, theirs, handle) = (batch.clone(), outcome.clone(), store.clone());
         let thread = std::thread::Builder::new().name("store".into()).spawn(move || {
             let mut earliest = Instant::now();
             while starts.recv().is_ok() {
@@ -71,7 +73,7 @@ impl Appender {
                 theirs.done.notify_one();
             }
         })?;
-        Ok(Self { batch, start: Some(start), outcome, thread: Some(thread) })
+        Ok(Self { store: handle, batch, start: Some(start), outcome, thread: Some(thread) })
     }
 
     /// Starts to write a batch. The previous one must be finished.
@@ -88,6 +90,11 @@ impl Appender {
         if let Some(batch) = &mut *self.batch.lock() {
             batch.items.extend(items);
         }
+    }
+
+    /// See [`Store::cache`].
+    pub fn cache(&self, commit: Bytes) {
+        self.store.cache(commit);
     }
 
     /// Waits until a batch is finished.

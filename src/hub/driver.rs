@@ -382,6 +382,7 @@ impl Driver {
                 self.appender.append(batch);
             }
             Effect::Extend(items) => self.appender.extend(items),
+            Effect::Cache(commit) => self.appender.cache(commit),
             Effect::Read(query) => self.read(query),
             Effect::Send(to, frame) => self.peers.send(to, &frame),
             Effect::Disconnect(peer, why) => self.peers.close(peer, why),

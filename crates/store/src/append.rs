@@ -199,7 +199,7 @@ impl Embedded {
         let before = self.state.read().clone();
         let tables = Tables::new(self.writer_view(&writer), &writer);
         let Plan { state, items, changes } = self.indexer.plan(&before, batch, &tables)?;
-        let appended = Appended { items, others: 0, state, done: true };
+        let appended = Appended { items, others: 0, state, done: true, commit: None };
         let state = &appended.state;
         if *state == before && changes.is_empty() {
             return Ok(appended);

@@ -9,6 +9,7 @@ use crate::{
     read::{Attribute, Entry, Member, NotResumed},
     store::{Appended, Batch, StoreError},
 };
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
@@ -91,6 +92,8 @@ pub enum Effect {
     Append(Batch),
     /// Add items to the last batch, unless the store has already begun to write it.
     Extend(Vec<Arc<Item>>),
+    /// Pass a commit of another node to [`Store::cache`](crate::store::Store::cache).
+    Cache(Bytes),
     /// Read this on another thread, then report [`Input::Found`].
     Read(Query),
     /// Send a frame to another node. Dropped if there is no link.
@@ -360,7 +363,7 @@ impl From<StoreError> for Refused {
 /// A class of frames between nodes. Frames of one lane arrive in order, and no lane delays another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub enum Lane {
-    /// Requests and acknowledgements of streams, and presence.
+    /// Requests and acknowledgements of streams, presence, and commits to a shared store.
     Control,
     /// New items of the sending node.
     Chat,
@@ -436,6 +439,8 @@ pub enum Frame {
     PresenceLost(NodeId),
     /// The sender no longer needs the receiver's own items, because a node that shares its store has requested them.
     Stop,
+    /// What the sender has written to the store that both nodes share, see [`Appended::commit`]. A `Have` follows on the same lane.
+    Commit(Bytes),
 }
 
 /// The state of a node's disk.
@@ -468,7 +473,8 @@ impl Frame {
             | Self::Presence(_)
             | Self::WantPresence(_)
             | Self::PresenceLost(_)
-            | Self::Stop => Lane::Control,
+            | Self::Stop
+            | Self::Commit(_) => Lane::Control,
             Self::Log { source: Source::Own, .. } => Lane::Chat,
             Self::Log { source: Source::Others, .. } => Lane::Bulk,
             Self::Status(_) | Self::Delivered { .. } | Self::Session { .. } | Self::EnterRoom(..) => {

@@ -71,6 +71,7 @@ fn all() -> Vec<(Frame, &'static str)> {
         (Frame::WantPresence(NodeId(7)), "0807"),
         (Frame::PresenceLost(NodeId(7)), "0907"),
         (Frame::Stop, "0a"),
+        (Frame::Commit(vec![1, 2].into()), "0b020102"),
     ]
 }
 

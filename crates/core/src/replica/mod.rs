@@ -432,12 +432,13 @@ impl Replica {
             Frame::WantPresence(node) => self.online.wanted(turn, from, node, &self.rooms),
             Frame::PresenceLost(node) => self.online.lost(turn.steady, from, node),
             Frame::Stop => self.replication.on_stop(from),
+            Frame::Commit(commit) => turn.push(Effect::Cache(commit)),
         }
     }
 
     fn tick(&mut self, turn: &mut Turn) {
         if self.options.store.is_some() && turn.steady.since(self.writer.read_at) >= READ_EVERY {
-            self.writer.find_others();
+            self.writer.request_read();
         }
         self.acknowledgements.advance(turn, &self.replication);
         self.serve_waiting(turn);

@@ -39,6 +39,8 @@ const MAX_WANTS: u32 = 100;
 const MAX_NODES: usize = 1_024;
 /// How long a node with a complete disk waits for its peers after a start, in microseconds.
 const ALONE_AFTER: u64 = 3_000_000;
+/// Bytes of commits to send to a peer between two of its reports. This limits the queue of a peer that has stopped.
+const COMMIT_WINDOW: usize = 16 << 20;
 
 /// A link to a peer.
 #[derive(Debug, Default)]
@@ -57,6 +59,8 @@ struct Link {
     owes: bool,
     /// Whether the peer uses the same store.
     shares_store: bool,
+    /// Bytes of commits sent to the peer since its last report.
+    commit_bytes: usize,
     /// To which nodes the peer is linked.
     linked: Vec<NodeId>,
     /// Whether this node has requested the peer's own items.
@@ -362,8 +366,9 @@ impl Replication {
         self.known.extend(nodes.into_iter().map(|(node, _)| node).take(room));
         writer.learn(turn, vector.items());
         link.shares_store = self.store.is_some() && store == self.store;
+        link.commit_bytes = 0;
         if link.shares_store && !writer.stored.includes(&vector) {
-            writer.find_others();
+            writer.request_read();
         }
         (link.have, link.complete, link.refuses, link.reported) = (vector, complete, refuses, true);
         for stream in [&mut link.own, &mut link.others] {
@@ -432,7 +437,9 @@ impl Replication {
     pub fn stored(&mut self, turn: &mut Turn, new: &Appended, writer: &mut Writer) {
         let items = &new.items;
         // During catch-up, `new.others` also counts this node's own items.
-        let wrote = items.len() > new.others || items.iter().any(|item| item.id.series.node == writer.node);
+        let wrote = new.commit.is_some()
+            || items.len() > new.others
+            || items.iter().any(|item| item.id.series.node == writer.node);
         for (peer, link) in &mut self.links {
             // The author of a fact waits until all nodes have it.
             let is_sent = |item: &Arc<Item>| {
@@ -440,8 +447,21 @@ impl Replication {
                 series.node == *peer && (link.requested_own || series.facts) || link.asked.contains(&series)
             };
             link.owes |= wrote && link.shares_store || items.iter().any(is_sent);
+            if let Some(commit) = &new.commit
+                && link.shares_store
+                && link.commit_bytes < COMMIT_WINDOW
+            {
+                link.commit_bytes += commit.len();
+                turn.send(*peer, Frame::Commit(commit.clone()));
+            }
         }
         let sharing = || self.links.values().filter(|link| link.shares_store);
+        if sharing().all(|link| writer.stored.includes(&link.have)) {
+            writer.cancel_read();
+        } else if !items.is_empty() {
+            // Only after progress. Otherwise, a peer that reports items that do not exist would cause endless reads.
+            writer.request_read();
+        }
         let others = new.items[..new.others].iter().map(|item| item.id.series);
         let delivered = others.filter(|series| sharing().any(|link| link.linked.contains(&series.node)));
         self.withdraw(turn, &delivered.collect::<Vec<_>>(), writer);

@@ -2,6 +2,7 @@
 
 mod busy;
 mod hostile_peer;
+mod shared_store;
 
 use super::{
     Answer, Caller, Effect, Frame, Have, Input, Kick, Open, Options, Outgoing, Presence, Problem, Query,

@@ -62,7 +62,7 @@ pub(super) struct Writer {
     skipped: Vector,
     /// The store refuses writes at the moment.
     pub refused: bool,
-    /// See [`Self::find_others`].
+    /// See [`Self::request_read`].
     is_behind: bool,
     /// When the store last returned what is new.
     pub read_at: Timestamp,
@@ -355,8 +355,13 @@ impl Writer {
     }
 
     /// Other nodes may have written to the store that this one shares with them. Reads it with the next batch.
-    pub fn find_others(&mut self) {
+    pub fn request_read(&mut self) {
         self.is_behind = self.fault != Some(Fault::IgnoreOthers);
+    }
+
+    /// Undoes [`Self::request_read`], because the last batch has returned the items.
+    pub const fn cancel_read(&mut self) {
+        self.is_behind = false;
     }
 
     /// Whether the store has what a complete node had.

@@ -136,6 +136,7 @@ impl Node {
                     }
                 }
             }
+            Effect::Cache(commit) => self.store.cache(commit),
             Effect::Read(query) => self.reads.push(query),
             Effect::Send(to, frame) => sent.push((to, frame)),
             Effect::Disconnect(_, why) => self.halted = Some(why),

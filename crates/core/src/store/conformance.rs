@@ -289,7 +289,7 @@ pub fn nodes_that_share_a_store_read_the_same_log(provider: &mut impl Provider) 
     assert_eq!((read.others, &read.items[..], &read.state), (1, &second[1..], &written.state));
     assert_eq!(store.append(&Batch::default()).unwrap().items, []);
 
-    // A node that is far behind reads one page at a time, and writes only after it has read everything.
+    // A node that is far behind reads one page at a time.
     let count = 2 * super::MAX_NEW + 1;
     let many: Vec<_> = (0..count).map(|ms| east.message("ann", Kind::Private, "bo", ms, "x")).collect();
     store.append(&batch(&many)).unwrap();

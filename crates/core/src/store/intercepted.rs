@@ -30,6 +30,10 @@ macro_rules! intercept {
                 (self.before)(stringify!($name))?;
                 self.store.$name($($argument),*)
             })*
+
+            fn cache(&self, commit: bytes::Bytes) {
+                self.store.cache(commit);
+            }
         }
     };
 }

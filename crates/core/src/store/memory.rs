@@ -8,6 +8,7 @@ use crate::{
     log::{Body, Changes, Fact, FactKey, Item, RecallKey},
     model::{ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
 };
+use bytes::Bytes;
 use std::{
     collections::{BTreeMap, BTreeSet},
     ops::{Bound, RangeInclusive},
@@ -35,6 +36,8 @@ pub struct MemoryStore {
     tables: Arc<RwLock<Tables>>,
     /// The end of the log that the last call has returned.
     seen: RwLock<State>,
+    /// The end of the last commit that was passed to [`Store::cache`]. The items themselves are already in memory.
+    cached: RwLock<Seq>,
 }
 
 impl Clone for MemoryStore {
@@ -44,6 +47,7 @@ impl Clone for MemoryStore {
             indexer: self.indexer,
             seen: RwLock::new(tables.state.clone()),
             tables: Arc::new(RwLock::new(tables)),
+            cached: RwLock::default(),
         }
     }
 }
@@ -59,7 +63,12 @@ impl MemoryStore {
     #[must_use]
     pub fn share(&self) -> Self {
         let state = self.read().state.clone();
-        Self { indexer: self.indexer, tables: self.tables.clone(), seen: RwLock::new(state) }
+        Self {
+            indexer: self.indexer,
+            tables: self.tables.clone(),
+            seen: RwLock::new(state),
+            cached: RwLock::default(),
+        }
     }
 
     fn read(&self) -> RwLockReadGuard<'_, Tables> {
@@ -145,8 +154,10 @@ impl Store for MemoryStore {
         let mut tables = self.write();
         let mut seen = self.seen.write().unwrap_or_else(PoisonError::into_inner);
         let mut new = Appended::default();
+        let cached = *self.cached.read().unwrap_or_else(PoisonError::into_inner);
+        let end = if cached > seen.seq && seen.contains(batch) { cached } else { tables.state.seq };
         if seen.seq < tables.state.seq {
-            let upto = tables.state.seq.min(seen.seq + MAX_NEW);
+            let upto = tables.state.seq.min(end).min(seen.seq + MAX_NEW);
             new.items = tables.log.range(seen.seq + 1..=upto).map(|(_, item)| item.clone()).collect();
             new.others = new.items.len();
             if (new.others as u64) < upto - seen.seq {
@@ -157,13 +168,20 @@ impl Store for MemoryStore {
         let plan = self.indexer.plan(&tables.state, batch, &*tables)?;
         plan.changes.into_iter().for_each(|change| tables.apply(change));
         tables.state = plan.state;
+        new.commit = (!plan.items.is_empty()).then(|| tables.state.seq.to_be_bytes().to_vec().into());
         if is_behind {
             new.items.iter().for_each(|item| seen.push(item, batch.at));
-            return Ok(Appended { state: seen.clone(), ..new });
+            return Ok(Appended { state: seen.clone(), done: seen.seq == end, ..new });
         }
         *seen = tables.state.clone();
         new.items.extend(plan.items);
         Ok(Appended { state: seen.clone(), done: true, ..new })
+    }
+
+    fn cache(&self, commit: Bytes) {
+        if let Ok(end) = commit[..].try_into() {
+            *self.cached.write().unwrap_or_else(PoisonError::into_inner) = Seq::from_be_bytes(end);
+        }
     }
 
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {

@@ -35,6 +35,7 @@ use crate::{
         Clock, Conversation, ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey,
     },
 };
+use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, ops::RangeInclusive, path::PathBuf, sync::Arc};
 
@@ -65,8 +66,10 @@ pub struct Appended {
     pub others: usize,
     /// The end of the log after these items.
     pub state: State,
-    /// Whether the batch is stored and all new items have been returned. If not, repeat the call with the same batch.
+    /// Whether the batch is stored and the log has been returned at least up to it. If not, repeat the call with the same batch.
     pub done: bool,
+    /// A copy of what this call has written to a shared store. Other nodes pass it to [`Store::cache`].
+    pub commit: Option<Bytes>,
 }
 
 /// The end of the log.
@@ -89,6 +92,14 @@ pub struct State {
 }
 
 impl State {
+    /// Whether the log contains everything in a batch.
+    #[must_use]
+    pub fn contains(&self, batch: &Batch) -> bool {
+        batch.items.iter().all(|item| self.vector.covers(item.id))
+            && self.vector.includes(&batch.skipped)
+            && (self.complete || !batch.complete)
+    }
+
     /// Extends the log by one item at the time `now`.
     pub fn push(&mut self, item: &Item, now: Timestamp) {
         self.seq += 1;
@@ -279,6 +290,11 @@ pub trait Store: Send + Sync + 'static {
     /// call at a time.
     fn append(&self, batch: &Batch) -> Result<Appended>;
 
+    /// Caches the [`Appended::commit`] of another node, which saves a read of the shared store. Does not block. Invalid data is ignored.
+    ///
+    /// If the next [`append`](Self::append) has nothing to write, it may return only the cached items, even if the log has newer ones.
+    fn cache(&self, _commit: Bytes) {}
+
     /// Items after `after` up to `upto`, oldest first, without deleted ones. Ends after `limit` items, or after the item that
     /// makes the total size exceed `bytes`.
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>>;
@@ -329,7 +345,7 @@ pub trait Store: Send + Sync + 'static {
     fn trim(&self, before: Timestamp, limit: usize) -> Result<bool>;
 }
 
-/// Maximum number of items of other nodes that one call of [`Store::append`] returns.
+/// Maximum number of items of other nodes that one call of [`Store::append`] reads from a shared store.
 pub const MAX_NEW: u64 = crate::small_in_tests(4_096, 8) as u64;
 
 /// Maximum number of conversations in a user's list. Those with the oldest messages are dropped; their history remains.

@@ -2,31 +2,38 @@
 
 use super::{
     Postgres,
+    commits::Key,
     error::malformed,
     rows::Rows,
     session::{Error, Purpose, Session},
-    tail::{self, Tail},
+    tail::{self, Locked},
 };
 use crate::codec::{self, FACTS, HISTORY};
 use hongyan_core::{
     log::{Body, Fact, FactKey, GroupKey, Item, ItemId, RecallKey},
-    model::{ConversationId, MessageId},
+    model::{ConversationId, MessageId, Timestamp},
     store::{Appended, Batch, Lookup, Plan, Result, Row, Seq, State, StoreError},
 };
 use std::{
     cell::RefCell,
     collections::{HashMap, HashSet},
     sync::Arc,
-    time::Instant,
+    time::{Duration, Instant},
 };
+
+/// A node queries the database at least this often, even if its cache has all new items. Otherwise, it would not notice an outage.
+const QUERY_EVERY: Duration = Duration::from_millis(500);
+/// An append takes no further commits from the cache once it has this many items.
+const MAX_CACHED: usize = 16_384;
 
 /// The write connection and this node's read progress.
 pub(super) struct Writer {
     session: Option<Session>,
     /// The last item that this node has read.
     last: Option<ItemId>,
-    /// The greatest id of a recalled message that this node has read.
-    newest_recall: MessageId,
+    key: Key,
+    /// When the database last returned the end of the log.
+    queried: Instant,
     /// The last read has not reached the end of the log. The node reads the rest before it locks the log again.
     is_behind: bool,
 }
@@ -34,28 +41,13 @@ pub(super) struct Writer {
 impl Writer {
     /// Creates a writer and returns the current state of the log. Waits for any commit in progress.
     pub async fn start(mut session: Session) -> Result<(Self, State), Error> {
-        let end = tail::lock(&mut session, Seq::MAX).await?.end;
+        let end = tail::lock(&mut session).await?.end;
         let last = tail::item_at(&mut session, end.seq).await?.map(|item| item.id);
-        let recall = session.query("select key from recalls order by key desc limit 1", &[]).await?;
         // This write changes nothing, but it returns only after the standby has all earlier commits.
         Rows::default().commit(&mut session, end.seq, &end).await?;
-        let recall = recall.first().and_then(|row| row.get::<_, &[u8]>(0).first_chunk().copied());
-        let newest_recall = MessageId(recall.map_or(0, u128::from_be_bytes));
-        Ok((Self { session: Some(session), last, newest_recall, is_behind: false }, end))
+        let key = Key::read(&session).await?;
+        Ok((Self { session: Some(session), last, key, queried: Instant::now(), is_behind: false }, end))
     }
-}
-
-/// The greatest id of a message that these items recall.
-fn newest_recall(items: &[Arc<Item>]) -> MessageId {
-    let recalls = items.iter().filter(|item| matches!(item.body, Body::Recall(_)));
-    recalls.map(|item| item.concerned().message).max().unwrap_or(MessageId(0))
-}
-
-/// Whether a log that ends with `end` contains everything in a batch.
-fn contains(end: &State, batch: &Batch) -> bool {
-    batch.items.iter().all(|item| end.vector.covers(item.id))
-        && end.vector.includes(&batch.skipped)
-        && (end.complete || !batch.complete)
 }
 
 /// Index lookups for one batch. Most are prefetched. Messages that the batch recalls are fetched on demand.
@@ -116,28 +108,29 @@ impl Postgres {
         let mut writer = self.writer.lock();
         let mut session = match writer.session.take().filter(|session| !session.client.is_closed()) {
             Some(session) => session,
-            None => self.run(self.reconnect(writer.last))?,
+            None => self.run(self.reconnect(&mut writer))?,
         };
         let result = call(&mut writer, &mut session)?;
         writer.session = Some(session);
         Ok(result)
     }
 
-    /// Reconnects and locks the log. Fails if `last`, the last item read, has been replaced by another item.
+    /// Reconnects and locks the log. Fails if the last item read has been replaced by another item.
     ///
     /// The next append commits this transaction, and so waits for the standby.
-    async fn reconnect(&self, last: Option<ItemId>) -> Result<Session, Error> {
+    async fn reconnect(&self, writer: &mut Writer) -> Result<Session, Error> {
         let mut session = self.connector.connect(Purpose::Append).await?;
         let seq = self.state.read().seq;
-        // Lock first, so that the check below and `Tail::check` see the same log.
-        let tail = tail::lock(&mut session, seq).await?;
+        // Lock first, so that the check below and `tail::check` see the same log.
+        let locked = tail::lock(&mut session).await?;
         if tail::item_at(&mut session, seq)
             .await?
-            .is_some_and(|item| last.is_some_and(|last| item.id != last))
+            .is_some_and(|item| writer.last.is_some_and(|last| item.id != last))
         {
             return Err(StoreError::RolledBack.into());
         }
-        session.locked = Some(tail);
+        writer.key = Key::read(&session).await?;
+        session.locked = Some(locked);
         Ok(session)
     }
 
@@ -145,8 +138,7 @@ impl Postgres {
         self.check_size()?;
         self.with_session(|writer, session| {
             if !writer.is_behind && session.locked.is_none() {
-                let seq = self.state.read().seq;
-                session.locked = Some(self.run(tail::lock(session, seq))?);
+                session.locked = Some(self.run(tail::lock(session))?);
             }
             Ok(())
         })
@@ -160,53 +152,79 @@ impl Postgres {
         if !batch.items.is_empty() {
             self.check_size()?;
         }
-        let mut seen = self.state.read().clone();
-        let writes = session.locked.is_some() || !(writer.is_behind || contains(&seen, batch));
-        let tail = match session.locked.take() {
-            Some(tail) => tail,
-            None if writes => self.run(tail::lock(session, seen.seq))?,
-            None => self.run(tail::read(session, seen.seq))?,
+        let mut new = Appended { state: self.state.read().clone(), ..Appended::default() };
+        let locked = match session.locked.take() {
+            None if writer.is_behind || new.state.contains(batch) => None,
+            None => Some(self.run(tail::lock(session))?),
+            locked => locked,
         };
-        tail.check(&seen)?;
-        let Tail { mut end, items } = tail;
-        let mut items: Vec<_> = items.into_iter().map(|(_, item)| item).collect();
-        let others = items.len();
-        let is_behind = seen.seq + (others as u64) < end.seq;
-
-        // Write even if unread items remain. Otherwise, busy nodes could starve this one.
-        let mut written = Vec::new();
-        if writes {
-            let recall = if is_behind {
-                MessageId(u128::MAX)
-            } else {
-                writer.newest_recall.max(newest_recall(&items))
-            };
-            (end, written) = self.write(session, &end, batch, recall)?;
-        }
-        if is_behind {
-            items.iter().for_each(|item| seen.push(item, batch.at));
-            seen.trimmed = end.trimmed;
+        if let Some(locked) = locked {
+            tail::check(&new.state, &locked.end)?;
+            writer.queried = Instant::now();
+            // Write before reading, so that other nodes get the lock sooner.
+            let (end, written) = self.write(session, &locked, batch)?;
+            new.commit = writer.key.encode(&written, &end);
+            let before = locked.end.seq;
+            self.read_cache(writer, &mut new, before);
+            if new.state.seq < before {
+                self.read_log(session, &mut new, before, batch.at)?;
+            }
+            new.others = new.items.len();
+            new.done = new.state.seq == before;
+            writer.is_behind = !new.done;
+            if new.done {
+                new.items.extend(written);
+                new.state = end;
+            }
         } else {
-            items.append(&mut written);
-            seen = end;
+            self.read_cache(writer, &mut new, Seq::MAX);
+            if new.items.is_empty() || writer.is_behind || writer.queried.elapsed() >= QUERY_EVERY {
+                writer.is_behind = !self.read_log(session, &mut new, Seq::MAX, batch.at)?;
+                writer.queried = Instant::now();
+            }
+            new.others = new.items.len();
+            new.done = !writer.is_behind && new.state.contains(batch);
         }
-        writer.is_behind = is_behind;
-        writer.last = items.last().map(|item| item.id).or(writer.last);
-        writer.newest_recall = writer.newest_recall.max(newest_recall(&items));
-        *self.state.write() = seen.clone();
-        let done = !is_behind && (writes || contains(&seen, batch));
-        Ok(Appended { items, others, state: seen, done })
+        writer.last = new.items.last().map(|item| item.id).or(writer.last);
+        let mut state = self.state.write();
+        // A cached commit can be older than the last deletion.
+        new.state.trimmed = new.state.trimmed.max(state.trimmed);
+        *state = new.state.clone();
+        Ok(new)
+    }
+
+    /// Adds cached commits to `new`, up to the position `upto` or the first gap.
+    fn read_cache(&self, writer: &Writer, new: &mut Appended, upto: Seq) {
+        while new.state.seq < upto && new.items.len() < MAX_CACHED {
+            let copy = self.cache.lock().take(new.state.seq);
+            let Some((items, end)) = copy.and_then(|copy| writer.key.decode(&copy)) else { return };
+            new.items.extend(items);
+            new.state = end;
+        }
+    }
+
+    /// Adds a page of the log to `new`, up to the position `upto`. Returns whether it has reached the end of the log.
+    fn read_log(&self, session: &mut Session, new: &mut Appended, upto: Seq, now: Timestamp) -> Result<bool> {
+        let (items, end) = self.run(tail::read(session, &new.state, upto))?;
+        items.iter().for_each(|item| new.state.push(item, now));
+        new.items.extend(items);
+        new.state.trimmed = end.trimmed;
+        let is_at_end = new.state.seq == end.seq;
+        if is_at_end {
+            new.state = end;
+        }
+        Ok(is_at_end)
     }
 
     /// Writes a batch to the locked log, and commits. Returns the new end of the log and the items that were new.
     fn write(
         &self,
         session: &mut Session,
-        end: &State,
+        locked: &Locked,
         batch: &Batch,
-        newest_recall: MessageId,
     ) -> Result<(State, Vec<Arc<Item>>)> {
-        let tables = self.run(self.look_up(session, batch, newest_recall))?;
+        let end = &locked.end;
+        let tables = self.run(self.look_up(session, batch, locked.newest_recall))?;
         let Plan { state, items, changes } = self.indexer.plan(end, batch, &tables)?;
         let (mut rows, mut buffers) = (Rows::default(), Default::default());
         for change in &changes {

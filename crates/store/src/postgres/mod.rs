@@ -3,8 +3,8 @@
 //! Each keyspace of the embedded store is a table here, with the same keys and values, see `codec`. Only the rows of `log` are different: they
 //! can contain several items, including facts. The table `ends` stores the current [`State`] of the log.
 //!
-//! **Appending:** a transaction locks the log, reads new items of other nodes, and writes a batch. All nodes therefore read the same log, and
-//! its positions have no gaps.
+//! **Appending:** a transaction locks the log and writes a batch. All nodes therefore read the same log, and its positions have no gaps.
+//! The node then reads what other nodes have written before the batch: from a cache (see `commits`), or else from the database.
 //!
 //! **If a connection breaks during a commit,** the node sends the batch again. Items that are in the log are not stored twice.
 //!
@@ -13,6 +13,7 @@
 //! items that this node has read, appending fails with `StoreError::RolledBack`.
 
 mod append;
+mod commits;
 mod error;
 mod log;
 mod read;
@@ -57,6 +58,7 @@ pub struct Postgres {
     writer: Mutex<Writer>,
     /// The end of the log that this node has read.
     state: RwLock<State>,
+    cache: Mutex<commits::Cache>,
     readers: session::Pool,
     /// The connection that deletes old items. It is closed when none are left.
     trimmer: Mutex<Option<Session>>,
@@ -102,6 +104,7 @@ impl Postgres {
             id,
             writer: Mutex::new(writer),
             state: RwLock::new(state),
+            cache: Mutex::default(),
             readers,
             trimmer: Mutex::default(),
             max_size: AtomicU64::new(0),

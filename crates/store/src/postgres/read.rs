@@ -9,6 +9,7 @@ use super::{
 use crate::codec::{
     self, CHECKPOINTS, Decoded, FACTS, GROUPS, HISTORY, INBOX, KEYSPACES, LOG, MEMBERS, SUMMARIES,
 };
+use bytes::Bytes;
 use hongyan_core::{
     log::{Changes, Fact, FactKey, Item},
     model::{ConversationId, MessageId, Timestamp, UserId, UserKey},
@@ -124,6 +125,10 @@ impl Store for Postgres {
 
     fn append(&self, batch: &Batch) -> Result<Appended> {
         self.append_batch(batch)
+    }
+
+    fn cache(&self, commit: Bytes) {
+        self.cache.lock().insert(commit);
     }
 
     fn trim(&self, before: Timestamp, limit: usize) -> Result<bool> {

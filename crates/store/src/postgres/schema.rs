@@ -113,11 +113,18 @@ pub(super) async fn create(session: &Session) -> Result<u64, Error> {
         let set = "insert into meta values ('version', $1) on conflict (key) do update set value = $1";
         client.execute(set, &[&(UPGRADES.len() as i64)]).await?;
     }
-    client
-        .batch_execute(
-            "insert into meta values ('id', (random() * 9e18)::bigint) on conflict do nothing; commit",
-        )
-        .await?;
+    // The secrets are part of `commits::Key`.
+    let insert =
+        "insert into meta values ('id', $1), ('secret1', $2), ('secret2', $3) on conflict do nothing";
+    client.execute(insert, &[&random()?, &random()?, &random()?]).await?;
+    client.batch_execute("commit").await?;
     let id = client.query_one("select value from meta where key = 'id'", &[]).await?;
     Ok(id.get::<_, i64>(0) as u64)
+}
+
+fn random() -> Result<i64, StoreError> {
+    let mut bytes = [0; 8];
+    aws_lc_rs::rand::fill(&mut bytes)
+        .map_err(|_| StoreError::Failed("cannot generate random numbers".into()))?;
+    Ok(i64::from_be_bytes(bytes))
 }

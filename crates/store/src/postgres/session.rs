@@ -1,6 +1,6 @@
 //! Connections to the database.
 
-use super::tail::Tail;
+use super::tail::Locked;
 use hongyan_core::store::StoreError;
 use parking_lot::{Condvar, Mutex};
 use rustls::{ClientConfig, RootCertStore, pki_types::CertificateDer};
@@ -133,8 +133,8 @@ fn certificates(ca: Option<&Path>) -> Result<Vec<CertificateDer<'static>>, Store
 pub(super) struct Session {
     pub client: Client,
     statements: HashMap<String, Statement>,
-    /// The tail of the log, while this connection holds the lock.
-    pub locked: Option<Tail>,
+    /// Set while this connection holds the lock.
+    pub locked: Option<Locked>,
 }
 
 impl Session {

@@ -3,18 +3,21 @@
 use super::{
     error::malformed,
     log,
-    session::{Error, Params, Session},
+    session::{Error, Session},
 };
 use crate::codec::LOG;
 use hongyan_core::{
     log::Item,
-    store::{MAX_NEW, Result, Seq, State, StoreError, Stored},
+    model::MessageId,
+    store::{MAX_NEW, Result, Seq, State, StoreError},
 };
 use std::sync::Arc;
 use tokio_postgres::Row;
 
 /// A lock on a table takes less time than one on a row. It does not block `pg_dump`.
 const LOCK: &str = "begin; lock table meta in exclusive mode";
+/// Returns the state of the log and the greatest key in `recalls`.
+const HEAD: &str = "select (select key from recalls order by key desc limit 1), value from ends order by ends.key desc limit 1";
 /// Returns the state of the log (with a null key), and up to 16 MiB of log rows between two positions.
 const READ: &str = "(select null::bytea, value from ends order by key desc limit 1) union all \
     (select key, value from (\
@@ -22,56 +25,62 @@ const READ: &str = "(select null::bytea, value from ends order by key desc limit
         from log where key > $1 and key <= $2) page \
     where bytes <= 16777216 order by key)";
 
-/// The part of the log that this node has not read yet.
+/// The log while this node holds the lock.
 #[derive(Debug)]
-pub(super) struct Tail {
+pub(super) struct Locked {
     /// The end of the log.
     pub end: State,
-    /// The first items, at most [`MAX_NEW`].
-    pub items: Vec<Stored>,
+    /// The greatest id of a recalled message.
+    pub newest_recall: MessageId,
 }
 
-impl Tail {
-    fn decode(rows: Vec<Row>) -> Result<Self> {
-        let (end, items): (Vec<_>, Vec<_>) =
-            rows.into_iter().partition(|row| row.get::<_, Option<&[u8]>>(0).is_none());
-        let end = match end.first().map(|row| row.get::<_, &[u8]>(1)) {
-            None => return Err(StoreError::Failed("the table ends is empty. Restore all tables".into())),
-            // Nothing has been written yet.
-            Some([]) => State::default(),
-            Some(bytes) => postcard::from_bytes(bytes)
-                .map_err(|error| StoreError::Failed(format!("the table ends cannot be decoded: {error}")))?,
-        };
-        Ok(Self { end, items: log::read(&items, |_| true).map_err(|error| malformed(LOG, error))? })
-    }
-
-    /// Checks that the tail directly follows `seen`, the state that this node last read.
-    pub fn check(&self, seen: &State) -> Result<()> {
-        if self.end.seq < seen.seq || !self.end.vector.includes(&seen.vector) {
-            return Err(StoreError::RolledBack);
-        }
-        let upto = self.items.last().map_or(self.end.seq, |(seq, _)| *seq);
-        if upto == seen.seq + self.items.len() as u64 { Ok(()) } else { Err(StoreError::TooOld) }
-    }
-}
-
-fn range(after: Seq) -> [Vec<u8>; 2] {
-    [after, after.saturating_add(MAX_NEW)].map(|seq| seq.to_be_bytes().to_vec())
-}
-
-/// Reads the log after a position.
-pub(super) async fn read(session: &mut Session, after: Seq) -> Result<Tail, Error> {
-    let [after, upto] = range(after);
-    Ok(Tail::decode(session.query(READ, &[&after, &upto]).await?)?)
-}
-
-/// Begins a transaction, waits until no other node writes, and reads the log after a position.
-pub(super) async fn lock(session: &mut Session, after: Seq) -> Result<Tail, Error> {
-    let (read, [after, upto]) = (session.prepare(READ).await?, range(after));
-    let (client, range): (_, Params<'_>) = (&session.client, &[&after, &upto]);
+/// Begins a transaction, and waits until no other node writes.
+pub(super) async fn lock(session: &mut Session) -> Result<Locked, Error> {
+    let (head, client) = (session.prepare(HEAD).await?, &session.client);
     // Pipelined: one round trip.
-    let ((), rows) = tokio::try_join!(biased; client.batch_execute(LOCK), client.query(&read, range))?;
-    Ok(Tail::decode(rows)?)
+    let ((), rows) = tokio::try_join!(biased; client.batch_execute(LOCK), client.query(&head, &[]))?;
+    let recall = rows.first().and_then(|row| row.get::<_, Option<&[u8]>>(0)?.first_chunk().copied());
+    Ok(Locked { end: decode_end(&rows)?, newest_recall: MessageId(recall.map_or(0, u128::from_be_bytes)) })
+}
+
+fn decode_end(rows: &[Row]) -> Result<State> {
+    match rows.first().map(|row| row.get::<_, &[u8]>(1)) {
+        None => Err(StoreError::Failed("the table ends is empty. Restore all tables".into())),
+        // Nothing has been written yet.
+        Some([]) => Ok(State::default()),
+        Some(bytes) => postcard::from_bytes(bytes)
+            .map_err(|error| StoreError::Failed(format!("the table ends cannot be decoded: {error}"))),
+    }
+}
+
+/// Checks that a node that has read the log up to `seen` can continue up to `end`.
+pub(super) fn check(seen: &State, end: &State) -> Result<()> {
+    if end.seq < seen.seq || !end.vector.includes(&seen.vector) {
+        Err(StoreError::RolledBack)
+    } else if end.trimmed > seen.seq {
+        Err(StoreError::TooOld)
+    } else {
+        Ok(())
+    }
+}
+
+/// Reads at most [`MAX_NEW`] items after `seen`, up to the position `upto`. Also returns the end of the log.
+pub(super) async fn read(
+    session: &mut Session,
+    seen: &State,
+    upto: Seq,
+) -> Result<(Vec<Arc<Item>>, State), Error> {
+    let [after, upto] = [seen.seq, upto.min(seen.seq + MAX_NEW)].map(|seq| seq.to_be_bytes().to_vec());
+    let rows = session.query(READ, &[&after, &upto]).await?;
+    let (end, items): (Vec<_>, Vec<_>) =
+        rows.into_iter().partition(|row| row.get::<_, Option<&[u8]>>(0).is_none());
+    let end = decode_end(&end)?;
+    check(seen, &end)?;
+    let items = log::read(&items, |_| true).map_err(|error| malformed(LOG, error))?;
+    if items.last().map_or(end.seq, |(seq, _)| *seq) != seen.seq + items.len() as u64 {
+        return Err(StoreError::Failed("rows of the table log are missing. Restore all tables".into()).into());
+    }
+    Ok((items.into_iter().map(|(_, item)| item).collect(), end))
 }
 
 /// The item at a position, unless it was deleted.

@@ -5,7 +5,7 @@ use crate::codec::{self, CHECKPOINTS};
 use hongyan_core::{
     log::Body,
     model::Timestamp,
-    store::{Result, Seq, State, Store as _},
+    store::{Result, State, Store as _},
 };
 
 /// Maximum size of the items that one call reads, in bytes.
@@ -18,7 +18,7 @@ impl Postgres {
         let kept = self.trimmer.lock().take().filter(|session| !session.client.is_closed());
         let mut session = kept.map_or_else(|| self.run(self.connector.connect(Purpose::Append)), Ok)?;
         // Others wait while this reads. Readers use other connections, which see the same, because nobody can write.
-        let end = self.run(tail::lock(&mut session, Seq::MAX))?.end;
+        let end = self.run(tail::lock(&mut session))?.end;
         let after = end.trimmed + 1;
         let mut checkpoints = self.range(
             CHECKPOINTS,

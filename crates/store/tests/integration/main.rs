@@ -5,6 +5,7 @@ mod conformance;
 mod damage;
 mod kill;
 mod postgres;
+mod postgres_cache;
 mod postgres_operations;
 mod postgres_server;
 mod readers;

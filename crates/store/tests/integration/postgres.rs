@@ -309,7 +309,8 @@ fn a_node_that_stops_while_it_receives_items_does_not_block_others() {
     let [stopped, other] =
         [url, server.url()].map(|url| Postgres::open(&url, None, Indexer::default()).unwrap());
     write_18_megabytes(&other);
-    thread::spawn(move || stopped.begin());
+    let items = vec![Author::new(2).message("bo", Kind::Private, "ann", 1_000, "hi")];
+    thread::spawn(move || stopped.append(&Batch { items, ..Batch::default() }));
     let _open = proxy.join().unwrap();
     other.begin().unwrap();
 }

@@ -11,11 +11,11 @@ use hongyan_core::{
 use hongyan_store::{Postgres, Schema};
 use std::{net::TcpListener, thread, time::Duration};
 
-fn open(url: &str) -> Postgres {
+pub fn open(url: &str) -> Postgres {
     Postgres::open(url, None, Indexer::default()).unwrap()
 }
 
-fn batch(author: &mut Author, count: u64) -> Batch {
+pub fn batch(author: &mut Author, count: u64) -> Batch {
     let items = (0..count).map(|ms| author.message("ann", Kind::Private, "bo", ms, "hi")).collect();
     Batch { items, ..Batch::default() }
 }
@@ -63,7 +63,7 @@ fn errors_say_what_to_do() {
 }
 
 #[test]
-fn opening_fails_if_the_server_does_not_respond() {
+pub fn opening_fails_if_the_server_does_not_respond() {
     let silent = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("postgres://hongyan@{}/postgres", silent.local_addr().unwrap());
     let error = Postgres::open(&url, None, Indexer::default()).err().unwrap().to_string();

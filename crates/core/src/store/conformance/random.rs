@@ -4,7 +4,7 @@ use super::{ALL, Author, Provider, every, user};
 use crate::{
     log::{FactKey, FactValue, Item},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, Timestamp, UserId},
-    store::{Batch, MemoryStore, Store, Summary},
+    store::{Appended, Batch, MemoryStore, Store, Summary},
 };
 use std::sync::Arc;
 
@@ -66,7 +66,9 @@ pub fn same_as_memory(provider: &mut impl Provider) {
             .map(|i| item(&mut random, &mut authors[step as usize % 2], now + i, &mut messages))
             .collect();
         let batch = Batch { at: Timestamp::from_millis(now), items, ..Batch::default() };
-        assert_eq!(store.append(&batch).unwrap(), memory.append(&batch).unwrap());
+        // Each store has its own encoding of `commit`.
+        let append = |store: &dyn Store| Appended { commit: None, ..store.append(&batch).unwrap() };
+        assert_eq!(append(&store), append(&memory));
         if step % 20 == 0 {
             store = provider.reopen(store);
         }

@@ -1,0 +1,82 @@
+//! Nodes that share a store send each other their commits.
+
+use super::*;
+use crate::store::Appended;
+
+/// A node, and the handle that its peer `WEST` has of the same store.
+fn region() -> (Node, MemoryStore) {
+    let store = MemoryStore::new(Indexer::default());
+    let west = store.share();
+    let mut east = Node::start(store, Options { store: Some(7), ..Options::alone(NodeId(1)) });
+    east.feed(Input::LinkUp(WEST));
+    east.feed(report(Vector::new()));
+    (east, west)
+}
+
+fn report(vector: Vector) -> Input {
+    Input::Frame(WEST, Frame::Have(Have { vector, complete: true, store: Some(7), ..Have::default() }))
+}
+
+fn write(store: &MemoryStore, node: u32) -> Appended {
+    let items = vec![Author::new(node).message("cy", Kind::Private, "bo", 1_000, "hi")];
+    store.append(&Batch { items, ..Batch::default() }).unwrap()
+}
+
+fn receivers_of_commits(node: &mut Node) -> Vec<NodeId> {
+    let receiver = |effect| if let Effect::Send(to, Frame::Commit(_)) = effect { Some(to) } else { None };
+    node.effects.drain(..).filter_map(receiver).collect()
+}
+
+/// Whether an input makes the node call the store. The call stays in progress.
+fn appends(node: &mut Node, input: Input) -> bool {
+    let mut turn = Turn::new(node.now);
+    node.replica.handle(&mut turn, input);
+    node.replica.finish(&mut turn);
+    turn.effects.iter().any(|effect| matches!(effect, Effect::Append(_)))
+}
+
+#[test]
+fn commits_are_sent_only_to_nodes_with_the_same_store() {
+    let (mut east, _) = region();
+    east.feed(Input::LinkUp(NodeId(3)));
+    east.feed(Input::Frame(NodeId(3), Frame::Have(Have { store: Some(8), ..Have::default() })));
+    east.write();
+    assert_eq!(receivers_of_commits(&mut east), [WEST]);
+}
+
+#[test]
+fn a_peer_that_has_stopped_is_sent_a_limited_amount() {
+    let (mut east, _) = region();
+    let megabyte = Appended { commit: Some(vec![0; 1 << 20].into()), done: true, ..Appended::default() };
+    for _ in 0..2 {
+        (0..20).for_each(|_| east.feed(Input::Appended(megabyte.clone())));
+        assert_eq!(receivers_of_commits(&mut east).len(), 16);
+        east.feed(report(Vector::new()));
+    }
+}
+
+#[test]
+fn reported_items_that_are_not_cached_are_read_at_once() {
+    let (mut east, west) = region();
+    east.store.cache(write(&west, 2).commit.unwrap());
+    east.feed(report(write(&west, 3).state.vector));
+    assert_eq!(east.replica.position().seq, 2);
+}
+
+#[test]
+fn items_that_are_reported_during_a_read_are_not_read_again() {
+    let (mut east, west) = region();
+    assert!(appends(&mut east, report(write(&west, 2).state.vector)));
+    assert!(!appends(&mut east, report(write(&west, 3).state.vector)));
+    let read = east.store.append(&Batch::default()).unwrap();
+    assert!(!appends(&mut east, Input::Appended(read)));
+}
+
+#[test]
+fn a_false_report_causes_only_one_read() {
+    let (mut east, west) = region();
+    let other_data = MemoryStore::clone(&west);
+    assert!(appends(&mut east, report(write(&other_data, 2).state.vector)));
+    let read = east.store.append(&Batch::default()).unwrap();
+    assert!(!appends(&mut east, Input::Appended(read)));
+}
