@@ -433,7 +433,9 @@ impl Replication {
         self.joined(writer, writer.can_begin_epoch());
     }
 
-    /// The log contains new items. The peers that have sent them learn this, and those that can now read them.
+    /// Reports new items of the log to the peers that have sent them.
+    ///
+    /// With a shared store, also sends the commit to the other nodes, and requests another read if they have reported newer items.
     pub fn stored(&mut self, turn: &mut Turn, new: &Appended, writer: &mut Writer) {
         let items = &new.items;
         // During catch-up, `new.others` also counts this node's own items.

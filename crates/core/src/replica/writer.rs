@@ -334,19 +334,15 @@ impl Writer {
             self.progress = Progress::Recorded;
         }
         for item in new.items.iter().filter(|item| item.id.series.node == self.node) {
-            self.bytes = self.bytes.saturating_sub(item.bytes().len());
             if !matches!(item.body, Body::Read(_)) {
                 self.pending.remove(&item.concerned().message);
             }
         }
         if new.done {
             self.writing = None;
+            self.bytes = self.next.iter().map(|item| item.bytes().len()).sum();
         } else {
             self.retry(turn);
-        }
-        if self.is_idle() {
-            // The subtraction above leaves a remainder if a recall has erased a message before this node read it back.
-            self.bytes = 0;
         }
         // Peers count these as stored, and send more.
         if new.others > 0 {

@@ -332,7 +332,12 @@ pub fn a_recall_erases_messages_before_and_after_it(provider: &mut impl Provider
     append(&store, 1_000, &[first, east.message("ann", Kind::Private, "bo", 1_001, "other")]);
     append(&store, 1_500, &[second, recall]);
     let store = provider.reopen(store);
-    append(&store, 2_000, &[third]);
+    let late = Batch { at: Timestamp::from_millis(2_000), items: vec![third.clone()], ..Batch::default() };
+    assert_eq!(
+        store.append(&late).unwrap().items,
+        [third.erased()],
+        "connected devices get no content either"
+    );
     let store = provider.reopen(store);
     let texts = [1, 2, 3, 4, 5].map(|seq| text(&store, seq));
     let [empty, other] = ["{}", "other"].map(|text| Some(text.to_owned()));

@@ -115,8 +115,10 @@ impl Indexer {
                 continue;
             }
             state.push(item, batch.at);
-            items.push(item.clone());
-            planner.item(self, &state, item)?;
+            let recalled = planner.is_recalled(item)?;
+            let item = if recalled { item.erased() } else { item.clone() };
+            planner.item(self, &state, &item, recalled)?;
+            items.push(item);
             if state.seq - state.checkpoint.seq >= self.checkpoint_every {
                 // Other nodes may have appended newer items to a shared store before this batch.
                 let at = state.checkpoint.at.max(batch.at).max(state.latest);
@@ -164,7 +166,13 @@ impl Indexer {
 }
 
 impl Planner<'_> {
-    fn item(&mut self, indexer: &Indexer, state: &State, item: &Arc<Item>) -> Result<()> {
+    /// Whether an item is a message that arrives after its recall.
+    fn is_recalled(&self, item: &Item) -> Result<bool> {
+        let key = item.concerned().recall_key();
+        Ok(item.message().is_some() && (self.recalled.contains(&key) || self.tables.is_recalled(&key)?))
+    }
+
+    fn item(&mut self, indexer: &Indexer, state: &State, item: &Arc<Item>, recalled: bool) -> Result<()> {
         let about = item.concerned();
         let mut row = Row {
             seq: state.seq,
@@ -179,9 +187,6 @@ impl Planner<'_> {
         let second = about.message.with_time(state.checkpoint.at);
         match &item.body {
             Body::Message(message) => {
-                let key = about.recall_key();
-                let recalled = self.recalled.contains(&key) || self.tables.is_recalled(&key)?;
-                let item = if recalled { item.erased() } else { item.clone() };
                 row.flags = message.flags.with(Flags::RECALLED, recalled);
                 if indexer.is_late(about.message, &state.checkpoint) {
                     let row = Row { what: What::Late, ..row.clone() };
@@ -195,7 +200,7 @@ impl Planner<'_> {
                 if message.kind.is_between_two() {
                     self.inbox(sender.then_some(about.user), about.other, row);
                 }
-                self.changes.push(Change::Log(state.seq, item));
+                self.changes.push(Change::Log(state.seq, item.clone()));
             }
             Body::Recall(recall) => {
                 self.erase(about)?;

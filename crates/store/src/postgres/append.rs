@@ -34,7 +34,7 @@ pub(super) struct Writer {
     key: Key,
     /// When the database last returned the end of the log.
     queried: Instant,
-    /// The last read has not reached the end of the log. The node reads the rest before it locks the log again.
+    /// The unread items did not fit into the last page. The node reads the rest before it locks the log again.
     is_behind: bool,
 }
 
@@ -178,6 +178,7 @@ impl Postgres {
             }
         } else {
             self.read_cache(writer, &mut new, Seq::MAX);
+            // Cached items are usually all there is. If not, the caller appends again, see `Store::cache`.
             if new.items.is_empty() || writer.is_behind || writer.queried.elapsed() >= QUERY_EVERY {
                 writer.is_behind = !self.read_log(session, &mut new, Seq::MAX, batch.at)?;
                 writer.queried = Instant::now();

@@ -23,8 +23,9 @@ const MAX_COUNT: usize = 256;
 
 /// Signs and verifies copies.
 ///
-/// Only nodes with access to the database know the key. It changes when another server takes over or a backup is restored, because the
-/// database may then lack earlier commits.
+/// The key contains a secret from the database. It also contains the start time of the server and the ids of the database and its log.
+/// These change when another server takes over or the tables are recreated from a backup. Older copies then become invalid, because the
+/// database may lack their commits. A node reads the key whenever it connects.
 pub(super) struct Key(hmac::Key);
 
 impl Key {
