@@ -3,6 +3,7 @@
 use crate::{
     log::Item,
     metrics::Metrics,
+    model::Timestamp,
     store::{Appended, Batch, Store, StoreError},
 };
 use bytes::Bytes;
@@ -86,9 +87,9 @@ impl Appender {
     }
 
     /// Adds items to the last batch, unless the store has begun to write it.
-    pub fn extend(&self, items: Vec<Arc<Item>>) {
+    pub fn extend(&self, items: Vec<Arc<Item>>, now: Timestamp) {
         if let Some(batch) = &mut *self.batch.lock() {
-            batch.items.extend(items);
+            batch.extend(items, now);
         }
     }
 

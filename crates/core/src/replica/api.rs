@@ -90,8 +90,8 @@ pub enum Problem {
 pub enum Effect {
     /// Append this to the log, then report [`Input::Appended`]. There is one at a time.
     Append(Batch),
-    /// Add items to the last batch, unless the store has already begun to write it.
-    Extend(Vec<Arc<Item>>),
+    /// Add items to the last batch, unless the store has already begun to write it. See [`Batch::extend`].
+    Extend(Vec<Arc<Item>>, Timestamp),
     /// Pass a commit of another node to [`Store::cache`](crate::store::Store::cache).
     Cache(Bytes),
     /// Read this on another thread, then report [`Input::Found`].

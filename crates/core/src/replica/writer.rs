@@ -298,7 +298,7 @@ impl Writer {
     pub fn advance(&mut self, turn: &mut Turn, nodes: &BTreeSet<NodeId>) {
         if self.writing.is_some() {
             if let Some(offered) = self.offered.filter(|offered| *offered < self.next.len()) {
-                turn.push(Effect::Extend(self.next[offered..].to_vec()));
+                turn.push(Effect::Extend(self.next[offered..].to_vec(), turn.now));
                 self.offered = Some(self.next.len());
             }
             return;

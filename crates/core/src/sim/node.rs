@@ -128,11 +128,11 @@ impl Node {
                 assert!(self.append.is_none(), "two batches at a time");
                 self.append = Some(batch);
             }
-            Effect::Extend(mut items) => {
+            Effect::Extend(items, now) => {
                 if let Some(batch) = &mut self.append {
                     // Ignore about half of the extensions, as if the write had already started.
                     if batch.items.len() % 2 == 0 {
-                        batch.items.append(&mut items);
+                        batch.extend(items, now);
                     }
                 }
             }

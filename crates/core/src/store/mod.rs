@@ -57,6 +57,14 @@ pub struct Batch {
     pub nodes: BTreeSet<NodeId>,
 }
 
+impl Batch {
+    /// Adds items and updates the time. With the old time, retention could delete the new items too early.
+    pub fn extend(&mut self, items: Vec<Arc<Item>>, now: Timestamp) {
+        self.items.extend(items);
+        self.at = self.at.max(now);
+    }
+}
+
 /// The result of [`Store::append`].
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Appended {
