@@ -92,7 +92,7 @@ pub enum Effect {
     Append(Batch),
     /// Add items to the last batch, unless the store has already begun to write it. See [`Batch::extend`].
     Extend(Vec<Arc<Item>>, Timestamp),
-    /// Pass a commit of another node to [`Store::cache`](crate::store::Store::cache).
+    /// Pass a peer's commit to [`Store::cache`](crate::store::Store::cache).
     Cache(Bytes),
     /// Read this on another thread, then report [`Input::Found`].
     Read(Query),

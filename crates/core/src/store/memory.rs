@@ -36,7 +36,7 @@ pub struct MemoryStore {
     tables: Arc<RwLock<Tables>>,
     /// The end of the log that the last call has returned.
     seen: RwLock<State>,
-    /// The end of the last commit that was passed to [`Store::cache`]. The items themselves are already in memory.
+    /// End position of the most recently cached commit. Its items are read from `tables`.
     cached: RwLock<Seq>,
 }
 

@@ -58,7 +58,7 @@ pub struct Batch {
 }
 
 impl Batch {
-    /// Adds items and updates the time. With the old time, retention could delete the new items too early.
+    /// Adds items and advances the batch's timestamp to `now`, so that they do not expire early.
     pub fn extend(&mut self, items: Vec<Arc<Item>>, now: Timestamp) {
         self.items.extend(items);
         self.at = self.at.max(now);
@@ -74,7 +74,7 @@ pub struct Appended {
     pub others: usize,
     /// The end of the log after these items.
     pub state: State,
-    /// Whether the batch is stored and the log has been returned at least up to it. If not, repeat the call with the same batch.
+    /// Whether the append is complete. If `false`, items remain to be read or written: call it again with the same batch.
     pub done: bool,
     /// A copy of what this call has written to a shared store. Other nodes pass it to [`Store::cache`].
     pub commit: Option<Bytes>,
@@ -353,7 +353,7 @@ pub trait Store: Send + Sync + 'static {
     fn trim(&self, before: Timestamp, limit: usize) -> Result<bool>;
 }
 
-/// Maximum number of items of other nodes that one call of [`Store::append`] reads from a shared store.
+/// Maximum number of items read from a shared store per [`Store::append`]. Cached items do not count.
 pub const MAX_NEW: u64 = crate::small_in_tests(4_096, 8) as u64;
 
 /// Maximum number of conversations in a user's list. Those with the oldest messages are dropped; their history remains.

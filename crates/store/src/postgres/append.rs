@@ -23,7 +23,7 @@ use std::{
 
 /// A node queries the database at least this often, even if its cache has all new items. Otherwise, it would not notice an outage.
 const QUERY_EVERY: Duration = Duration::from_millis(500);
-/// An append takes no further commits from the cache once it has this many items.
+/// Soft limit on the number of cached items returned per append. Commits are never split.
 const MAX_CACHED: usize = 16_384;
 
 /// The write connection and this node's read progress.
@@ -115,7 +115,7 @@ impl Postgres {
         Ok(result)
     }
 
-    /// Reconnects and locks the log. Fails if the last item read has been replaced by another item.
+    /// Reconnects and locks the log. Returns `RolledBack` if the item at the last read position has changed.
     ///
     /// The next append commits this transaction, and so waits for the standby.
     async fn reconnect(&self, writer: &mut Writer) -> Result<Session, Error> {
@@ -178,7 +178,7 @@ impl Postgres {
             }
         } else {
             self.read_cache(writer, &mut new, Seq::MAX);
-            // Cached items are usually all there is. If not, the caller appends again, see `Store::cache`.
+            // A cache hit usually skips the query. The caller appends again if peers have reported newer items.
             if new.items.is_empty() || writer.is_behind || writer.queried.elapsed() >= QUERY_EVERY {
                 writer.is_behind = !self.read_log(session, &mut new, Seq::MAX, batch.at)?;
                 writer.queried = Instant::now();

@@ -3,7 +3,7 @@
 use super::*;
 use crate::store::Appended;
 
-/// A node, and the handle that its peer `WEST` has of the same store.
+/// Returns a node and a second handle to its store, which represents the peer `WEST`.
 fn region() -> (Node, MemoryStore) {
     let store = MemoryStore::new(Indexer::default());
     let west = store.share();
