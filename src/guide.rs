@@ -125,6 +125,7 @@ fn send(hub: &Hub, to: &Conversation, class: &str, content: &Value) -> Request {
         only: Arc::default(),
         check_allowed: false,
         again: false,
+        follows: None,
     })
 }
 

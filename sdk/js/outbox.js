@@ -5,6 +5,9 @@
  * everything is sent again (`connectionLost`, then `take`). Repeated sends keep their message id, so the
  * server stores them once. Requests are idempotent, except those in `NOT_REPEATED`.
  *
+ * Each send names the previous one in `follows`, so the server does not let it overtake a refused send.
+ * After a refusal, the outbox waits for all responses, and then continues with the oldest send.
+ *
  * Pure: time and the source of message ids are arguments.
  */
 
@@ -14,7 +17,7 @@ import { CHATROOM, utf8Length } from './message.js';
 /** Maximum number of sends in flight: enough for a slow connection, few enough to repeat. */
 export const MAX_IN_FLIGHT = 128;
 
-/** Bytes that `id`, `r`, `again` and the brackets of an array add to a frame. */
+/** Bytes that `id`, `r`, `again`, `follows` and the brackets of an array add to a frame. */
 const FRAME_OVERHEAD = 128;
 
 /** Pause if the server is busy and has sent no `retry_after`, ms. */
@@ -29,7 +32,7 @@ const MAX_TIMED_OUT = 256;
 /**
  * @typedef {object} Send
  * @property {string} key identifies the send in this client and in storage
- * @property {any} frame the `send` frame without `r` and `again`. It gets its `id` when it is first sent
+ * @property {any} frame the `send` frame without `r`, `again` and `follows`. It gets its `id` when it is first sent
  * @property {number} r request number; 0: not in flight
  * @property {boolean} again a server may have received it with this id
  * @property {boolean} hasNewId the server has refused the time in its first id
@@ -57,6 +60,9 @@ export class Outbox {
 
   #sendsInFlight = 0;
   #nextR = 1;
+
+  /** The `r` of the latest send; 0 after a refusal. */
+  #lastSent = 0;
 
   /** @type {Map<string, Send>} abandoned sends by message id, oldest first */
   #timedOut = new Map();
@@ -162,6 +168,7 @@ export class Outbox {
     }
     if (now < this.pausedUntil) return { frames, refused };
     this.pausedUntil = 0;
+    if (this.#lastSent === 0 && this.#sendsInFlight > 0) return { frames, refused };
     if (this.#serverWasBusy) for (const send of this.#sends.values()) send.delayed = true;
     this.#serverWasBusy = false;
     if (this.#sendsInFlight < Math.min(MAX_IN_FLIGHT, this.#sends.size)) {
@@ -176,8 +183,11 @@ export class Outbox {
         }
         if (send.frame.id === undefined) send.frame = { ...send.frame, id: newId() };
         send.r = this.#register({ send });
+        const follows = this.#sendsInFlight > 0 && { follows: this.#lastSent };
+        frames.push({ ...send.frame, r: send.r, ...(send.again && { again: true }), ...follows });
+        send.again = true;
+        this.#lastSent = send.r;
         this.#sendsInFlight += 1;
-        frames.push({ ...send.frame, r: send.r, ...(send.again && { again: true }) });
       }
     }
     return { frames, refused };
@@ -210,20 +220,19 @@ export class Outbox {
       return { send, ok: frame };
     }
     const error = HongyanError.fromFrame(frame);
+    this.#lastSent = 0;
+    if (error.code === 'out_of_order') return this.#repeat(send);
     if (error.code === 'bad_time' && !send.hasNewId) {
       const { id, ...rest } = send.frame;
-      this.#sendsInFlight -= 1;
-      Object.assign(send, { frame: rest, r: 0, again: false, hasNewId: true });
-      return null;
+      Object.assign(send, { frame: rest, again: false, hasNewId: true });
+      return this.#repeat(send);
     }
     // Nothing was stored, and the send keeps its place. `rate_limited` is reported to the page, which
     // can then send more slowly, unless the send had to wait for a connection or a busy server.
     if (error.code === 'busy' || (error.code === 'rate_limited' && send.delayed)) {
       this.#serverWasBusy ||= error.code === 'busy';
-      send.r = 0;
-      this.#sendsInFlight -= 1;
       this.pausedUntil = Math.max(this.pausedUntil, now + (error.retryAfter ?? BUSY_PAUSE));
-      return null;
+      return this.#repeat(send);
     }
     this.#remove(send);
     return { send, error };
@@ -256,7 +265,6 @@ export class Outbox {
     /** @type {Result[]} */
     const dropped = [];
     for (const send of [...this.#sends.values()]) {
-      send.again ||= send.r !== 0;
       send.r = 0;
       send.delayed = true;
       if (!isStatus(send.frame)) continue;
@@ -306,6 +314,13 @@ export class Outbox {
     for (const send of this.#sends.values()) if (send.deadline > 0) time = Math.min(time, send.deadline);
     if (this.pausedUntil > 0 && this.#sends.size > 0) time = Math.min(time, this.pausedUntil);
     return time;
+  }
+
+  /** Queues a refused send again, in its original position. @param {Send} send */
+  #repeat(send) {
+    send.r = 0;
+    this.#sendsInFlight -= 1;
+    return null;
   }
 
   /** @param {Send} send */

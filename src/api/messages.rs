@@ -263,6 +263,7 @@ impl Batch {
                 only: self.only.clone(),
                 check_allowed: self.check_allowed,
                 again: false,
+                follows: None,
             };
             (self.from.clone(), Request::Send(outgoing))
         };

@@ -49,6 +49,8 @@ pub enum Code {
     TooMany,
     /// An internal error of the server.
     Internal,
+    /// The message could overtake an earlier one that was refused.
+    OutOfOrder,
 }
 
 impl Code {
@@ -93,6 +95,7 @@ impl Code {
             Self::Replaced => ("replaced", 4409, 409),
             Self::TooMany => ("too_many", 4429, 429),
             Self::Internal => ("internal", 1011, 500),
+            Self::OutOfOrder => ("out_of_order", 4400, 400),
         }
     }
 }
@@ -144,6 +147,7 @@ impl From<&Refused> for ClientError {
             Refused::BadTime { .. } => Code::BadTime,
             Refused::Invalid(_) => Code::BadFrame,
             Refused::Busy(_) => Code::Busy,
+            Refused::OutOfOrder => Code::OutOfOrder,
             _ => Code::Internal,
         };
         let error = Self::new(code, why.to_string());

@@ -223,6 +223,8 @@ pub struct NewMessage {
     pub only: Vec<Arc<str>>,
     /// Whether it may have been sent before.
     pub again: bool,
+    /// The request number of the session's previous message, which this one must not overtake.
+    pub follows: Option<u64>,
 }
 
 /// A frame for a client.

@@ -385,5 +385,6 @@ fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientEr
         check_allowed: true,
         // A client that polls repeats the whole request if the response is lost.
         again: message.again || session.client.transport == Transport::Polling,
+        follows: message.follows,
     })
 }

@@ -209,6 +209,7 @@ async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
             only: Arc::default(),
             check_allowed: false,
             again: false,
+            follows: None,
         };
         assert!(matches!(hub.call(ann(), Request::Send(message)).await, Ok(Answer::Sent { .. })));
     }

@@ -62,6 +62,8 @@ pub struct Client {
     inbox: Inbox,
     outbox: VecDeque<Outgoing>,
     next_r: u64,
+    /// The request number of the last message sent. `None` after a refusal.
+    last_sent: Option<u64>,
     connection: Option<Connection>,
     race: Option<Racing>,
     /// The node of the current or last session.
@@ -94,6 +96,7 @@ impl Client {
             inbox: Inbox::default(),
             outbox: VecDeque::new(),
             next_r: 1,
+            last_sent: None,
             connection: None,
             race: None,
             node: options.home,
@@ -289,7 +292,7 @@ impl Client {
         (self.ping_at, self.pong_deadline) = (Some(Instant::now() + PING_INTERVAL), None);
         match frame["t"].as_str().unwrap_or_default() {
             "ok" => self.handle_ok(frame).await,
-            "err" => self.handle_error(frame),
+            "err" => self.handle_error(frame).await,
             "cursor" => self.handle_cursor(frame),
             "move" => {
                 let at = Instant::now() + Duration::from_millis(frame["after"].as_u64().unwrap_or_default());
@@ -360,19 +363,19 @@ impl Client {
         }
     }
 
-    fn handle_error(&mut self, frame: &Value) {
-        let wait = Duration::from_millis(frame["retry_after"].as_u64().unwrap_or(1_000));
+    async fn handle_error(&mut self, frame: &Value) {
         match frame["code"].as_str().unwrap_or_default() {
             "busy" | "rate_limited" => {
-                let request = frame["r"].as_u64();
-                self.outbox
-                    .iter_mut()
-                    .filter(|message| message.r == request)
-                    .for_each(|message| message.r = None);
-                self.busy_until = Some(Instant::now() + wait);
+                let wait = Duration::from_millis(frame["retry_after"].as_u64().unwrap_or(1_000));
+                self.busy_until = self.busy_until.max(Some(Instant::now() + wait));
             }
-            _ => self.violation(&frame.to_string()),
+            "out_of_order" => {}
+            _ => return self.violation(&frame.to_string()),
         }
+        let request = frame["r"].as_u64();
+        self.outbox.iter_mut().filter(|message| message.r == request).for_each(|message| message.r = None);
+        self.last_sent = None;
+        self.flush().await;
     }
 
     // Sent frames
@@ -400,6 +403,12 @@ impl Client {
             return;
         }
         let in_flight = self.outbox.iter().filter(|message| message.r.is_some()).count();
+        if in_flight == 0 {
+            self.last_sent = None;
+        } else if self.last_sent.is_none() {
+            // After a refusal, wait for all responses.
+            return;
+        }
         let mut frames = Vec::new();
         for message in self
             .outbox
@@ -412,10 +421,11 @@ impl Client {
             let content = text(message.pair, message.number);
             frames.push(
                 json!({ "t": "send", "r": self.next_r, "id": cid, "kind": 1, "target": name(message.pair.1),
-                "type": "RC:TxtMsg", "content": { "content": content }, "again": again }),
+                "type": "RC:TxtMsg", "content": { "content": content }, "again": again, "follows": self.last_sent }),
             );
             self.options.ledger.record_attempt(message.pair, message.number, self.node);
             message.r = Some(self.next_r);
+            self.last_sent = message.r;
             self.next_r += 1;
         }
         if !frames.is_empty() {

@@ -186,6 +186,7 @@ impl Discussion {
             only: Arc::default(),
             check_allowed: false,
             again: false,
+            follows: None,
         };
         (by.clone(), Request::Send(message))
     }

@@ -132,3 +132,23 @@ describe('with a real node', { skip: !binary }, () => {
     for (const page of pages) page.run('RongIMClient.getInstance().disconnect()');
   });
 });
+
+describe('with a real node and a low rate limit', { skip: !binary }, () => {
+  const node = new RealNode(binary, { HONGYAN_LIMITS_SENDS_PER_SECOND: '100', HONGYAN_LIMITS_SENDS_BURST: '100' });
+
+  before(() => node.start());
+  after(() => node.remove());
+
+  for (const transport of ['ws', 'poll']) {
+    test(`over ${transport}, a backlog that exceeds the limit arrives in order`, async (t) => {
+      const [ann, bo] = [client(node, { transports: [transport] }), client(node)];
+      t.after(() => [ann, bo].forEach((one) => one.disconnect()));
+      await bo.connect(await node.token(`bo-${transport}`));
+      const connecting = ann.connect(await node.token(`ann-${transport}`));
+      const backlog = Array.from({ length: 400 }, (_, i) => `${i}`);
+      await Promise.all([connecting, ...backlog.map((content) => ann.send(text(content, bo.user)))]);
+      await until(() => bo.texts().length >= backlog.length);
+      assert.deepEqual(bo.texts(), backlog);
+    });
+  }
+});

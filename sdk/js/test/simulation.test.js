@@ -37,6 +37,35 @@ test('over a bad network, every message arrives once and in order', async () => 
   });
 });
 
+for (const seconds of [5, 200]) {
+  test(`messages stay in order if the server refuses some of them, and all for ${seconds} s`, async () => {
+    await forSeeds(100, (random) => {
+      const simulation = new Simulation(random);
+      simulation.faults = random() < 0.5;
+      const ann = new Page(simulation, 'ann', 'web-a');
+      const bo = new Page(simulation, 'bo', 'web-b');
+      const outage = simulation.now + 3000;
+      simulation.service.refuse = ({ t }) => {
+        if (t !== 'send') return null;
+        if (simulation.now > outage && simulation.now < outage + seconds * 1000) return { code: 'busy', retry_after: 5000 };
+        return random() < 0.1 ? { code: random() < 0.5 ? 'busy' : 'rate_limited', retry_after: 10 } : null;
+      };
+      const sent = Array.from({ length: 60 }, (_, i) => `ann-${i}`);
+      for (const key of sent) {
+        simulation.run(random() * 200);
+        ann.send(key, 'bo');
+      }
+      simulation.faults = false;
+      simulation.run(400_000);
+      const accepted = sent.filter((key) => ann.answered.get(key).code !== 'rate_limited');
+      assert.ok(accepted.length > sent.length / 2);
+      assert.deepEqual(contents(bo.received), accepted);
+      const ids = bo.received.map(({ id }) => id);
+      assert.deepEqual(ids, [...ids].sort(), 'the ids have the order of the sends');
+    });
+  });
+}
+
 test('a page that is reloaded at any time does not lose, repeat or reorder its messages', async () => {
   await forSeeds(200, (random) => {
     const simulation = new Simulation(random);

@@ -164,6 +164,7 @@ async fn a_wrong_field_is_an_error_and_the_session_continues() {
         with("id", json!("c1")),
         with("id", json!("8ZZZZZZZZZZZZZZZZZZZZZZZZZ")),
         with("again", json!("yes")),
+        with("follows", json!(-1)),
         with("kind", json!("1")),
         with("kind", json!(0)),
         with("kind", json!(7)),

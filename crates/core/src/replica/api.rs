@@ -177,6 +177,8 @@ pub struct Outgoing {
     pub check_allowed: bool,
     /// Whether it may have been sent before.
     pub again: bool,
+    /// The request number of the session's previous message, which this one must not overtake.
+    pub follows: Option<u64>,
 }
 
 /// A request of a user or of the server API.
@@ -349,6 +351,9 @@ pub enum Refused {
     /// The node is overloaded.
     #[error("the server is busy, try again in {0:?}")]
     Busy(Duration),
+    /// The message could overtake an earlier one. See [`Outgoing::follows`].
+    #[error("the previous message was not accepted. Send the messages again in order")]
+    OutOfOrder,
     /// The store failed.
     #[error("the server cannot read its store")]
     Failed,

@@ -3,6 +3,9 @@
 //! The requests of a session are served in order, most of them from memory. Some need a read of the store first, for example
 //! the first message to a receiver. Such a request is tried, waits for the read, and is then tried again with its result.
 //! The session's later requests wait until it is answered.
+//!
+//! A client can have several messages in flight. If one is refused temporarily, here or by the rate limiter, the later ones
+//! must not overtake it. Each message therefore names its predecessor, and is refused unless that was the last one served.
 
 use super::{
     Answer, Caller, Effect, Frame, MessageState, Outgoing, Query, Refused, Replica, Request, SessionId, Turn,
@@ -25,16 +28,14 @@ const MAX_DIFFERENCE: u64 = 60_000_000;
 const MAX_AGE: u64 = 7 * 86_400 * 1_000_000;
 /// How long the requests of a device wait for items that the device has and this node lacks, in microseconds.
 const MAX_WAIT: u64 = 1_000_000;
-/// The delay after which a client should resend a refused message.
-const RETRY_AFTER: Duration = Duration::from_millis(500);
-/// How long a refused message blocks later messages of its session, in microseconds. The client may never resend it.
-const RESEND_TIMEOUT: u64 = 2_000_000;
+/// The response while the node cannot write.
+const CANNOT_WRITE: Refused = Refused::Busy(Duration::from_millis(500));
 /// Acknowledgements that may wait for other nodes.
 const MAX_REPLICATING: usize = 16_384;
 /// Requests of the server API that may wait for a read of the store.
 const MAX_LOOKUPS: usize = 4_096;
 /// Requests of a session that may wait.
-const MAX_REQUESTS: usize = 256;
+pub(super) const MAX_REQUESTS: usize = 256;
 
 /// Requests that wait.
 #[derive(Debug, Default)]
@@ -55,6 +56,8 @@ enum Attempt {
     NeedsLookup(Query),
     /// It has to be tried again after the next batch, or later.
     Retry,
+    /// It has to be refused, because the node cannot write at the moment.
+    Busy,
 }
 
 impl Replica {
@@ -73,15 +76,6 @@ impl Replica {
                     let busy = Refused::Busy(Duration::from_millis(200));
                     return turn.push(Effect::Reply(caller, Err(busy)));
                 }
-                if let (Request::Send(out), Some((first, at))) = (&request, session.refused)
-                    && !out.flags.has(Flags::STATUS)
-                {
-                    // The client may have sent this message before it received the refusal.
-                    if out.cid > first && turn.steady.since(at) < RESEND_TIMEOUT {
-                        return turn.push(Effect::Reply(caller, Err(Refused::Busy(RETRY_AFTER))));
-                    }
-                    session.refused = None;
-                }
                 session.requests.push_back((r, request));
                 if session.requests.len() == 1 {
                     self.serve(turn, id);
@@ -89,6 +83,7 @@ impl Replica {
             }
             Caller::Api(ticket) => match self.try_serve(turn, caller, &user, &request, None) {
                 Attempt::Answered => {}
+                Attempt::Busy => turn.push(Effect::Reply(caller, Err(CANNOT_WRITE))),
                 Attempt::NeedsLookup(_) if self.lookups.api.len() >= MAX_LOOKUPS => {
                     let busy = Refused::Busy(Duration::from_millis(200));
                     turn.push(Effect::Reply(caller, Err(busy)));
@@ -123,12 +118,28 @@ impl Replica {
                 Lookup::None => None,
             };
             let Some((r, request)) = session.requests.pop_front() else { return };
+            if let Request::Send(out) = &request
+                && out.follows.is_some()
+                && out.follows != session.last_message
+            {
+                turn.push(Effect::Reply(Caller::Session(id, r), Err(Refused::OutOfOrder)));
+                continue;
+            }
             let (key, changes) = (user.key.clone(), user.changes);
             let served = self.try_serve(turn, Caller::Session(id, r), &key, &request, state);
             let Some(session) = self.sessions.all.get_mut(&id) else { return };
             session.lookup = Lookup::None;
             match served {
-                Attempt::Answered => continue,
+                Attempt::Answered => {
+                    if matches!(request, Request::Send(_)) {
+                        session.last_message = Some(r);
+                    }
+                    continue;
+                }
+                Attempt::Busy => {
+                    self.refuse(turn, id, r);
+                    continue;
+                }
                 Attempt::NeedsLookup(query) => {
                     session.lookup = Lookup::Running(changes);
                     turn.push(Effect::Read(query));
@@ -165,10 +176,12 @@ impl Replica {
                     Ok(state) => self.try_serve(turn, caller, &user, &request, Some(state)),
                     Err(error) => return turn.push(Effect::Reply(caller, Err(error.into()))),
                 };
-                if !matches!(served, Attempt::Answered) {
-                    let busy = Refused::Busy(Duration::from_millis(200));
-                    turn.push(Effect::Reply(caller, Err(busy)));
-                }
+                let busy = match served {
+                    Attempt::Answered => return,
+                    Attempt::Busy => CANNOT_WRITE,
+                    Attempt::NeedsLookup(_) | Attempt::Retry => Refused::Busy(Duration::from_millis(200)),
+                };
+                turn.push(Effect::Reply(caller, Err(busy)));
             }
             Caller::Session(id, r) => {
                 let Some(session) = self.sessions.all.get_mut(&id) else { return };
@@ -319,17 +332,16 @@ impl Replica {
                 joined: *joined,
             }),
         };
-        self.accept(turn, caller, body, Answer::Done);
-        Attempt::Answered
+        self.accept(turn, caller, body, Answer::Done)
     }
 
     /// Writes an item, and answers once it is stored.
-    fn accept(&mut self, turn: &mut Turn, caller: Caller, body: Body, answer: Answer) {
+    fn accept(&mut self, turn: &mut Turn, caller: Caller, body: Body, answer: Answer) -> Attempt {
         let full = self.writer.pending_bytes() > self.options.pending
             || self.acknowledgements.replicating() > MAX_REPLICATING;
         // Before the node is ready, it may continue an epoch of which its disk has lost items.
         if full || self.refused.is_some() || !self.is_ready() {
-            return self.refuse(turn, caller, &body);
+            return Attempt::Busy;
         }
         match self.writer.accept(body) {
             Some(item) if self.options.fault == Some(super::Fault::AnswerEarly) => {
@@ -341,26 +353,21 @@ impl Replica {
                 turn.push(Effect::Reply(caller, Err(Refused::Invalid("the request is too large".into()))));
             }
         }
+        Attempt::Answered
     }
 
-    /// Refuses a request, and all messages that wait behind it. Otherwise, they could be accepted before the client repeats this one.
-    fn refuse(&mut self, turn: &mut Turn, caller: Caller, body: &Body) {
-        let mut refuse = |caller| turn.push(Effect::Reply(caller, Err(Refused::Busy(RETRY_AFTER))));
-        refuse(caller);
-        if let Caller::Session(id, _) = caller
-            && let Some(session) = self.sessions.all.get_mut(&id)
-        {
-            let mut first = if let Body::Message(message) = body { Some(message.cid) } else { None };
-            session.requests.retain(|(r, request)| {
-                let Request::Send(out) = request else { return true };
-                if !out.flags.has(Flags::STATUS) {
-                    first.get_or_insert(out.cid);
-                }
-                refuse(Caller::Session(id, *r));
-                false
-            });
-            session.refused = first.map(|cid| (cid, turn.steady)).or(session.refused);
-        }
+    /// Refuses the request `r` and all messages that wait behind it, so that they do not read the store in vain.
+    fn refuse(&mut self, turn: &mut Turn, id: SessionId, r: u64) {
+        let mut refuse = |r| turn.push(Effect::Reply(Caller::Session(id, r), Err(CANNOT_WRITE)));
+        refuse(r);
+        let Some(session) = self.sessions.all.get_mut(&id) else { return };
+        session.requests.retain(|(r, request)| {
+            let is_message = matches!(request, Request::Send(_));
+            if is_message {
+                refuse(*r);
+            }
+            !is_message
+        });
     }
 
     fn who_is_online(&self, users: &[UserKey]) -> Answer {
@@ -446,8 +453,7 @@ impl Replica {
             return Ok(Attempt::Answered);
         }
         let answer = Answer::Sent { id, at: message.at, duplicate: false };
-        self.accept(turn, caller, Body::Message(message), answer);
-        Ok(Attempt::Answered)
+        Ok(self.accept(turn, caller, Body::Message(message), answer))
     }
 
     /// Lets all sessions of a user on this node enter a chatroom.

@@ -65,8 +65,8 @@ pub(super) struct Session {
     /// Requests that are not answered yet, in order. The first one may wait for a check.
     pub requests: VecDeque<(u64, Request)>,
     pub lookup: Lookup,
-    /// The first message that was refused as busy and has not been resent yet, and the time of the refusal.
-    pub refused: Option<(MessageId, Timestamp)>,
+    /// The request number of the last message that was accepted or permanently refused.
+    pub last_message: Option<u64>,
     pub watching: Vec<UserId>,
 }
 
@@ -131,7 +131,7 @@ impl Sessions {
             touched: false,
             requests: VecDeque::new(),
             lookup: Lookup::None,
-            refused: None,
+            last_message: None,
             watching: Vec::new(),
         };
         self.all.insert(open.session, session);

@@ -1,7 +1,7 @@
 //! Cases that the simulator does not reach.
 
-mod busy;
 mod hostile_peer;
+mod order;
 mod shared_store;
 
 use super::{
@@ -110,6 +110,7 @@ impl Node {
             only: std::sync::Arc::default(),
             check_allowed: true,
             again: false,
+            follows: None,
         }
     }
 

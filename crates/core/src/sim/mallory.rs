@@ -58,6 +58,7 @@ impl World {
                     only: if directed { ["ann".into()].into() } else { Arc::default() },
                     check_allowed: true,
                     again: self.rng.chance(500),
+                    follows: None,
                 }))
             }
         };

@@ -116,6 +116,7 @@ impl World {
                     only: only(&unsent.conversation, unsent.cid),
                     check_allowed: true,
                     again: std::mem::replace(&mut unsent.again, true),
+                    follows: None,
                 };
                 sends.push((device.requests, Request::Send(out)));
             }

@@ -275,6 +275,8 @@ export class FakeSession {
     if (!/^[0-9A-HJKMNP-TV-Z]{26}$/.test(frame.id)) return this.error(frame, 'bad_frame');
     if (age < -MINUTE || age > (frame.again ? WEEK : MINUTE)) return this.error(frame, 'bad_time', { time });
     if (![1, 2, 3, 4].includes(frame.kind)) return this.error(frame, 'not_supported');
+    if (frame.follows !== undefined && frame.follows !== this.lastMessage) return this.error(frame, 'out_of_order');
+    this.lastMessage = frame.r;
     if (frame.kind === 4) return this.sendToRoom(frame, messageId(user.id, frame.id));
     if (frame.kind !== 1 && !this.isMember(frame.kind, frame.target)) return this.error(frame, 'not_member');
     if (frame.kind === 3 && service.groups.get(frame.target).muted.has(user.id)) return this.error(frame, 'muted');

@@ -39,15 +39,16 @@ export class RealNode {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-sdk-'));
   url = '';
 
-  /** @param {string} binary */
-  constructor(binary) {
+  /** @param {string} binary @param {Record<string, string>} [settings] environment variables */
+  constructor(binary, settings = {}) {
     this.binary = binary;
+    this.environment = { ...environment, ...settings };
   }
 
   async start() {
     const listen = this.url ? new URL(this.url).host : '127.0.0.1:0';
     const flags = ['--listen', listen, '--admin-listen', 'off', '--data', join(this.directory, 'data'), '--dev-login=true'];
-    this.process = spawn(this.binary, flags, { stdio: ['ignore', 'pipe', 'pipe'], env: environment });
+    this.process = spawn(this.binary, flags, { stdio: ['ignore', 'pipe', 'pipe'], env: this.environment });
     let output = '';
     for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', (chunk) => (output += chunk));
     const address = () => /127\.0\.0\.1:\d+/.exec(output)?.[0];

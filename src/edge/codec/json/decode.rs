@@ -57,6 +57,7 @@ struct RawFrame<'a> {
     #[serde(borrow)]
     cid: Cow<'a, str>,
     again: bool,
+    follows: Option<u64>,
     #[serde(borrow)]
     before: Cow<'a, str>,
     #[serde(borrow)]
@@ -297,6 +298,7 @@ fn new_message(frame: RawFrame<'_>, max_content: usize) -> Result<NewMessage, Cl
         push: frame.push.map(|RawPush { text, data }| Box::new(Push { text, data })),
         only: frame.to,
         again: frame.again,
+        follows: frame.follows,
     })
 }
 
