@@ -31,6 +31,12 @@ describe('with a real node', { skip: !binary }, () => {
     const transports = [transport];
     const [annName, boName] = [`ann-${transport}`, `bo-${transport}`];
 
+    test(`over ${transport}, a push text with half of an emoji does not block later messages`, async () => {
+      const cy = await connected(`cy-${transport}`, { transports, sendTimeout: 10_000 });
+      const invalid = cy.send(text('one', 'dee', { push: { text: '😀'.slice(0, 1) } }));
+      await Promise.all([assert.rejects(invalid, { code: 'bad_frame' }), cy.send(text('two', 'dee'))]);
+    });
+
     test(`over ${transport}, all operations of the SDK`, async () => {
       const ann = await connected(annName, { transports });
       const bo = await connected(boName, { transports });

@@ -56,7 +56,7 @@ enum Attempt {
     NeedsLookup(Query),
     /// It has to be tried again after the next batch, or later.
     Retry,
-    /// It has to be refused, because the node cannot write at the moment.
+    /// The node is temporarily unable to write.
     Busy,
 }
 
@@ -356,7 +356,7 @@ impl Replica {
         Attempt::Answered
     }
 
-    /// Refuses the request `r` and all messages that wait behind it, so that they do not read the store in vain.
+    /// Refuses the request `r` and all queued messages of the session. This avoids a store lookup for each of them.
     fn refuse(&mut self, turn: &mut Turn, id: SessionId, r: u64) {
         let mut refuse = |r| turn.push(Effect::Reply(Caller::Session(id, r), Err(CANNOT_WRITE)));
         refuse(r);

@@ -355,14 +355,22 @@ fn raw_frame(text: &str) -> Result<Result<RawFrame<'_>, InvalidFrame>, ClientErr
         Ok(ObjectFrame(frame)) => Ok(Ok(frame)),
         Err(error) => {
             // An invalid field results in an error frame, invalid JSON ends the connection.
-            let value: serde_json::Value = serde_json::from_str(text).map_err(not_frames)?;
-            let Some(fields) = value.as_object() else {
+            let r = request_number(text);
+            if r.is_none()
+                && !serde_json::from_str::<serde_json::Value>(text).map_err(not_frames)?.is_object()
+            {
                 return Err(not_frames("a frame is not an object"));
-            };
-            let r = fields.get("r").and_then(serde_json::Value::as_u64);
+            }
             Ok(Err(InvalidFrame { r, error: ClientError::new(Code::BadFrame, error.to_string()) }))
         }
     }
+}
+
+/// Returns the field `r` of an invalid frame, so that the client gets an error response and does not retry.
+fn request_number(text: &str) -> Option<u64> {
+    // `serde_json` rejects unpaired surrogates such as `\ud83d`. Replace them with valid escapes.
+    let text = text.replace(r"\ud", r"\u0").replace(r"\uD", r"\u0");
+    serde_json::from_str::<serde_json::Value>(&text).ok()?.get("r")?.as_u64()
 }
 
 fn not_frames(why: impl fmt::Display) -> ClientError {
@@ -393,6 +401,13 @@ mod tests {
     #[test]
     fn an_invalid_field_affects_only_its_frame() {
         let frames = decode(r#"[{"t":"ack","n":"five","r":7},{"t":"ack","n":6}]"#).unwrap();
+        assert_eq!(frames[0].as_ref().unwrap_err().r, Some(7));
+        assert_eq!(frames[1], Ok(ClientFrame::Ack(6)));
+    }
+
+    #[test]
+    fn half_of_a_surrogate_pair_affects_only_its_request() {
+        let frames = decode(r#"[{"t":"send","push":{"text":"\ud83d"},"r": 7 },{"t":"ack","n":6}]"#).unwrap();
         assert_eq!(frames[0].as_ref().unwrap_err().r, Some(7));
         assert_eq!(frames[1], Ok(ClientFrame::Ack(6)));
     }
