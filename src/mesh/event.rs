@@ -67,6 +67,8 @@ pub struct PeerInfo {
     pub version: u16,
     /// Optional protocol features that both nodes support, one bit each.
     pub features: u64,
+    /// The highest feature level that the peer supports. It can be higher than this node's.
+    pub level: u32,
     /// Version of the peer's software, for display only.
     pub software: Arc<str>,
 }

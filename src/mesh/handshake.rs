@@ -117,7 +117,8 @@ async fn negotiate(
     });
     let known = shared.members.read().get(&node).cloned();
     let linked = shared.links.check_peer(&member, known.as_deref())?;
-    let info = PeerInfo { member, version, features: features & FEATURES, software: software.into() };
+    let (features, level) = (features & FEATURES, features.trailing_ones());
+    let info = PeerInfo { member, version, features, level, software: software.into() };
     let (link, queues) = Link::new(shared, info, connection.clone());
     let welcome = Welcome { version, linked };
     let previous = if me.node < node {

@@ -25,8 +25,8 @@ pub(super) const GOSSIP_STREAM: u8 = 16;
 
 /// Supported protocol versions. Builds before the first release had version 1.
 pub const PROTOCOL: RangeInclusive<u16> = 2..=2;
-/// Supported optional features, one bit each. There are none yet.
-pub const FEATURES: u64 = 0;
+/// The feature level of this version, as nodes announce it: level n sets the n lowest bits.
+pub const FEATURES: u64 = 0b1;
 
 /// Introduces a node to its peer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -41,7 +41,7 @@ pub struct Hello {
     pub incarnation: u64,
     /// Wall time of the node, in microseconds since 1970.
     pub now: u64,
-    /// Supported optional features, one bit each.
+    /// Its feature level, see [`FEATURES`].
     pub features: u64,
     /// Region of the node. Can be empty.
     pub region: String,
