@@ -262,6 +262,19 @@ impl Store for Embedded {
         self.view().summaries(user)
     }
 
+    fn summaries_after(
+        &self,
+        user: UserId,
+        after: Option<ConversationId>,
+        limit: usize,
+    ) -> Result<(Seq, Vec<(ConversationId, Summary)>)> {
+        self.view().summaries_after(user, after, limit)
+    }
+
+    fn summaries_of(&self, user: UserId, ids: &[ConversationId]) -> Result<(Seq, Vec<Option<Summary>>)> {
+        self.view().summaries_of(user, ids)
+    }
+
     fn summarize(&self, user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> Result<()> {
         self.write_summaries(user, from, upto, changed)
     }

@@ -296,6 +296,38 @@ impl View<'_> {
         Ok((complete, found))
     }
 
+    pub(crate) fn summaries_after(
+        &self,
+        user: UserId,
+        after: Option<ConversationId>,
+        limit: usize,
+    ) -> Result<(Seq, Vec<(ConversationId, Summary)>)> {
+        let mut found = Vec::new();
+        let from = after
+            .map_or_else(|| user.0.to_be_bytes().to_vec(), |after| codec::summary_key(user, after).to_vec());
+        let end = codec::summary_key(user, ConversationId(u128::MAX));
+        self.scan(SUMMARIES, (Excluded(&from), Included(&end)), false, |key, value| {
+            if found.len() == limit {
+                return Ok(Break(()));
+            }
+            let id = codec::read_summary_key(key).ok_or(Malformed("a key has the wrong length"))?;
+            found.push((id, postcard::from_bytes(value)?));
+            Ok(Continue(()))
+        })?;
+        Ok((self.summaries_complete(user)?, found))
+    }
+
+    pub(crate) fn summaries_of(
+        &self,
+        user: UserId,
+        ids: &[ConversationId],
+    ) -> Result<(Seq, Vec<Option<Summary>>)> {
+        let summary = |id: &ConversationId| {
+            self.get(SUMMARIES, &codec::summary_key(user, *id), |value| Ok(postcard::from_bytes(value)?))
+        };
+        Ok((self.summaries_complete(user)?, ids.iter().map(summary).collect::<Result<_>>()?))
+    }
+
     /// Whether a message was recalled.
     pub(crate) fn is_recalled(&self, message: &RecallKey) -> Result<bool> {
         Ok(self.get(RECALLS, &codec::recall_key(message), |_| Ok(()))?.is_some())

@@ -6,7 +6,7 @@ use super::{
 };
 use crate::{
     log::{Changes, Fact, FactKey, Item},
-    model::{ConversationId, MessageId, Timestamp, UserId, UserKey},
+    model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
 };
 use std::{ops::RangeInclusive, sync::Arc};
 
@@ -47,6 +47,15 @@ intercept! {
     checkpoint(seq: Seq) -> Checkpoint;
     inbox(user: UserId, after: Seq, upto: Seq, limit: usize) -> Vec<Row>;
     history(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
+    messages(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
+    second_rows(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
+    newest(conversations: &[ConversationId], upto: Seq) -> Vec<(Option<Row>, Option<MessageId>)>;
+    facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;
+    names(app: &str, prefix: &str, after: Option<(&str, &str)>, limit: usize) -> Vec<(Arc<str>, Arc<str>)>;
+    current_groups(user: &UserKey, after: Option<&Conversation>, limit: usize) -> Vec<GroupOf>;
+    former_groups(user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Vec<GroupOf>;
+    summaries_after(user: UserId, after: Option<ConversationId>, limit: usize) -> (Seq, Vec<(ConversationId, Summary)>);
+    summaries_of(user: UserId, ids: &[ConversationId]) -> (Seq, Vec<Option<Summary>>);
     fact(key: &FactKey) -> Option<Fact>;
     facts(after: &FactKey, limit: usize) -> Vec<(FactKey, Fact)>;
     groups(user: &UserKey, limit: usize) -> Vec<GroupOf>;

@@ -280,6 +280,26 @@ impl Store for MemoryStore {
         Ok(found.map(|(upto, all)| (*upto, all.values().cloned().collect())).unwrap_or_default())
     }
 
+    fn summaries_after(
+        &self,
+        user: UserId,
+        after: Option<ConversationId>,
+        limit: usize,
+    ) -> Result<(Seq, Vec<(ConversationId, Summary)>)> {
+        let tables = self.read();
+        let Some((complete, all)) = tables.summaries.get(&user) else { return Ok((0, Vec::new())) };
+        let found = all.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+        Ok((*complete, found.take(limit).map(|(id, summary)| (*id, summary.clone())).collect()))
+    }
+
+    fn summaries_of(&self, user: UserId, ids: &[ConversationId]) -> Result<(Seq, Vec<Option<Summary>>)> {
+        let tables = self.read();
+        let Some((complete, all)) = tables.summaries.get(&user) else {
+            return Ok((0, vec![None; ids.len()]));
+        };
+        Ok((*complete, ids.iter().map(|id| all.get(id).cloned()).collect()))
+    }
+
     fn summarize(&self, user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> Result<()> {
         let mut tables = self.write();
         let (complete, all) = tables.summaries.entry(user).or_default();

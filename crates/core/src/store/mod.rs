@@ -23,6 +23,7 @@ mod copy;
 pub mod index;
 mod intercepted;
 mod memory;
+mod simple;
 
 pub use copy::copy;
 pub use index::{Change, Indexer, Lookup, Plan};
@@ -326,14 +327,91 @@ pub trait Store: Send + Sync + 'static {
         limit: usize,
     ) -> Result<Vec<HistoryRow>>;
 
+    /// Rows of a conversation's messages with ids in `ids` and positions up to `upto`, in the order of their ids or in reverse.
+    fn messages(
+        &self,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<HistoryRow>> {
+        simple::rows(self, conversation, ids, reverse, upto, limit, true)
+    }
+
+    /// The same for second rows: [`What::Late`] and [`What::Recall`].
+    fn second_rows(
+        &self,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<HistoryRow>> {
+        simple::rows(self, conversation, ids, reverse, upto, limit, false)
+    }
+
+    /// For each conversation, the last row of [`messages`](Self::messages) and the greatest sort id of
+    /// [`second_rows`](Self::second_rows).
+    fn newest(
+        &self,
+        conversations: &[ConversationId],
+        upto: Seq,
+    ) -> Result<Vec<(Option<Row>, Option<MessageId>)>> {
+        let all = || MessageId(0)..=MessageId::MAX;
+        let newest = |of: &ConversationId| {
+            let message = self.messages(*of, all(), true, upto, 1)?.pop().map(|(_, row)| row);
+            Ok((message, self.second_rows(*of, all(), true, upto, 1)?.pop().map(|(id, _)| id)))
+        };
+        conversations.iter().map(newest).collect()
+    }
+
     /// The fact with this key.
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>>;
+
+    /// The facts with these keys.
+    fn facts_of(&self, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
+        keys.iter().map(|key| self.fact(key)).collect()
+    }
+
+    /// Users of an app whose name, in lower case, begins with `prefix`. Returns pairs of this name and the user's id, in order,
+    /// after the pair `after`.
+    fn names(
+        &self,
+        app: &str,
+        prefix: &str,
+        after: Option<(&str, &str)>,
+        limit: usize,
+    ) -> Result<Vec<(Arc<str>, Arc<str>)>> {
+        simple::names(self, app, prefix, after, limit)
+    }
 
     /// Facts with keys greater than `after`, in order. To list the facts of a user or app, stop at the first key of another.
     fn facts(&self, after: &FactKey, limit: usize) -> Result<Vec<(FactKey, Fact)>>;
 
     /// The groups of which the user is or was a member, at most `limit`.
     fn groups(&self, user: &UserKey, limit: usize) -> Result<Vec<GroupOf>>;
+
+    /// The groups of which the user is a member, ordered by kind and id, after the group `after`.
+    fn current_groups(
+        &self,
+        user: &UserKey,
+        after: Option<&Conversation>,
+        limit: usize,
+    ) -> Result<Vec<GroupOf>> {
+        let mut groups = self.groups(user, usize::MAX)?;
+        groups.retain(|of| {
+            of.changes.is_member()
+                && after.is_none_or(|after| (of.kind, &of.group) > (after.kind, &after.target))
+        });
+        groups.truncate(limit);
+        Ok(groups)
+    }
+
+    /// The groups that the user has left, the latest leave first. `after` is the last one of the previous page.
+    fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>> {
+        simple::former_groups(self, user, after, limit)
+    }
 
     /// Users who are or were members of a group, in order of their ids, after the user with the id `after`.
     fn members(&self, group: ConversationId, after: &str, limit: usize) -> Result<Vec<(Arc<str>, Changes)>>;
@@ -343,6 +421,17 @@ pub trait Store: Send + Sync + 'static {
 
     /// The user's conversations, at most [`MAX_SUMMARIES`], and the position up to which they are complete.
     fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)>;
+
+    /// The user's summaries after the conversation `after`, in the order of the ids, and the position up to which they are complete.
+    fn summaries_after(
+        &self,
+        user: UserId,
+        after: Option<ConversationId>,
+        limit: usize,
+    ) -> Result<(Seq, Vec<(ConversationId, Summary)>)>;
+
+    /// The user's summaries of these conversations, and the position up to which they are complete.
+    fn summaries_of(&self, user: UserId, ids: &[ConversationId]) -> Result<(Seq, Vec<Option<Summary>>)>;
 
     /// Writes some of the user's summaries and deletes others. They are then complete up to `upto`. Does nothing if they are
     /// no longer complete up to exactly `from`, because somebody else has updated them.

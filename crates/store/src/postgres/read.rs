@@ -19,7 +19,7 @@ use hongyan_core::{
     },
 };
 use std::{
-    collections::{HashMap, HashSet},
+    collections::{BTreeMap, HashMap, HashSet},
     ops::RangeInclusive,
     sync::Arc,
 };
@@ -32,6 +32,21 @@ const END: &[u8] = &[u8::MAX; 17];
 
 fn bounded(limit: usize) -> i64 {
     i64::try_from(limit).unwrap_or(i64::MAX)
+}
+
+/// Decodes rows of one user. The row without a conversation contains the position up to which the others are complete.
+fn decode_summaries(rows: &[Found]) -> Result<(Seq, BTreeMap<ConversationId, Summary>)> {
+    let (mut complete, mut found) = (0, BTreeMap::new());
+    for row in rows {
+        let decoded = match codec::read_summary_key(row.get(0)) {
+            None => codec::read_seq(row.get(1)).map(|seq| complete = seq),
+            Some(id) => postcard::from_bytes(row.get(1))
+                .map(|summary| drop(found.insert(id, summary)))
+                .map_err(Into::into),
+        };
+        decoded.map_err(|error| malformed(SUMMARIES, error))?;
+    }
+    Ok((complete, found))
 }
 
 impl Postgres {
@@ -261,6 +276,31 @@ impl Store for Postgres {
         })?;
         let summaries = rows.into_iter().filter_map(|row| row.map_err(|seq| complete = seq).ok()).collect();
         Ok((complete, summaries))
+    }
+
+    fn summaries_after(
+        &self,
+        user: UserId,
+        after: Option<ConversationId>,
+        limit: usize,
+    ) -> Result<(Seq, Vec<(ConversationId, Summary)>)> {
+        let own = user.0.to_be_bytes();
+        let from = after.map_or_else(|| own.to_vec(), |after| codec::summary_key(user, after).to_vec());
+        let end = codec::summary_key(user, ConversationId(u128::MAX));
+        // One statement, so that the position and the summaries are from the same moment.
+        let sql = "(select key, value from summaries where key = $1) union all \
+            (select key, value from summaries where key > $2 and key <= $3 order by key limit $4)";
+        let (complete, found) =
+            decode_summaries(&self.query(sql, &[&&own[..], &from, &&end[..], &bounded(limit)])?)?;
+        Ok((complete, found.into_iter().collect()))
+    }
+
+    fn summaries_of(&self, user: UserId, ids: &[ConversationId]) -> Result<(Seq, Vec<Option<Summary>>)> {
+        let keys = ids.iter().map(|id| codec::summary_key(user, *id).to_vec());
+        let keys: Vec<_> = keys.chain([user.0.to_be_bytes().to_vec()]).collect();
+        let sql = "select key, value from summaries where key = any($1::bytea[])";
+        let (complete, found) = decode_summaries(&self.query(sql, &[&keys])?)?;
+        Ok((complete, ids.iter().map(|id| found.get(id).cloned()).collect()))
     }
 
     fn summarize(&self, user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> Result<()> {
