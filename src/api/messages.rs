@@ -386,7 +386,12 @@ impl Run for Recall {
         }
         // This node may not have the message yet. The recall then applies as soon as it arrives.
         let extra = self.extra.map_or_else(|| "".into(), |extra| extra.0);
-        context.call(self.from, Request::Recall { kind, to: self.to.id().into(), id, extra }).await?;
+        context
+            .call(
+                self.from,
+                Request::Recall { kind, to: self.to.id().into(), id, extra, marks: Default::default() },
+            )
+            .await?;
         Ok(Fields::none())
     }
 }

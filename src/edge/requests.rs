@@ -14,6 +14,7 @@ use super::{
 };
 use crate::{
     discussion::Change,
+    log::RecallMarks,
     model::{Conversation, Flags, Kind, MessageId, UserKey, class_flags},
     read::Direction,
     replica::{Caller, Input, Outgoing, Request},
@@ -165,7 +166,13 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
                 return Err(ClientError::field("extra", format_args!("exceeds {MAX_PUSH} bytes")));
             }
             // The id contains a hash of the sender, so nobody can recall the messages of others.
-            Request::Recall { kind, to, id: MessageId::of(&session.client.user, cid), extra }
+            Request::Recall {
+                kind,
+                to,
+                id: MessageId::of(&session.client.user, cid),
+                extra,
+                marks: RecallMarks::default(),
+            }
         }
         ClientRequest::Watch(ids) => {
             let users = users(session, "users", &ids, MAX_WATCH)?;

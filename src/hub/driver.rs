@@ -12,8 +12,8 @@ use super::{
 use crate::{
     log::{Item, Vector},
     metrics::Metrics,
-    read::{Entry, GroupLimits, Position},
-    replica::{Answer, Caller, Effect, Input, Problem, Query, Replica, SessionId, Turn},
+    read::{self, Entry, GroupLimits, Position, View},
+    replica::{Answer, Caller, Effect, Input, LEVEL, Problem, Query, Replica, SessionId, Turn},
     store::{Store, StoreError},
 };
 use hongyan_core::hash::{Map, map};
@@ -115,8 +115,12 @@ impl Driver {
         queue: mpsc::Sender<Job>,
     ) -> Result<Self, StoreError> {
         let reader = store.clone();
-        let state = tokio::task::spawn_blocking(move || reader.state()).await;
-        let state = state.map_err(|_| StoreError::Failed("a read was aborted".into()))??;
+        let state = tokio::task::spawn_blocking(move || {
+            let view = View { store: &*reader, end: &Position::default() };
+            Ok::<_, StoreError>((reader.state()?, read::cluster(view)?))
+        })
+        .await;
+        let (state, cluster) = state.map_err(|_| StoreError::Failed("a read was aborted".into()))??;
         let appender = Appender::start(store.clone(), metrics.clone());
         let appender = appender
             .map_err(|error| StoreError::Failed(format!("cannot start the store thread: {error}")))?;
@@ -124,6 +128,13 @@ impl Driver {
         let mut replica = Replica::new(options.replica, &state, begin);
         if options.authoritative {
             replica.authorize();
+        }
+        replica.load(begin, &cluster);
+        if replica.level() > LEVEL {
+            return Err(StoreError::Failed(format!(
+                "its data has feature level {}, but this version of Hongyan supports only levels up to {LEVEL}. Install a newer version",
+                replica.level()
+            )));
         }
         let position = Arc::new(RwLock::new(replica.position()));
         Ok(Self {
@@ -151,7 +162,8 @@ impl Driver {
 
     pub async fn run(mut self, mut jobs: mpsc::Receiver<Job>) -> DriverEnd {
         let mut batch = Vec::with_capacity(BATCH);
-        let (mut stopping, mut open, mut full) = (false, true, false);
+        // The first turn does not wait, because the state machine may have something to write.
+        let (mut stopping, mut open, mut full) = (false, true, true);
         loop {
             let tick = match (full, self.peers.has_links()) {
                 (true, _) => TICK_FULL,
@@ -308,11 +320,12 @@ impl Driver {
 
     fn peer(&mut self, turn: &mut Turn, event: PeerEvent) {
         match event {
-            PeerEvent::LinkUp { peer, generation } => {
+            PeerEvent::LinkUp { peer, generation, level } => {
                 if self.peers.up(peer, generation) {
                     self.replica.handle(turn, Input::LinkDown(peer));
                 }
                 self.replica.handle(turn, Input::LinkUp(peer));
+                self.replica.handle(turn, Input::Level(peer, level));
             }
             PeerEvent::LinkDown { peer, generation } => {
                 if self.peers.down(peer, generation) {
@@ -339,6 +352,11 @@ impl Driver {
             items: self.replica.position().seq,
             store: self.replica.store_error().map(ToString::to_string),
             skewed: self.replica.skewed(),
+            level: self.replica.level(),
+            outdated: self.replica.outdated(),
+            forgotten: self.replica.forgotten(),
+            epochs: self.replica.epochs(),
+            backlog: self.replica.backlog(),
         }
     }
 

@@ -8,6 +8,7 @@ mod appender;
 mod calls;
 mod clock;
 mod driver;
+mod groups;
 mod peers;
 mod reads;
 mod register;
@@ -24,7 +25,7 @@ use crate::{
     metrics::Metrics,
     model::{Conversation, Message, MessageId, NodeId, Timestamp, UserKey},
     read::{Attribute, Entry, View},
-    replica::{Answer, Input, Kick, Open, Options, Refused, Request, RoomEnd, SessionId, Welcome},
+    replica::{Answer, Backlog, Input, Kick, Open, Options, Refused, Request, RoomEnd, SessionId, Welcome},
     store::{Store, StoreError},
 };
 use parking_lot::Mutex;
@@ -148,6 +149,16 @@ pub struct HubStatus {
     pub store: Option<String>,
     /// Number of timestamps from other nodes that were more than 5 s ahead, because a clock is wrong.
     pub skewed: u64,
+    /// The feature level of the cluster.
+    pub level: u32,
+    /// The nodes that keep it from rising: they run an older version, or are not linked.
+    pub outdated: Vec<NodeId>,
+    /// The forgotten nodes, and when they were forgotten.
+    pub forgotten: Vec<(NodeId, Timestamp)>,
+    /// Number of epochs. The limit is [`MAX_ENTRIES`](crate::log::MAX_ENTRIES).
+    pub epochs: usize,
+    /// What each known node lacks, whether it is linked or not. `None` if it has not reported since this node started.
+    pub backlog: Vec<(NodeId, Option<Backlog>)>,
 }
 
 /// The handle of a running state machine. Clones refer to the same one.
@@ -289,6 +300,12 @@ impl Hub {
         let queued = self.inner.queue.send(Job::Peers(events, done)).await;
         queued.map_err(|_| Refused::Busy(RETRY))?;
         processed.await.map_err(|_| Refused::Busy(RETRY))
+    }
+
+    /// Corrects the number of other nodes that start a new cluster together with this one.
+    pub async fn set_founders(&self, count: usize) {
+        // An error means that the node is shutting down.
+        let _ = self.submit(vec![Input::Founders(count)]).await;
     }
 
     /// Whether the node serves users.

@@ -49,6 +49,8 @@ pub enum PeerEvent {
         peer: NodeId,
         /// Distinguishes successive links.
         generation: u64,
+        /// The highest feature level that it supports.
+        level: u32,
     },
     /// A link has ended.
     LinkDown {

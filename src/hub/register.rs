@@ -3,7 +3,7 @@
 use super::Hub;
 use crate::{
     log::{FactKey, FactValue},
-    model::{Timestamp, UserKey},
+    model::{NodeId, Timestamp, UserKey},
     replica::{Refused, Request},
     store::StoreError,
 };
@@ -41,6 +41,18 @@ impl Hub {
             answer?;
         }
         Ok(())
+    }
+
+    /// Removes a lost node from the cluster, so that no node waits for it. If it returns, it is a member again.
+    ///
+    /// # Errors
+    /// If the node is linked, or another one is too old for this.
+    pub async fn forget(&self, node: NodeId) -> Result<(), Refused> {
+        let fact = (FactKey::Forgotten(node), Some(FactValue::Time(self.now())));
+        self.set(vec![fact]).await.map_err(|why| match why {
+            NotRegistered::Store(error) => error.into(),
+            NotRegistered::Refused(why) => why,
+        })
     }
 
     /// Registers a user, unless this has already been done, and sets the name and picture that are given.

@@ -101,7 +101,13 @@ async fn items_that_arrive_before_the_store_can_write_are_in_the_same_batch() {
 #[tokio::test]
 async fn a_request_whose_read_panics_is_answered() {
     let hub = hub(|name| if name == "history" { panic!("damaged") } else { Ok(()) }).await;
-    let recall = Request::Recall { kind: Kind::Private, to: "bo".into(), id: MessageId(7), extra: "".into() };
+    let recall = Request::Recall {
+        kind: Kind::Private,
+        to: "bo".into(),
+        id: MessageId(7),
+        extra: "".into(),
+        marks: Default::default(),
+    };
     let answer = tokio::time::timeout(Duration::from_secs(20), hub.call(ann(), recall)).await;
     assert_eq!(answer.unwrap(), Err(Refused::Failed));
     assert_eq!(hub.metrics().store_read_errors.get(), 1);

@@ -57,10 +57,10 @@ impl Peers {
     fn handle(&self, event: Event, edge: &Arc<Edge>) -> Option<PeerEvent> {
         match event {
             Event::LinkUp { peer, generation } => {
-                let peer = peer.member.node;
+                let (peer, level) = (peer.member.node, peer.level);
                 self.links.write().insert(peer, generation);
                 edge.linked();
-                Some(PeerEvent::LinkUp { peer, generation })
+                Some(PeerEvent::LinkUp { peer, generation, level })
             }
             Event::LinkDown { peer, generation, .. } => {
                 let mut links = self.links.write();

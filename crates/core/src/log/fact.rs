@@ -1,9 +1,9 @@
 //! Facts: settings that all nodes know. The latest timestamp wins.
 
 use super::Vector;
-use crate::model::{Conversation, ConversationId, Kind, Timestamp, UserKey};
+use crate::model::{Conversation, ConversationId, Kind, NodeId, Timestamp, UserKey};
 use serde::{Deserialize, Serialize};
-use std::sync::Arc;
+use std::sync::{Arc, LazyLock};
 
 /// A group, a discussion or a chatroom.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
@@ -57,6 +57,8 @@ pub enum GroupSetting {
     KeptAlive,
     /// Since this time, messages of the chatroom's members are discarded.
     Stopped,
+    /// When the group was last dismissed. Earlier settings and messages do not belong to a new group with the same id.
+    Dismissed,
 }
 
 /// A setting of a group for one user.
@@ -121,13 +123,43 @@ pub enum FactKey {
     Class(Priority, UserKey),
     /// What the member with this id has read of a group. Set by read marks, which extend the value instead of replacing it.
     ReadUpto(GroupKey, Arc<str>),
+    /// The cluster has reached this feature level. Never removed, so the level only rises.
+    Level(u32),
+    /// Since this time, the cluster does not wait for this node.
+    Forgotten(NodeId),
+    /// When the user invited the user with the first id to the discussion with the second id.
+    Invited(UserKey, Arc<str>, Arc<str>),
 }
 
 impl FactKey {
-    /// The user or group that the fact is about.
+    /// The feature level that the cluster needs before a node writes this fact.
     #[must_use]
-    pub const fn user(&self) -> &UserKey {
+    pub const fn level(&self) -> u32 {
         match self {
+            Self::Level(level) => *level,
+            Self::Group(GroupSetting::Dismissed, _) | Self::Forgotten(_) | Self::Invited(..) => 1,
+            Self::Banned(_)
+            | Self::TokensBefore(_)
+            | Self::Blocked(..)
+            | Self::Name(_)
+            | Self::Portrait(_)
+            | Self::Registered(_)
+            | Self::Group(..)
+            | Self::Member(..)
+            | Self::MutedInAll(..)
+            | Self::Conversation(..)
+            | Self::Attribute(..)
+            | Self::Class(..)
+            | Self::ReadUpto(..) => 0,
+        }
+    }
+
+    /// The user or group that the fact is about. For facts about the cluster, a key that no user has.
+    #[must_use]
+    pub fn user(&self) -> &UserKey {
+        static NOBODY: LazyLock<UserKey> = LazyLock::new(|| UserKey::before_all(""));
+        match self {
+            Self::Level(_) | Self::Forgotten(_) => &NOBODY,
             Self::Banned(user)
             | Self::TokensBefore(user)
             | Self::Blocked(user, _)
@@ -140,6 +172,7 @@ impl FactKey {
             | Self::Conversation(_, user, ..)
             | Self::Attribute(GroupKey { key: user, .. }, _)
             | Self::ReadUpto(GroupKey { key: user, .. }, _)
+            | Self::Invited(user, ..)
             | Self::Class(_, user) => user,
         }
     }
@@ -152,6 +185,7 @@ impl FactKey {
             | Self::Member(_, _, other)
             | Self::Conversation(_, _, _, other)
             | Self::Attribute(_, other)
+            | Self::Invited(_, other, _)
             | Self::ReadUpto(_, other) => Some(other),
             _ => None,
         }

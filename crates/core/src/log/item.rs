@@ -1,4 +1,7 @@
 //! Items: the units of replication.
+//!
+//! An item is encoded as its id, its body, and optional fields. Decoders ignore bytes after the fields that they know, so a field can be
+//! appended without a new feature level.
 
 use super::{Fact, FactKey, ItemId, Membership, Vector};
 use crate::model::{
@@ -72,6 +75,18 @@ pub struct Recall {
     pub only: Arc<[Arc<str>]>,
     /// When a node accepted the recall.
     pub at: Timestamp,
+    /// How clients show it. An optional field.
+    #[serde(skip)]
+    pub marks: RecallMarks,
+}
+
+/// How clients show a recall.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct RecallMarks {
+    /// An administrator has recalled the message.
+    pub admin: bool,
+    /// The message disappears without a notice in its place.
+    pub delete: bool,
 }
 
 /// The users, the conversation and the message of an item. Computed once, because the ids are hashes.
@@ -143,8 +158,7 @@ impl Item {
             return Err(BadItem::TooLarge(bytes.len()));
         }
         let (id, rest): (ItemId, &[u8]) = postcard::take_from_bytes(&bytes)?;
-        let body =
-            postcard::from_bytes(rest).ok().filter(|body| is_valid(id, body)).unwrap_or(Body::Unreadable);
+        let body = decode(rest).filter(|body| is_valid(id, body)).unwrap_or(Body::Unreadable);
         Ok(Arc::new(Self { id, concerned: concerned(&body), body, bytes }))
     }
 
@@ -219,12 +233,26 @@ fn is_valid(id: ItemId, body: &Body) -> bool {
     body.is_fact() == id.series.facts
         && named.is_none_or(|id| check_id(id).is_ok())
         && !matches!(body, Body::Read(mark) if !is_valid(mark))
+        && !matches!(body, Body::Fact(FactKey::Invited(_, _, discussion), _) if check_id(discussion).is_err())
+}
+
+fn decode(bytes: &[u8]) -> Option<Body> {
+    let (mut body, optional) = postcard::take_from_bytes(bytes).ok()?;
+    if let Body::Recall(recall) = &mut body {
+        recall.marks = postcard::from_bytes(optional).unwrap_or_default();
+    }
+    Some(body)
 }
 
 fn encode(id: ItemId, body: &Body) -> Result<Bytes, postcard::Error> {
     let content = if let Body::Message(message) = body { message.content.json().len() } else { 0 };
     // Enough for most items, so that the vector does not grow.
-    let bytes = postcard::to_extend(&(id, body), Vec::with_capacity(content + 192))?;
+    let mut bytes = postcard::to_extend(&(id, body), Vec::with_capacity(content + 192))?;
+    if let Body::Recall(Recall { marks, .. }) = body
+        && *marks != RecallMarks::default()
+    {
+        bytes = postcard::to_extend(marks, bytes)?;
+    }
     Ok(bytes.into_boxed_slice().into())
 }
 

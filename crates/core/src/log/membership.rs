@@ -65,6 +65,17 @@ impl Changes {
         Self(std::iter::once(start).chain(self.0.last().copied().filter(|(_, joined)| !joined)).collect())
     }
 
+    /// The latest change: its time, and whether it is a join.
+    #[must_use]
+    pub fn last(&self) -> Option<(Timestamp, bool)> {
+        self.0.last().copied()
+    }
+
+    /// All changes, oldest first.
+    pub fn iter(&self) -> impl Iterator<Item = (Timestamp, bool)> + '_ {
+        self.0.iter().copied()
+    }
+
     /// Whether the user never was a member.
     #[must_use]
     pub const fn is_empty(&self) -> bool {

@@ -8,6 +8,6 @@ mod vector;
 pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Priority,
 };
-pub use item::{BadItem, Body, Concerned, Item, MAX_ITEM, ReadMark, Recall, RecallKey};
+pub use item::{BadItem, Body, Concerned, Item, MAX_ITEM, ReadMark, Recall, RecallKey, RecallMarks};
 pub use membership::{Changes, Membership};
 pub use vector::{BadVector, ItemId, MAX_ENTRIES, Series, Vector};

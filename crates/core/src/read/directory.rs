@@ -8,9 +8,10 @@ use crate::{
 };
 use std::sync::Arc;
 
-const ROWS: usize = 500;
-/// Maximum number of facts that are read for one list.
-pub(super) const MAX_ROWS: usize = 20_000;
+/// Facts that are read at a time. Most lists are short, so the first read is small.
+const ROWS: [usize; 2] = [crate::small_in_tests(32, 2), crate::small_in_tests(500, 3)];
+/// A limit that no list reaches.
+pub(super) const ALL: usize = usize::MAX;
 
 /// Name and picture of a user.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -47,11 +48,10 @@ pub(super) fn list(
     limit: usize,
     same: impl Fn(&FactKey) -> bool,
 ) -> Result<Vec<(FactKey, Fact)>> {
-    let (mut found, mut after, mut rows) = (Vec::new(), first, 0);
+    let (mut found, mut after, mut rows) = (Vec::new(), first, ROWS[0]);
     loop {
-        let page = view.store.facts(&after, ROWS)?;
-        rows += page.len();
-        let full = page.len() == ROWS;
+        let page = view.store.facts(&after, rows)?;
+        let full = page.len() == std::mem::replace(&mut rows, ROWS[1]);
         for (key, fact) in page {
             if found.len() == limit || !same(&key) {
                 return Ok(found);
@@ -61,7 +61,25 @@ pub(super) fn list(
                 found.push((key, fact));
             }
         }
-        if !full || rows >= MAX_ROWS {
+        if !full {
+            return Ok(found);
+        }
+    }
+}
+
+/// The feature levels that the cluster has reached, and the nodes that it has forgotten.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn cluster(view: View<'_>) -> Result<Vec<(FactKey, Fact)>> {
+    let mut found: Vec<(FactKey, Fact)> = Vec::new();
+    // Unlike `list`, includes removed facts: they decide whether a fact that arrives later is valid.
+    loop {
+        let after = found.last().map_or(FactKey::Level(0), |(key, _)| key.clone());
+        let page = view.store.facts(&after, ROWS[0])?.into_iter();
+        let before = found.len();
+        found.extend(page.take_while(|(key, _)| matches!(key, FactKey::Level(_) | FactKey::Forgotten(_))));
+        if found.len() - before < ROWS[0] {
             return Ok(found);
         }
     }
@@ -85,7 +103,7 @@ pub fn users(view: View<'_>, app: &str, after: &str, limit: usize) -> Result<Vec
 pub fn find_users(view: View<'_>, app: &str, text: &str, limit: usize) -> Result<Vec<(UserKey, Profile)>> {
     let text = text.to_lowercase();
     let of_app = |key: &FactKey| matches!(key, FactKey::Name(user) if user.app() == app);
-    let names = list(view, FactKey::Name(UserKey::before_all(app)), MAX_ROWS, of_app)?;
+    let names = list(view, FactKey::Name(UserKey::before_all(app)), ALL, of_app)?;
     let mut found = Vec::new();
     for (key, fact) in names {
         let matches = |name: &str| name.to_lowercase().contains(&text);
@@ -109,7 +127,7 @@ pub fn find_users(view: View<'_>, app: &str, text: &str, limit: usize) -> Result
 /// If the store cannot be read.
 pub fn blocks(view: View<'_>, user: &UserKey) -> Result<Vec<Arc<str>>> {
     let own = |key: &FactKey| matches!(key, FactKey::Blocked(owner, _) if owner == user);
-    let mut found = list(view, FactKey::Blocked(user.clone(), "".into()), MAX_ROWS, own)?;
+    let mut found = list(view, FactKey::Blocked(user.clone(), "".into()), ALL, own)?;
     found.sort_by_key(|(_, fact)| std::cmp::Reverse(fact.at));
     let id = |(key, _)| if let FactKey::Blocked(_, other) = key { Some(other) } else { None };
     Ok(found.into_iter().filter_map(id).collect())
@@ -121,7 +139,7 @@ pub fn blocks(view: View<'_>, user: &UserKey) -> Result<Vec<Arc<str>>> {
 /// If the store cannot be read.
 pub fn banned(view: View<'_>, app: &str, now: Timestamp) -> Result<Vec<(UserKey, Timestamp)>> {
     let of_app = |key: &FactKey| matches!(key, FactKey::Banned(user) if user.app() == app);
-    let found = list(view, FactKey::Banned(UserKey::before_all(app)), MAX_ROWS, of_app)?;
+    let found = list(view, FactKey::Banned(UserKey::before_all(app)), ALL, of_app)?;
     let ban = |(key, fact): (FactKey, Fact)| Some((key.user().clone(), fact.time()?));
     let mut found: Vec<_> = found.into_iter().filter_map(ban).filter(|(_, until)| *until > now).collect();
     found.sort_by(|a, b| b.1.cmp(&a.1).then_with(|| a.0.cmp(&b.0)));

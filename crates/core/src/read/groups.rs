@@ -2,7 +2,7 @@
 
 use super::{
     View,
-    directory::{MAX_ROWS, list},
+    directory::{ALL, list},
 };
 use crate::{
     log::{
@@ -26,12 +26,54 @@ fn setting(view: View<'_>, key: FactKey) -> Result<Option<Fact>> {
     Ok(view.store.fact(&key)?.filter(|fact| fact.value.is_some()))
 }
 
+/// When a group was last dismissed. [`Timestamp::ZERO`] if it never was.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn dismissed(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
+    let fact = view.store.fact(&FactKey::Group(GroupSetting::Dismissed, group.clone()))?;
+    Ok(fact.map_or(Timestamp::ZERO, |fact| fact.at))
+}
+
+/// The value of a setting of a group, unless it was removed or belongs to an earlier group with the same id.
+fn current(view: View<'_>, group: &GroupKey, key: FactKey) -> Result<Option<Fact>> {
+    let Some(fact) = setting(view, key)? else { return Ok(None) };
+    Ok((fact.at >= dismissed(view, group)?).then_some(fact))
+}
+
+/// The keys of all settings of a group, for its members included.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
+    use {GroupSetting as G, MemberSetting as M};
+    let mut keys = Vec::new();
+    for which in [M::Muted, M::MuteExempt, M::Banned, M::Stays, M::Remark] {
+        let users = members_with(view, group, which)?.into_iter();
+        keys.extend(users.map(|(user, _)| FactKey::Member(which, group.clone(), user)));
+    }
+    for which in [
+        G::Name,
+        G::Muted,
+        G::InvitationsClosed,
+        G::OpenHistory,
+        G::Closes,
+        G::ClosesIdle,
+        G::KeptAlive,
+        G::Stopped,
+    ] {
+        let key = FactKey::Group(which, group.clone());
+        keys.extend(setting(view, key.clone())?.map(|_| key));
+    }
+    Ok(keys)
+}
+
 /// The setting of a group.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn group_setting(view: View<'_>, group: &GroupKey, which: GroupSetting) -> Result<Option<Fact>> {
-    setting(view, FactKey::Group(which, group.clone()))
+    current(view, group, FactKey::Group(which, group.clone()))
 }
 
 /// The setting of a group for a user.
@@ -44,7 +86,7 @@ pub fn member_setting(
     which: MemberSetting,
     user: &str,
 ) -> Result<Option<Fact>> {
-    setting(view, FactKey::Member(which, group.clone(), user.into()))
+    current(view, group, FactKey::Member(which, group.clone(), user.into()))
 }
 
 /// The name of a group. `None` if it has none, or does not exist.
@@ -69,9 +111,20 @@ pub fn groups_with(
 ) -> Result<Vec<(GroupKey, Fact)>> {
     let first = UserKey::new(app, after).unwrap_or_else(|_| UserKey::before_all(app));
     let same = |key: &FactKey| matches!(key, FactKey::Group(of, group) if *of == which && group.kind == kind && group.key.app() == app);
-    let found = list(view, FactKey::Group(which, GroupKey::new(kind, first)), limit, same)?;
-    let group = |(key, fact)| if let FactKey::Group(_, group) = key { Some((group, fact)) } else { None };
-    Ok(found.into_iter().filter_map(group).collect())
+    let (mut found, mut after) = (Vec::new(), FactKey::Group(which, GroupKey::new(kind, first)));
+    while found.len() < limit {
+        let page = list(view, after, ROWS.min(limit - found.len()), same)?;
+        let Some((last, _)) = page.last() else { break };
+        after = last.clone();
+        for (key, fact) in page {
+            if let FactKey::Group(_, group) = key
+                && fact.at >= dismissed(view, &group)?
+            {
+                found.push((group, fact));
+            }
+        }
+    }
+    Ok(found)
 }
 
 /// Message classes of an app with this priority. The id of each key is the class.
@@ -81,7 +134,7 @@ pub fn groups_with(
 pub fn classes(view: View<'_>, app: &str, priority: Priority) -> Result<Vec<UserKey>> {
     let same =
         |key: &FactKey| matches!(key, FactKey::Class(of, class) if *of == priority && class.app() == app);
-    let found = list(view, FactKey::Class(priority, UserKey::before_all(app)), MAX_ROWS, same)?;
+    let found = list(view, FactKey::Class(priority, UserKey::before_all(app)), ALL, same)?;
     Ok(found.into_iter().map(|(key, _)| key.user().clone()).collect())
 }
 
@@ -93,7 +146,7 @@ pub fn all_classes(view: View<'_>) -> Result<Vec<(UserKey, Priority)>> {
     let mut all = Vec::new();
     for priority in [Priority::Low, Priority::High] {
         let same = |key: &FactKey| matches!(key, FactKey::Class(of, _) if *of == priority);
-        let found = list(view, FactKey::Class(priority, UserKey::before_all("")), MAX_ROWS, same)?;
+        let found = list(view, FactKey::Class(priority, UserKey::before_all("")), ALL, same)?;
         all.extend(found.into_iter().map(|(key, _)| (key.user().clone(), priority)));
     }
     Ok(all)
@@ -106,8 +159,10 @@ pub fn all_classes(view: View<'_>) -> Result<Vec<(UserKey, Priority)>> {
 pub fn members_with(view: View<'_>, group: &GroupKey, which: MemberSetting) -> Result<Vec<(Arc<str>, Fact)>> {
     let same =
         |key: &FactKey| matches!(key, FactKey::Member(of, in_group, _) if *of == which && in_group == group);
-    let found = list(view, FactKey::Member(which, group.clone(), "".into()), MAX_ROWS, same)?;
-    Ok(found.into_iter().filter_map(|(key, fact)| Some((key.other()?.clone(), fact))).collect())
+    let found = list(view, FactKey::Member(which, group.clone(), "".into()), ALL, same)?;
+    let since = dismissed(view, group)?;
+    let found = found.into_iter().filter(|(_, fact)| fact.at >= since);
+    Ok(found.filter_map(|(key, fact)| Some((key.other()?.clone(), fact))).collect())
 }
 
 /// Users of an app who are muted in all groups of this kind at `now`, and until when.
@@ -117,7 +172,7 @@ pub fn members_with(view: View<'_>, group: &GroupKey, which: MemberSetting) -> R
 pub fn muted_in_all(view: View<'_>, app: &str, kind: Kind, now: Timestamp) -> Result<Vec<(Arc<str>, Fact)>> {
     let same =
         |key: &FactKey| matches!(key, FactKey::MutedInAll(of, user) if *of == kind && user.app() == app);
-    let found = list(view, FactKey::MutedInAll(kind, UserKey::before_all(app)), MAX_ROWS, same)?;
+    let found = list(view, FactKey::MutedInAll(kind, UserKey::before_all(app)), ALL, same)?;
     let found = found.into_iter().map(|(key, fact)| (key.user().id().into(), fact));
     Ok(found.filter(|(_, fact)| fact.time().is_some_and(|until| until > now)).collect())
 }
@@ -268,7 +323,7 @@ impl Attribute {
 pub fn attributes(view: View<'_>, room: &GroupKey) -> Result<Vec<Attribute>> {
     let Some(created) = group_setting(view, room, GroupSetting::Created)? else { return Ok(Vec::new()) };
     let same = |key: &FactKey| matches!(key, FactKey::Attribute(of, _) if of == room);
-    let found = list(view, FactKey::Attribute(room.clone(), "".into()), MAX_ROWS, same)?;
+    let found = list(view, FactKey::Attribute(room.clone(), "".into()), ALL, same)?;
     let found = found.iter().filter(|(_, fact)| fact.at >= created.at);
     Ok(found.filter_map(|(key, fact)| Some(Attribute::of(key.other()?, fact))).collect())
 }
@@ -290,7 +345,7 @@ pub fn settings(view: View<'_>, user: &UserKey) -> Result<Settings> {
     let with = |which| {
         let same = |key: &FactKey| matches!(key, FactKey::Conversation(of, owner, ..) if *of == which && owner == user);
         let first = FactKey::Conversation(which, user.clone(), Kind::Private, "".into());
-        let found = list(view, first, MAX_ROWS, same)?.into_iter();
+        let found = list(view, first, ALL, same)?.into_iter();
         let conversation = |(key, _)| match key {
             FactKey::Conversation(_, _, kind, target) => Some(Conversation { kind, target }),
             _ => None,

@@ -11,10 +11,11 @@ mod unread;
 
 pub use catch_up::{CatchUp, Entry, Gap, GroupLimits, NotResumed, Page};
 pub use conversations::{Listed, conversation, conversations, summarize, total_unread};
-pub use directory::{Profile, banned, blocks, find_users, profile, users};
+pub use directory::{Profile, banned, blocks, cluster, find_users, profile, users};
 pub use groups::{
-    Attribute, Member, Settings, all_classes, attributes, classes, group_name, group_setting, groups,
-    groups_with, is_muted, member_setting, members, members_with, muted_in_all, readable, readers, settings,
+    Attribute, Member, Settings, all_classes, all_settings, attributes, classes, dismissed, group_name,
+    group_setting, groups, groups_with, is_muted, member_setting, members, members_with, muted_in_all,
+    readable, readers, settings,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use unread::{MAX_UNREAD, Unread, unread};

@@ -1,7 +1,7 @@
 //! Inputs and effects of the state machine, and the frames between nodes.
 
 use crate::{
-    log::{ConversationSetting, FactKey, FactValue, GroupKey, Item, ItemId, Series, Vector},
+    log::{ConversationSetting, FactKey, FactValue, GroupKey, Item, ItemId, RecallMarks, Series, Vector},
     model::{
         Content, Conversation, DeviceId, Flags, Kind, Message, MessageId, NodeId, Push, Timestamp, UserId,
         UserKey,
@@ -64,12 +64,16 @@ pub enum Input {
     Stalled,
     /// The result of an [`Effect::Read`].
     Found(Found),
+    /// Another node supports this feature level. Follows [`Self::LinkUp`]; without it, the level is 0.
+    Level(NodeId, u32),
     /// A link to another node is up.
     LinkUp(NodeId),
     /// The link is down.
     LinkDown(NodeId),
     /// Another node has sent this.
     Frame(NodeId, Frame),
+    /// The number of other nodes that start a new cluster together with this one has become known, see [`Options::founders`](super::Options::founders).
+    Founders(usize),
     /// Time has passed.
     Tick,
 }
@@ -207,6 +211,8 @@ pub enum Request {
         id: MessageId,
         /// An explanation.
         extra: Arc<str>,
+        /// How clients show it.
+        marks: RecallMarks,
     },
     /// Set or remove a fact.
     Set {
@@ -354,6 +360,11 @@ pub enum Refused {
     /// The message could overtake an earlier one. See [`Outgoing::follows`].
     #[error("the previous message was not accepted. Send the messages again in order")]
     OutOfOrder,
+    /// The request needs a feature level that this node does not support, or it is not linked.
+    #[error(
+        "node {0} runs an older version or is not linked. Upgrade or start it, or run `hongyan forget {0}` if it is gone"
+    )]
+    Outdated(NodeId),
     /// The store failed.
     #[error("the server cannot read its store")]
     Failed,

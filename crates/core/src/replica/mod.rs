@@ -14,10 +14,14 @@
 //! | `presence` | who is online |
 //! | `rooms` | who is in which chatroom |
 //! | `recent` | the newest items |
+//! | `cluster` | the feature level, and forgotten nodes |
+//! | `backlog` | what other nodes lack, for operators |
 
 mod acknowledgements;
 mod api;
+mod backlog;
 mod checks;
+mod cluster;
 mod fault;
 #[cfg(test)]
 mod frame_tests;
@@ -35,6 +39,8 @@ mod user;
 mod writer;
 
 pub use api::*;
+pub use backlog::Backlog;
+pub use cluster::LEVEL;
 pub use fault::Fault;
 pub use query::{Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 
@@ -45,6 +51,8 @@ use crate::{
     store::{Appended, State, StoreError},
 };
 use acknowledgements::Acknowledgements;
+use backlog::Samples;
+use cluster::Cluster;
 use presence::Online;
 use recent::Recent;
 use replication::Replication;
@@ -143,6 +151,8 @@ pub struct Replica {
     replication: Replication,
     online: Online,
     rooms: Rooms,
+    cluster: Cluster,
+    samples: Samples,
     /// Which part of the chatrooms is checked next, see [`Self::check_rooms`].
     rooms_checked: (Timestamp, Option<GroupKey>),
     /// Who has left which chatroom and when. `true`: from a node that is lost. Some of their attributes may have to be removed.
@@ -167,7 +177,7 @@ impl Replica {
             options,
             clock,
             writer: Writer::new(node, state, now, fault),
-            recent: Recent::new(state.seq),
+            recent: Recent::new(state.seq, state.vector.clone()),
             sessions: Sessions::new(node, window, state.vector.clone(), state.seq, fault),
             lookups: Lookups::default(),
             // A shared store is a replicated database.
@@ -175,6 +185,8 @@ impl Replica {
             replication: Replication::new((node, store), founders, state, now, fault),
             online: Online::new(node),
             rooms: Rooms::new(node, room_rate),
+            cluster: Cluster::default(),
+            samples: Samples::default(),
             rooms_checked: (Timestamp::ZERO, None),
             leavers: VecDeque::new(),
             refused: None,
@@ -207,7 +219,10 @@ impl Replica {
                 let members = if silent { Vec::new() } else { self.rooms.members_on(self.options.node) };
                 self.online.link_up(peer, members);
             }
+            Input::Level(peer, level) => self.cluster.announced(turn, peer, level),
+            Input::Founders(count) => self.replication.set_founders(turn, count, &mut self.writer),
             Input::LinkDown(peer) => {
+                self.cluster.link_down(peer);
                 self.replication.down(turn, peer, &mut self.writer);
                 self.online.link_down(turn, peer);
                 self.acknowledgements.advance(turn, &self.replication);
@@ -363,6 +378,9 @@ impl Replica {
                 self.online.hide(turn, UserId::of(user), &other.sessions);
             }
             match &item.body {
+                Body::Fact(key @ (FactKey::Level(_) | FactKey::Forgotten(_)), fact) => {
+                    self.cluster_fact(turn, key, fact);
+                }
                 Body::Fact(key, fact) => self.rooms.set(turn, key, fact),
                 Body::Message(Message { kind: Kind::Chatroom, .. })
                 | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
@@ -448,6 +466,8 @@ impl Replica {
                 self.writer.retry(turn);
             }
             self.read_again(turn);
+            self.check_cluster(turn);
+            self.samples.add(turn.now, &self.writer.stored);
             self.replication.tick(turn, &mut self.writer);
             let linked: Vec<_> = self.replication.linked().collect();
             let at = self.clock.tick(turn.now);

@@ -1,6 +1,9 @@
 //! The newest items of the log, in memory. Sessions and streams that are up to date need no reads.
 
-use crate::{log::Item, store::Seq};
+use crate::{
+    log::{Item, Vector},
+    store::Seq,
+};
 use std::{collections::VecDeque, sync::Arc};
 
 /// Maximum number of items.
@@ -14,11 +17,13 @@ pub(super) struct Recent {
     bytes: usize,
     /// Position of the last item.
     end: Seq,
+    /// Covers the items before these.
+    before: Vector,
 }
 
 impl Recent {
-    pub fn new(end: Seq) -> Self {
-        Self { end, ..Self::default() }
+    pub fn new(end: Seq, before: Vector) -> Self {
+        Self { end, before, ..Self::default() }
     }
 
     pub fn push(&mut self, item: Arc<Item>) {
@@ -26,8 +31,15 @@ impl Recent {
         self.items.push_back(item);
         self.end += 1;
         while self.items.len() > MAX_ITEMS || self.bytes > MAX_BYTES && self.items.len() > 1 {
-            self.bytes -= self.items.pop_front().map_or(0, |item| item.bytes().len());
+            let Some(oldest) = self.items.pop_front() else { break };
+            self.bytes -= oldest.bytes().len();
+            self.before.add(oldest.id);
         }
+    }
+
+    /// Covers the items that are not in memory.
+    pub const fn before(&self) -> &Vector {
+        &self.before
     }
 
     /// All items in memory.
@@ -53,7 +65,7 @@ mod tests {
 
     #[test]
     fn only_a_complete_run_of_items_is_returned() {
-        let mut recent = Recent::new(10);
+        let mut recent = Recent::new(10, Vector::new());
         let key = FactKey::Name(UserKey::new("app", "ann").unwrap());
         for number in 1..=MAX_ITEMS as u64 + 2 {
             let id = ItemId { series: Series { node: NodeId(1), epoch: 1, facts: true }, number };

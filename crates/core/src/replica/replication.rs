@@ -101,6 +101,10 @@ pub(super) struct Replication {
     /// Those with which this node has been linked itself. They are stored with each batch, so that an old copy of a disk contains at
     /// least the nodes with which the cluster has begun.
     met: BTreeSet<NodeId>,
+    /// Nodes that an operator has removed from the cluster.
+    forgotten: BTreeSet<NodeId>,
+    /// What nodes had when their links ended, and whether they use the same store.
+    unlinked: BTreeMap<NodeId, (Vector, bool)>,
     joining: Joining,
     /// Number of other nodes that start a new cluster together with this one.
     founders: usize,
@@ -129,6 +133,8 @@ impl Replication {
             streams: 0,
             known: state.nodes.clone(),
             met: state.nodes.clone(),
+            forgotten: BTreeSet::new(),
+            unlinked: BTreeMap::new(),
             joining,
             founders: founders.unwrap_or(0),
             lacking: map(),
@@ -144,6 +150,38 @@ impl Replication {
     /// Nodes with which this node has been linked.
     pub const fn met(&self) -> &BTreeSet<NodeId> {
         &self.met
+    }
+
+    /// The other nodes of the cluster: those that are linked, and those that have been or have written something, unless they are forgotten.
+    pub fn others(&self, writer: &Writer) -> BTreeSet<NodeId> {
+        let vectors = self.links.values().map(|link| &link.have).chain([&*writer.stored]);
+        let known = vectors.flat_map(Vector::nodes).chain(self.known.iter().copied());
+        let known = known.filter(|node| *node != self.node && !self.forgotten.contains(node));
+        known.chain(self.linked()).collect()
+    }
+
+    /// Replaces the nodes that are forgotten.
+    pub fn ignore(&mut self, forgotten: impl Iterator<Item = NodeId>) {
+        self.forgotten = forgotten.collect();
+        self.unlinked.retain(|node, _| !self.forgotten.contains(node));
+    }
+
+    pub fn set_founders(&mut self, turn: &Turn, founders: usize, writer: &mut Writer) {
+        self.founders = founders;
+        self.join(turn, writer);
+    }
+
+    /// Whether a node is linked and has reported what it has.
+    pub fn has_reported(&self, node: NodeId) -> bool {
+        self.links.get(&node).is_some_and(|link| link.reported)
+    }
+
+    /// What a node has last reported to have, and whether it uses the same store.
+    pub fn last_report(&self, node: NodeId) -> Option<(&Vector, bool)> {
+        match self.links.get(&node) {
+            Some(link) if link.reported => Some((&link.have, link.shares_store)),
+            _ => self.unlinked.get(&node).map(|(have, shares_store)| (have, *shares_store)),
+        }
     }
 
     /// The linked nodes.
@@ -241,7 +279,9 @@ impl Replication {
     }
 
     pub fn down(&mut self, turn: &mut Turn, peer: NodeId, writer: &mut Writer) {
-        self.links.remove(&peer);
+        if let Some(link) = self.links.remove(&peer).filter(|link| link.reported) {
+            self.unlinked.insert(peer, (link.have, link.shares_store));
+        }
         [Source::Own, Source::Others].into_iter().for_each(|source| writer.forget((peer, source)));
         if let Joining::Behind { goals, .. } = &mut self.joining {
             goals.remove(&peer);
@@ -409,13 +449,8 @@ impl Replication {
 
     /// Whether all nodes have reported what they have. Until then, the disk may lack some of this node's own items.
     fn have_all_reported(&self, writer: &Writer) -> bool {
-        let vectors = self.links.values().map(|link| &link.have).chain([&*writer.stored]);
         self.links.len() >= self.founders
-            && self.links.values().all(|link| link.reported)
-            && vectors
-                .flat_map(Vector::nodes)
-                .chain(self.known.iter().copied())
-                .all(|node| node == self.node || self.links.contains_key(&node))
+            && self.others(writer).into_iter().all(|node| self.has_reported(node))
     }
 
     /// This node may serve users. `new_epoch`: its disk may lack some of its own items.

@@ -223,7 +223,7 @@ impl Replica {
         request: &Request,
         state: Option<MessageState>,
     ) -> Attempt {
-        let at = || turn.now;
+        let now = turn.now;
         let body = match request {
             Request::Send(out) => {
                 return self.send(turn, caller, user, out, state).unwrap_or_else(|why| {
@@ -288,7 +288,7 @@ impl Replica {
                 let mut upto = upto.clone();
                 upto.retain_known(self.writer.accepted());
                 let (key, conversation) = (user.clone(), conversation.clone());
-                let at = self.clock.tick(at());
+                let at = self.clock.tick(now);
                 let mark = ReadMark { user: key, conversation, upto, newest: *newest, removed: *removed, at };
                 if self.sessions.users.get(&UserId::of(user)).is_some_and(|user| user.has_read(&mark)) {
                     turn.push(Effect::Reply(caller, Ok(Answer::Done)));
@@ -296,12 +296,12 @@ impl Replica {
                 }
                 Body::Read(mark)
             }
-            Request::Recall { kind, to, id, extra } => {
+            Request::Recall { kind, to, id, extra, marks } => {
                 if self.writer.is_pending(*id) {
                     return Attempt::Retry;
                 }
                 let Some(state) = state else {
-                    let (from, kind, to, id, now) = (user.clone(), *kind, to.clone(), *id, turn.now);
+                    let (from, kind, to, id) = (user.clone(), *kind, to.clone(), *id);
                     return Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now });
                 };
                 if state.recalled {
@@ -317,18 +317,23 @@ impl Replica {
                     id: *id,
                     extra: if is_silent { "".into() } else { extra.clone() },
                     only: state.only,
-                    at: self.clock.tick(at()),
+                    marks: *marks,
+                    at: self.clock.tick(now),
                 })
             }
             Request::Set { key, value, replaces } => {
-                let at = self.clock.tick(at()).max(replaces.plus(1));
+                if let Err(why) = self.allow_fact(turn, key) {
+                    turn.push(Effect::Reply(caller, Err(why)));
+                    return Attempt::Answered;
+                }
+                let at = self.clock.tick(now).max(replaces.plus(1));
                 Body::Fact(key.clone(), Fact { at, value: value.clone() })
             }
             Request::Member { kind, group, joined } => Body::Membership(Membership {
                 kind: *kind,
                 user: user.clone(),
                 group: group.clone(),
-                at: self.clock.tick(at()),
+                at: self.clock.tick(now),
                 joined: *joined,
             }),
         };

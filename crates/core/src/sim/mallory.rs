@@ -37,7 +37,13 @@ impl World {
             }
             6 => {
                 let id = self.known_id();
-                request(Request::Recall { kind: Kind::Private, to: victim, id, extra: "".into() })
+                request(Request::Recall {
+                    kind: Kind::Private,
+                    to: victim,
+                    id,
+                    extra: "".into(),
+                    marks: Default::default(),
+                })
             }
             7 => request(Request::Watch(self.users.clone())),
             _ => {

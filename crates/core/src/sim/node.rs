@@ -5,6 +5,7 @@ use crate::{
     hash::{Map, map},
     log::Vector,
     model::{NodeId, Timestamp},
+    read::{Position, View, cluster},
     replica::{Effect, Fault, Frame, Input, Options, Query, Replica, SessionId, Turn},
     store::{Batch, Indexer, MemoryStore, Store, StoreError},
 };
@@ -70,7 +71,10 @@ impl Node {
         let store = self.shares_store.then_some(1);
         let options =
             Options { founders: self.founders, store, fault: self.fault, ..Options::alone(self.id) };
-        self.replica = Some(Replica::new(options, &state, now.plus(self.ahead)));
+        let mut replica = Replica::new(options, &state, now.plus(self.ahead));
+        let facts = cluster(View { store: &self.store, end: &Position::default() });
+        replica.load(now.plus(self.ahead), &facts.unwrap_or_default());
+        self.replica = Some(replica);
     }
 
     /// The process crashes. `written`: whether the last batch has reached the disk.

@@ -158,7 +158,13 @@ impl World {
             return;
         };
         let Some(message) = message.message() else { return };
-        let request = Request::Recall { kind: message.kind, to: message.to.clone(), id, extra: "".into() };
+        let request = Request::Recall {
+            kind: message.kind,
+            to: message.to.clone(),
+            id,
+            extra: "".into(),
+            marks: Default::default(),
+        };
         self.request(at, request);
     }
 

@@ -247,6 +247,7 @@ pub fn a_recall_by_somebody_else_erases_nothing(provider: &mut impl Provider) {
         extra: "".into(),
         only: Arc::default(),
         at: Timestamp::from_millis(1_000),
+        marks: Default::default(),
     };
     let before = east.item(Body::Recall(recall.clone()));
     recall.from = UserKey::new("other", "ann").unwrap();

@@ -5,7 +5,7 @@ use hongyan_core::{
     log::{
         ConversationSetting, FactKey, GroupKey, GroupSetting, MemberSetting, Membership, Priority, RecallKey,
     },
-    model::{ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
+    model::{ConversationId, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
     store::Seq,
 };
 use std::sync::Arc;
@@ -86,6 +86,9 @@ pub(crate) fn fact_key(out: &mut Vec<u8>, key: &FactKey) {
         FactKey::Attribute(group, _) => out.extend([11, group.kind.number()]),
         FactKey::Class(priority, _) => out.extend([12, *priority as u8]),
         FactKey::ReadUpto(group, _) => out.extend([13, group.kind.number()]),
+        FactKey::Level(level) => return out.extend([14].into_iter().chain(level.to_be_bytes())),
+        FactKey::Forgotten(node) => return out.extend([15].into_iter().chain(node.0.to_be_bytes())),
+        FactKey::Invited(..) => out.push(16),
     }
     out.extend_from_slice(key.user().as_str().as_bytes());
     if let Some(other) = key.other() {
@@ -94,6 +97,10 @@ pub(crate) fn fact_key(out: &mut Vec<u8>, key: &FactKey) {
             out.push(kind.number());
         }
         out.extend_from_slice(other.as_bytes());
+    }
+    if let FactKey::Invited(_, _, discussion) = key {
+        out.push(0);
+        out.extend_from_slice(discussion.as_bytes());
     }
 }
 
@@ -135,12 +142,22 @@ pub(crate) fn read_fact_key(key: &[u8]) -> Decoded<FactKey> {
             if tag == 11 { FactKey::Attribute(group, other) } else { FactKey::ReadUpto(group, other) }
         }
         12 => FactKey::Class(variant(&[Priority::Low, Priority::High], reader.byte()?)?, last_user(reader)?),
+        14 | 15 => {
+            let number = reader.0.try_into().map(u32::from_be_bytes);
+            let number = number.map_err(|_| Malformed("a key has the wrong length"))?;
+            if tag == 14 { FactKey::Level(number) } else { FactKey::Forgotten(NodeId(number)) }
+        }
+        16 => {
+            let (user, other) = user_and_other(reader)?;
+            let (invited, discussion) = other.split_once('\0').ok_or(Malformed("a key has no separator"))?;
+            FactKey::Invited(user, invited.into(), discussion.into())
+        }
         _ => return Err(Malformed("a fact of an unknown kind")),
     })
 }
 
 /// All settings, at the positions of their numbers.
-pub(super) const GROUP_SETTINGS: [GroupSetting; 10] = [
+pub(super) const GROUP_SETTINGS: [GroupSetting; 11] = [
     GroupSetting::Name,
     GroupSetting::Muted,
     GroupSetting::InvitationsClosed,
@@ -151,6 +168,7 @@ pub(super) const GROUP_SETTINGS: [GroupSetting; 10] = [
     GroupSetting::ClosesIdle,
     GroupSetting::KeptAlive,
     GroupSetting::Stopped,
+    GroupSetting::Dismissed,
 ];
 pub(super) const MEMBER_SETTINGS: [MemberSetting; 5] = [
     MemberSetting::Muted,

@@ -320,6 +320,11 @@ fn item_frame(out: &mut Vec<u8>, viewer: &UserKey, item: &Item) {
             if !recall.extra.is_empty() {
                 object.text("extra", &recall.extra);
             }
+            for (on, key) in [(recall.marks.admin, "admin"), (recall.marks.delete, "delete")] {
+                if on {
+                    object.bool(key, true);
+                }
+            }
             object.end();
         }
         // Facts are never sent as entries.
@@ -417,6 +422,7 @@ mod tests {
                 extra: "".into(),
                 only: std::sync::Arc::default(),
                 at: Timestamp(1),
+                marks: Default::default(),
             })
         };
         for (viewer, target) in [("ann", "bo"), ("bo", "ann")] {

@@ -101,6 +101,7 @@ impl Author {
             extra: "".into(),
             only: message.only.clone(),
             at: Timestamp::from_millis(ms),
+            marks: Default::default(),
         }))
     }
 

@@ -1,0 +1,73 @@
+//! What other nodes lack, for operators.
+//!
+//! The newest items are in memory and can be counted. For older ones, samples of the log's version vector tell since when a node has lacked them.
+
+use super::{Replica, recent::Recent};
+use crate::{
+    log::{ItemId, Vector},
+    model::{NodeId, Timestamp},
+};
+use std::sync::Arc;
+
+/// Shortest time between two samples, in microseconds.
+const SAMPLE_EVERY: u64 = 1_000_000;
+/// With this many samples, every second one of the older half is dropped.
+const MAX_SAMPLES: usize = 256;
+
+/// What another node lacks, according to its last report.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Backlog {
+    /// Number of items among the newest ones of this node.
+    pub items: usize,
+    /// Whether it also lacks older items.
+    pub more: bool,
+    /// Since when it has lacked the oldest of them, at least. `None` if it lacks nothing.
+    pub since: Option<Timestamp>,
+}
+
+/// What the log contained at some times, oldest first.
+#[derive(Debug, Default)]
+pub(super) struct Samples(Vec<(Timestamp, Arc<Vector>)>);
+
+impl Samples {
+    pub fn add(&mut self, now: Timestamp, stored: &Arc<Vector>) {
+        if self.0.last().is_some_and(|(at, last)| now.since(*at) < SAMPLE_EVERY || last == stored) {
+            return;
+        }
+        if self.0.len() == MAX_SAMPLES {
+            let mut keeps = (0..).map(|place| place % 2 == 0 || place >= MAX_SAMPLES / 2);
+            self.0.retain(|_| keeps.next() == Some(true));
+        }
+        self.0.push((now, stored.clone()));
+    }
+
+    fn backlog(&self, recent: &Recent, lacks: impl Fn(ItemId) -> bool) -> Backlog {
+        let mut missing = recent.iter().filter(|item| lacks(item.id));
+        let first = missing.next();
+        let items = first.map_or(0, |_| 1 + missing.count());
+        let sampled = self.0.iter().find(|(_, vector)| vector.items().any(&lacks)).map(|(at, _)| *at);
+        let more = recent.before().items().any(&lacks);
+        let accepted = first.map(|item| item.at()).filter(|at| *at != Timestamp::ZERO);
+        Backlog { items, more, since: sampled.into_iter().chain(accepted).min() }
+    }
+}
+
+impl Replica {
+    /// What each known node lacks, whether it is linked or not. `None` if it has not reported since this node started.
+    #[must_use]
+    pub fn backlog(&self) -> Vec<(NodeId, Option<Backlog>)> {
+        let of = |node| {
+            let (have, shares_store) = self.replication.last_report(node)?;
+            // A node has its own items, even if its last report is older than they are.
+            let lacks = |item: ItemId| !shares_store && item.series.node != node && !have.covers(item);
+            Some(self.samples.backlog(&self.recent, lacks))
+        };
+        self.replication.others(&self.writer).into_iter().map(|node| (node, of(node))).collect()
+    }
+
+    /// Number of epochs in the log. The limit is [`MAX_ENTRIES`](crate::log::MAX_ENTRIES).
+    #[must_use]
+    pub fn epochs(&self) -> usize {
+        self.writer.accepted().len()
+    }
+}

@@ -1,0 +1,164 @@
+//! The feature level of the cluster, and the nodes that it has forgotten.
+//!
+//! Each node announces the level that it supports when it links. Once all known nodes are linked and support a higher level than the
+//! cluster has, a fact records that level. Known nodes are those that have been linked or have written something, unless they are forgotten.
+//!
+//! Invariants: a node writes a fact only after the level that it needs; the level never falls; no node below it stays linked.
+
+use super::{Effect, Refused, Replica, Turn};
+use crate::{
+    log::{Body, Fact, FactKey, FactValue},
+    model::{NodeId, Timestamp},
+};
+use std::{collections::BTreeMap, time::Duration};
+
+/// The highest feature level that this version supports.
+///
+/// | level | adds |
+/// | --- | --- |
+/// | 1 | facts for levels, forgotten nodes, dismissed groups and invitations |
+pub const LEVEL: u32 = 1;
+
+#[derive(Debug, Default)]
+pub(super) struct Cluster {
+    level: u32,
+    /// The valid [`FactKey::Forgotten`] of each node, including removed ones.
+    forgotten: BTreeMap<NodeId, Fact>,
+    /// The level that each linked node has announced.
+    supported: BTreeMap<NodeId, u32>,
+    /// Whether [`Replica::load`] has been called.
+    is_loaded: bool,
+}
+
+impl Cluster {
+    /// Applies a fact. The order of the calls does not matter.
+    pub fn set(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
+        match key {
+            FactKey::Level(level) if *level > self.level => {
+                self.level = *level;
+                self.refuse_outdated(turn);
+            }
+            FactKey::Forgotten(node) if self.forgotten.get(node).is_none_or(|known| known < fact) => {
+                self.forgotten.insert(*node, fact.clone());
+            }
+            _ => {}
+        }
+    }
+
+    pub fn announced(&mut self, turn: &mut Turn, peer: NodeId, level: u32) {
+        self.supported.insert(peer, level);
+        self.refuse_outdated(turn);
+    }
+
+    pub fn link_down(&mut self, peer: NodeId) {
+        self.supported.remove(&peer);
+    }
+
+    fn refuse_outdated(&self, turn: &mut Turn) {
+        for (peer, _) in self.supported.iter().filter(|(_, level)| **level < self.level) {
+            let why = "its version of Hongyan is too old for the feature level of this cluster. Upgrade it";
+            turn.push(Effect::Disconnect(*peer, why));
+        }
+    }
+
+    /// The forgotten nodes, and when they were forgotten.
+    pub fn forgotten(&self) -> impl Iterator<Item = (NodeId, Timestamp)> {
+        self.forgotten.iter().filter(|(_, fact)| fact.value.is_some()).map(|(node, fact)| (*node, fact.at))
+    }
+}
+
+impl Replica {
+    /// Takes the result of [`read::cluster`](crate::read::cluster). Call it before the first input.
+    pub fn load(&mut self, now: Timestamp, facts: &[(FactKey, Fact)]) {
+        // There are no links yet, so there are no effects.
+        let turn = &mut Turn::new(now);
+        facts.iter().for_each(|(key, fact)| self.cluster_fact(turn, key, fact));
+        self.cluster.is_loaded = true;
+        self.check_cluster(turn);
+    }
+
+    /// The feature level of the cluster.
+    #[must_use]
+    pub const fn level(&self) -> u32 {
+        self.cluster.level
+    }
+
+    /// The nodes that keep the cluster's level below [`LEVEL`]: they run an older version, or are not linked.
+    #[must_use]
+    pub fn outdated(&self) -> Vec<NodeId> {
+        if self.cluster.level >= LEVEL { Vec::new() } else { self.below(LEVEL).collect() }
+    }
+
+    /// The forgotten nodes, and when they were forgotten.
+    #[must_use]
+    pub fn forgotten(&self) -> Vec<(NodeId, Timestamp)> {
+        self.cluster.forgotten().collect()
+    }
+
+    /// Known nodes that have not confirmed that they support `level`.
+    fn below(&self, level: u32) -> impl Iterator<Item = NodeId> {
+        let has_peers = self.options.founders.is_some() || self.options.store.is_some();
+        let others = self.replication.others(&self.writer).into_iter().filter(move |_| has_peers);
+        // A peer's first report names the nodes that it knows.
+        others.filter(move |node| {
+            self.cluster.supported.get(node).is_none_or(|of| *of < level)
+                || !self.replication.has_reported(*node)
+        })
+    }
+
+    /// Decides whether this fact can be written. If the cluster's level has to rise for it and can, writes that first.
+    pub(super) fn allow_fact(&mut self, turn: &mut Turn, key: &FactKey) -> Result<(), Refused> {
+        let forgets = if let FactKey::Forgotten(node) = key { Some(*node) } else { None };
+        if forgets.is_some_and(|node| {
+            node == self.options.node || self.replication.linked().any(|peer| peer == node)
+        }) {
+            return Err(Refused::NotAllowed("the node is running. Drain or stop it first"));
+        }
+        let level = key.level();
+        if level <= self.cluster.level {
+            return Ok(());
+        }
+        let outdated = self.below(level).find(|node| Some(*node) != forgets);
+        match outdated {
+            None if self.is_ready() => {
+                self.raise(turn, level);
+                Ok(())
+            }
+            Some(node) => Err(Refused::Outdated(node)),
+            None => Err(Refused::Busy(Duration::from_millis(200))),
+        }
+    }
+
+    fn raise(&mut self, turn: &mut Turn, level: u32) {
+        let at = self.clock.tick(turn.now);
+        self.write_cluster_fact(turn, FactKey::Level(level), Fact { at, value: Some(FactValue::Time(at)) });
+    }
+
+    fn write_cluster_fact(&mut self, turn: &mut Turn, key: FactKey, fact: Fact) {
+        self.writer.accept(Body::Fact(key.clone(), fact.clone()));
+        self.cluster_fact(turn, &key, &fact);
+    }
+
+    /// A fact about the cluster was stored, or is on its way to the disk.
+    pub(super) fn cluster_fact(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
+        self.cluster.set(turn, key, fact);
+        self.replication.ignore(self.cluster.forgotten().map(|(node, _)| node));
+    }
+
+    /// Periodic work: raises the level if possible, and takes back forgotten nodes that have returned.
+    pub(super) fn check_cluster(&mut self, turn: &mut Turn) {
+        if !self.cluster.is_loaded || !self.is_ready() || self.refused.is_some() {
+            return;
+        }
+        if self.cluster.level < LEVEL && self.below(LEVEL).next().is_none() {
+            self.raise(turn, LEVEL);
+        }
+        let has_returned = |(node, _): &(NodeId, Timestamp)| {
+            self.cluster.supported.get(node).is_some_and(|level| *level >= self.cluster.level)
+        };
+        for (node, since) in self.cluster.forgotten().filter(has_returned).collect::<Vec<_>>() {
+            let at = self.clock.tick(turn.now).max(since.plus(1));
+            self.write_cluster_fact(turn, FactKey::Forgotten(node), Fact { at, value: None });
+        }
+    }
+}
