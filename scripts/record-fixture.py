@@ -1,0 +1,90 @@
+#!/usr/bin/env python3
+"""Records what the program of a commit stores and answers, in tests/fixtures/COMMIT.
+
+    scripts/record-fixture.py COMMIT
+
+Needs PostgreSQL and libfaketime (apt-get install postgresql faketime). See tests/fixtures/README.md.
+"""
+
+import argparse
+import gzip
+import json
+import pathlib
+import shutil
+import subprocess
+import tarfile
+import tempfile
+
+from recorder import exchanges, names, story
+from recorder.processes import Clock, Database, Node
+
+ROOT = pathlib.Path(__file__).resolve().parent.parent
+# The data is old from the beginning, so that nothing in it expires later.
+WRITTEN = 2020
+# The answers are recorded in both years and have to be the same.
+ASKED = (2022, 2060)
+
+
+def output(*command):
+    return subprocess.run(command, cwd=ROOT, check=True, stdout=subprocess.PIPE, text=True).stdout
+
+
+def pack(directory, archive):
+    def anonymous(entry):
+        entry.uid = entry.gid = entry.mtime = 0
+        entry.uname = entry.gname = ""
+        return entry
+
+    with gzip.GzipFile(archive, "wb", mtime=0) as file, tarfile.open(fileobj=file, mode="w") as tar:
+        tar.add(directory, "data", filter=anonymous)
+
+
+def write_json(path, lists):
+    """Writes one element of each list per line."""
+    def lines(values):
+        return ",\n".join(json.dumps(value, ensure_ascii=False, separators=(",", ":")) for value in values)
+
+    path.write_text("{\n" + ",\n".join(f'"{key}": [\n{lines(values)}\n]' for key, values in lists.items()) + "\n}\n")
+
+
+def record(program, work, target, database):
+    """Records the data and the exchanges of a node with files, or with a database."""
+    target.mkdir()
+    east, kept = story.write(program, work / "story", Clock(WRITTEN), database and database.create("story"))
+    pack(east.data, target / "data.tar.gz")
+    if database:
+        dump = database.dump("story")
+        (target / "database.sql.gz").write_bytes(gzip.compress(dump.encode(), mtime=0))
+    runs = []
+    for year in ASKED:
+        url = database and database.create(f"asked{year}", dump)
+        shutil.copytree(east.data, work / str(year) / "data")
+        with Node(program, work / str(year), east.name, Clock(year), url=url) as node:
+            node.start()
+            runs.append(exchanges.record(node, kept))
+    write_json(target / "exchanges.json", exchanges.merge(*runs))
+
+
+def main():
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("commit")
+    commit = output("git", "rev-parse", "--short=7", parser.parse_args().commit).strip()
+    target = ROOT / "tests/fixtures" / commit
+    if target.exists():
+        parser.error(f"{target} exists. A fixture is recorded only once")
+    program = output(ROOT / "scripts/build-commit.sh", commit).strip()
+    with tempfile.TemporaryDirectory() as directory, Database() as database:
+        work = pathlib.Path(directory)
+        result = work / "result"
+        result.mkdir()
+        record(program, work / "files", result / "files", None)
+        record(program, work / "database", result / "database", database)
+        with Node(program, work / "names", "east", Clock(WRITTEN)) as node:
+            node.start()
+            write_json(result / "names.json", names.record(node, output("git", "show", f"{commit}:config/local.toml")))
+        shutil.copytree(result, target)
+    print(f"Recorded {target.relative_to(ROOT)}")
+
+
+if __name__ == "__main__":
+    main()

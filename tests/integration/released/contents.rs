@@ -1,0 +1,62 @@
+//! Checks what no answer shows: that all items are readable, and the facts that have expired long ago.
+
+use crate::common::{TestNode, user};
+use hongyan::{
+    log::{Body, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting},
+    model::{Kind, UserId},
+};
+use std::collections::BTreeSet;
+
+/// The kinds of items and facts of the first release, as [`kind`] names them. Every fixture has all of them.
+const KINDS: &str = "Message(Private) Message(Discussion) Message(Group) Message(Chatroom) Message(System) Read Recall Membership \
+    Banned TokensBefore Blocked Name Portrait Registered MutedInAll(Group) MutedInAll(Chatroom) Attribute Class(Low) Class(High) \
+    Group(Name) Group(Muted) Group(InvitationsClosed) Group(OpenHistory) Group(OpenHistories) Group(Created) Group(Closes) \
+    Group(ClosesIdle) Group(KeptAlive) Group(Stopped) Member(Muted) Member(MuteExempt) Member(Banned) Member(Stays) Member(Remark) \
+    Conversation(DoNotDisturb) Conversation(Pinned)";
+/// In microseconds.
+const MINUTE: u64 = 60_000_000;
+
+fn kind(item: &Item) -> String {
+    let variant = |debug: String| debug.split(['(', ' ']).next().unwrap().to_owned();
+    match &item.body {
+        Body::Message(message) => format!("Message({:?})", message.kind),
+        Body::Fact(FactKey::Group(setting, _), _) => format!("Group({setting:?})"),
+        Body::Fact(FactKey::Member(setting, ..), _) => format!("Member({setting:?})"),
+        Body::Fact(FactKey::Conversation(setting, ..), _) => format!("Conversation({setting:?})"),
+        Body::Fact(FactKey::MutedInAll(kind, _), _) => format!("MutedInAll({kind:?})"),
+        Body::Fact(FactKey::Class(priority, _), _) => format!("Class({priority:?})"),
+        Body::Fact(key, _) => variant(format!("{key:?}")),
+        body => variant(format!("{body:?}")),
+    }
+}
+
+pub async fn check(node: &TestNode) {
+    let log = node.hub.read(|view| view.store.log(0, view.end.seq, 100_000, 1 << 30)).await.unwrap();
+    let kinds: BTreeSet<_> = log.iter().map(|(_, item)| kind(item)).collect();
+    assert!(!kinds.contains("Unreadable"));
+    for expected in KINDS.split(' ') {
+        assert!(kinds.contains(expected), "no {expected} in {kinds:?}");
+    }
+    let series: BTreeSet<_> =
+        log.iter().map(|(_, item)| (item.id.series.node, item.id.series.epoch)).collect();
+    assert!(series.len() >= 4, "two nodes have two epochs each: {series:?}");
+
+    let checkpoint = node.hub.read(|view| view.store.checkpoint(view.end.seq)).await.unwrap();
+    assert!(checkpoint.seq >= 4_096, "{checkpoint:?}");
+    let (_, summaries) = node.hub.read(|view| view.store.summaries(UserId::of(&user("busy")))).await.unwrap();
+    assert_eq!(summaries.len(), 3);
+
+    let fact = async |key: FactKey| node.hub.read(move |view| view.store.fact(&key)).await.unwrap().unwrap();
+    let minutes = async |key| {
+        let fact = fact(key).await;
+        (fact.time().unwrap().since(fact.at) + MINUTE / 2) / MINUTE
+    };
+    let room = |setting, id| FactKey::Group(setting, GroupKey::new(Kind::Chatroom, user(id)));
+    assert_eq!(minutes(FactKey::Banned(user("banned"))).await, 43_200);
+    let live = || GroupKey::new(Kind::Chatroom, user("live"));
+    assert_eq!(minutes(FactKey::Member(MemberSetting::Muted, live(), "cy".into())).await, 100);
+    assert_eq!(minutes(FactKey::Member(MemberSetting::Banned, live(), "di".into())).await, 200);
+    assert_eq!(minutes(FactKey::MutedInAll(Kind::Chatroom, user("小明"))).await, 300);
+    assert_eq!(minutes(room(GroupSetting::Closes, "timed")).await, 600);
+    assert_eq!(fact(room(GroupSetting::ClosesIdle, "live")).await.value, Some(FactValue::Number(120)));
+}

@@ -1,0 +1,94 @@
+//! What released versions have stored, answered and offered still works. `tests/fixtures/README.md` describes the recordings.
+
+mod contents;
+mod names;
+#[allow(dead_code, clippy::duplicate_mod, reason = "these tests only start a server")]
+#[path = "../../../crates/store/tests/integration/postgres_server.rs"]
+mod postgres_server;
+mod replay;
+
+use crate::common::TestNode;
+use postgres_server::Server;
+use replay::{Replay, Transport};
+use serde_json::Value;
+use std::{
+    fs,
+    path::{Path, PathBuf},
+    process::{Command, Stdio},
+};
+use tempfile::TempDir;
+
+/// The directories of all recorded versions.
+fn fixtures() -> Vec<PathBuf> {
+    let all = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")).unwrap();
+    let mut all: Vec<_> = all.map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()).collect();
+    all.sort();
+    assert!(all.iter().any(|path| path.ends_with("463ddd3")), "the first release is missing: {all:?}");
+    all
+}
+
+fn read_json(path: &Path) -> Value {
+    serde_json::from_slice(&fs::read(path).unwrap()).unwrap()
+}
+
+fn run(command: &mut Command) {
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+}
+
+/// Unpacks the data directory of a recording into `data` of a temporary directory.
+fn unpack(recording: &Path) -> TempDir {
+    let directory = tempfile::tempdir().unwrap();
+    let archive = recording.join("data.tar.gz");
+    run(Command::new("tar").args(["--no-same-owner", "-xzf"]).arg(archive).current_dir(&directory));
+    directory
+}
+
+/// Creates a database from the dump of a recording. Returns its URL.
+fn restore(server: &Server, name: &str, recording: &Path) -> String {
+    let psql = |url: &str| {
+        let mut command = Command::new(postgres_server::program("psql").expect("psql is installed"));
+        command.args(["--no-psqlrc", "--set=ON_ERROR_STOP=1", url]);
+        command
+    };
+    run(psql(&server.url()).args(["--command", &format!("create database {name}")]));
+    let url = format!("{}/{name}", server.url().rsplit_once('/').unwrap().0);
+    let dump = recording.join("database.sql.gz");
+    let mut gzip = Command::new("gzip").arg("-dc").arg(dump).stdout(Stdio::piped()).spawn().unwrap();
+    run(psql(&url).stdin(gzip.stdout.take().unwrap()));
+    assert!(gzip.wait().unwrap().success());
+    url
+}
+
+/// Opens the data and replays the exchanges. The reads are repeated after a restart, which opens the migrated data.
+async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
+    let (directory, exchanges) = (unpack(recording), read_json(&recording.join("exchanges.json")));
+    let node = TestNode::with_config(|config| {
+        (config.node, config.data, config.store.url) = ("east".into(), directory.path().join("data"), url);
+    })
+    .await;
+    contents::check(&node).await;
+    let replay = Replay { recording, exchanges: &exchanges };
+    replay.run("reads", node.address, Transport::WebSocket).await;
+    let node = node.restart().await;
+    replay.run("reads", node.address, transport).await;
+    replay.run("writes", node.address, transport).await;
+    node.stop().await.unwrap();
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn released_data_directories_give_the_recorded_answers() {
+    for fixture in fixtures() {
+        open_and_replay(&fixture.join("files"), String::new(), Transport::Polling).await;
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn released_databases_give_the_recorded_answers() {
+    let Some(server) = Server::start() else { return };
+    for (number, fixture) in fixtures().iter().enumerate() {
+        let recording = fixture.join("database");
+        let url = restore(&server, &format!("release{number}"), &recording);
+        open_and_replay(&recording, url, Transport::WebSocket).await;
+    }
+}
