@@ -14,5 +14,6 @@ mod hostile;
 mod kill9;
 mod operators;
 mod protocol_examples;
+mod released;
 mod serve;
 mod server_api;
