@@ -32,6 +32,12 @@ install_packages() {
     command -v unshare >/dev/null || missing+=(util-linux)
     # The tests start servers of their own.
     { command -v initdb || ls /usr/lib/postgresql/*/bin/initdb; } >/dev/null 2>&1 || missing+=(postgresql)
+    { command -v psql || ls /usr/lib/postgresql/*/bin/psql; } >/dev/null 2>&1 || missing+=(postgresql-client)
+    command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] || missing+=(pgbouncer)
+    # The examples of the README.
+    command -v php >/dev/null || missing+=(php-cli)
+    command -v curl >/dev/null || missing+=(curl)
+    command -v openssl >/dev/null || missing+=(openssl)
     # The failover test runs only as root.
     if [ "$(id -u)" -eq 0 ]; then
         command -v patroni >/dev/null || missing+=(patroni)
@@ -54,7 +60,7 @@ install_packages() {
 node_packages() {
     local directory
     node -e 'if (parseInt(process.versions.node) < 20) { console.error(`Node.js 20 or later is required, found ${process.version}`); process.exit(1); }'
-    for directory in sdk/js tests/browser; do
+    for directory in sdk/js tests/browser scripts/lint; do
         (cd "$directory" && npm ci --no-audit --no-fund --silent)
     done
 }
@@ -95,6 +101,7 @@ browser_tests() {
 step "packages" install_packages
 step "node packages" node_packages
 step "format" cargo fmt --all --check
+step "ESLint" scripts/lint.sh
 step "clippy" cargo clippy --workspace --all-targets --quiet -- -D warnings
 step "tests, simulation, short fuzzing" rust_tests
 step "documentation" docs

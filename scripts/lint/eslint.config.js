@@ -1,0 +1,16 @@
+/** ESLint's recommended rules for all JavaScript files, except those in `exempt.txt`. Paths begin at the root of the repository. */
+
+import { readFileSync } from 'node:fs';
+import js from '@eslint/js';
+import globals from 'globals';
+
+/** The files of the first release. Do not add to this list. */
+const exempt = readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').trim().split('\n');
+
+export default [
+  { ignores: ['target/', 'fuzz/target/', 'data/', '**/.venv/', ...exempt] },
+  js.configs.recommended,
+  { languageOptions: { globals: globals.browser }, linterOptions: { reportUnusedDisableDirectives: 'error' } },
+  // These run in Node.js. Browser tests also contain functions that run in the page.
+  { files: ['scripts/**', 'tests/**', '**/test/**'], languageOptions: { globals: globals.node } },
+];
