@@ -78,6 +78,7 @@ pub static KEYS: &[Key] = &[
     key("mesh.seeds", Kind::HostPorts),
     key("mesh.certs", Kind::Path { empty: false }),
     key("mesh.public_url", Kind::Url),
+    key("mesh.congestion_control", Kind::Choice(&["bbr", "cubic"])),
     key("limits.content", Kind::Integer(1_024..=1_048_576, "bytes")),
     key("limits.frame", Kind::Integer(4_096..=16_777_216, "bytes")),
     key("limits.window", Kind::Integer(1..=1_024, "entries")),

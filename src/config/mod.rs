@@ -20,8 +20,8 @@ pub use apps::{App, is_name, merged};
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use problem::{Origin, Problem, Problems};
 pub use sections::{
-    ApiConfig, GroupConfig, Limits, LogConfig, LogFormat, MeshConfig, ReplicationConfig, RetentionConfig,
-    SessionConfig, StoreConfig, TlsConfig, TokenConfig,
+    ApiConfig, CongestionControl, GroupConfig, Limits, LogConfig, LogFormat, MeshConfig, ReplicationConfig,
+    RetentionConfig, SessionConfig, StoreConfig, TlsConfig, TokenConfig,
 };
 
 use serde::{Deserialize, Serialize};

@@ -30,6 +30,19 @@ pub struct MeshConfig {
     /// URL at which clients reach this node, such as `https://eu.example.com`. At most 128 bytes. Empty: clients do not learn
     /// about this node.
     pub public_url: String,
+    /// Congestion control for what this node sends.
+    pub congestion_control: CongestionControl,
+}
+
+/// The algorithm that decides how fast a node sends on a link.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum CongestionControl {
+    /// Keeps its rate if packets are lost at random.
+    #[default]
+    Bbr,
+    /// Slows down after each loss.
+    Cubic,
 }
 
 impl Default for MeshConfig {
@@ -40,6 +53,7 @@ impl Default for MeshConfig {
             seeds: Vec::new(),
             certs: "certs".into(),
             public_url: String::new(),
+            congestion_control: CongestionControl::Bbr,
         }
     }
 }

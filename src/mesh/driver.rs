@@ -347,9 +347,11 @@ pub(super) async fn watch_certificates(shared: Arc<Shared>, interval: Duration, 
         match shared.tls.reload() {
             Ok(None) => {}
             Ok(Some(credentials)) => {
-                shared.endpoint.set_server_config(Some(transport::server(&credentials)));
+                shared
+                    .endpoint
+                    .set_server_config(Some(transport::server(&credentials, shared.congestion_control)));
                 shared.metrics.mesh_certificate_expires.set(credentials.expires);
-                *shared.client.write() = transport::client(&credentials);
+                *shared.client.write() = transport::client(&credentials, shared.congestion_control);
                 last_error.clear();
                 info!("new certificates loaded; new links use them");
             }

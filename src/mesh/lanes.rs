@@ -56,12 +56,12 @@ impl Lane {
         }
     }
 
-    /// Streams with a higher priority are sent first if the network is congested.
+    /// Streams with a higher priority are sent first if the network is congested. Those with the same priority take turns, so a
+    /// backlog of items does not hold up polling clients and typing indicators.
     pub(super) const fn priority(self) -> i32 {
         match self {
             Self::Control => 3,
-            Self::Chat => 2,
-            Self::Edge | Self::Ephemeral => 1,
+            Self::Chat | Self::Edge | Self::Ephemeral => 2,
             Self::Bulk => 0,
         }
     }

@@ -102,7 +102,7 @@ impl Mesh {
         let socket = listen::bind_udp("mesh.listen", options.listen)?;
         let credentials = tls.credentials();
         options.metrics.mesh_certificate_expires.set(credentials.expires);
-        let endpoint = transport::endpoint(socket, &credentials)?;
+        let endpoint = transport::endpoint(socket, &credentials, options.congestion_control)?;
         let local = endpoint.local_addr()?;
         let address = match options.advertise {
             Some(address) if config::keys::is_endpoint(&address) => address,
@@ -130,7 +130,8 @@ impl Mesh {
             protocol: options.protocol,
             clock: options.clock,
             metrics: options.metrics,
-            client: RwLock::new(transport::client(&credentials)),
+            client: RwLock::new(transport::client(&credentials, options.congestion_control)),
+            congestion_control: options.congestion_control,
             endpoint,
             tls,
             links: links::Links::default(),

@@ -1,7 +1,10 @@
 //! Options of the mesh.
 
 use super::hello::PROTOCOL;
-use crate::{config::Config, metrics::Metrics};
+use crate::{
+    config::{Config, CongestionControl},
+    metrics::Metrics,
+};
 use std::{
     fmt,
     net::SocketAddr,
@@ -61,6 +64,8 @@ pub struct MeshOptions {
     pub certs: PathBuf,
     /// URL at which clients reach this node. Can be empty.
     pub url: String,
+    /// Congestion control for what this node sends.
+    pub congestion_control: CongestionControl,
     /// Distinguishes runs of this node. Has to grow with every start. Default: microseconds since 1970.
     pub incarnation: u64,
     /// Source of wall time.
@@ -94,6 +99,7 @@ impl MeshOptions {
             seeds: Vec::new(),
             certs: certs.into(),
             url: String::new(),
+            congestion_control: CongestionControl::default(),
             incarnation: clock.now(),
             clock,
             metrics: Arc::default(),
@@ -116,6 +122,7 @@ impl MeshOptions {
             advertise,
             seeds: mesh.seeds.clone(),
             url: mesh.public_url.clone(),
+            congestion_control: mesh.congestion_control,
             metrics,
             ..Self::new(&config.node, mesh.listen?, &mesh.certs)
         })

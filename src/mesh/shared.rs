@@ -53,6 +53,7 @@ pub(super) struct Shared {
     pub(super) leaving: AtomicBool,
     /// Maximum number of frames and bytes in the queue of a lane.
     pub(super) lane: (usize, usize),
+    pub(super) congestion_control: crate::config::CongestionControl,
 }
 
 /// The last refused connection with a peer. Either side can have refused it.

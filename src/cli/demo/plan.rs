@@ -150,6 +150,7 @@ impl<'a> Layout<'a> {
                 seeds: others.map(|other| other.mesh.to_string()).collect(),
                 certs: self.certs(),
                 public_url: format!("http://{}", node.clients),
+                congestion_control: base.mesh.congestion_control,
                 ..MeshConfig::default()
             },
             ..base.clone()
