@@ -84,6 +84,8 @@ impl Stream {
         }
         self.reading = false;
         if let Some(page) = page {
+            // The page can have holes where items were deleted. The peer learns of them when the stream reaches the end.
+            self.complete = false;
             self.after = Some(page.upto);
             self.send(turn, to, page.items.iter().map(|(_, item)| item));
         }
@@ -146,7 +148,7 @@ impl Stream {
         series.facts && to.passes_facts || self.author == Some(series.node) || self.series.contains(&series)
     }
 
-    /// Tells the peer once that it has been sent everything, and which items this covers. `stored`: what this node has on disk.
+    /// Tells the peer once after each catch-up that it has been sent everything, and which items this covers. `stored`: what this node has on disk.
     fn complete(&mut self, turn: &mut Turn, to: Receiver<'_>, stored: &Vector) {
         if std::mem::replace(&mut self.complete, true) {
             return;
