@@ -52,6 +52,71 @@ fn messages_between_two_nodes_arrive_once_and_in_order() {
     assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 0, "files are left");
 }
 
+/// Runs two nodes with a round trip of 160 ms, and checks that every message arrives once and in order.
+fn over_a_long_link(options: &str) -> serde_json::Value {
+    let directory = tempfile::tempdir().unwrap();
+    let arguments = format!("--nodes 2 --delay 80 --rounds 1 --json {options}");
+    let run = json(&bench(&directory, &arguments.split(' ').collect::<Vec<_>>()));
+    for error in ["lost", "duplicates", "reordered", "not_accepted"] {
+        assert_eq!(run[error], 0, "{error}: {run}");
+    }
+    assert_eq!(fs::read_dir(directory.path()).unwrap().count(), 0, "files are left");
+    run
+}
+
+fn median(run: &serde_json::Value, figure: &str) -> f64 {
+    run["figures"][figure][1].as_f64().unwrap()
+}
+
+#[test]
+fn messages_cross_an_emulated_link_with_loss_and_an_outage() {
+    let run = over_a_long_link("--loss 1 --cut 1 --pairs 2 --every 20 --seconds 3 --warmup 0");
+    assert!(median(&run, "p50_ms") >= 80.0, "{run}");
+    assert!(median(&run, "link_bytes_per_message") > 200.0, "{run}");
+    assert!(median(&run, "recovery_seconds") > 0.0, "{run}");
+}
+
+#[test]
+#[ignore = "takes 90 s"]
+fn a_lossy_link_catches_up_after_a_minute_without_packets() {
+    let run = over_a_long_link("--loss 1 --bandwidth 100 --cut 60 --pairs 10 --every 20 --seconds 25");
+    assert!(median(&run, "recovery_seconds") < 25.0, "messages were still late at the end: {run}");
+}
+
+#[test]
+#[ignore = "takes two minutes"]
+fn a_link_that_is_offered_twice_its_bandwidth_stays_up() {
+    let run = over_a_long_link("--bandwidth 10 --pairs 10 --every 40 --size 10000 --seconds 60");
+    assert_eq!((&run["links_ended"], &run["declared_dead"]), (&0.into(), &0.into()), "{run}");
+}
+
+#[test]
+fn another_program_is_measured_in_turns() {
+    let directory = tempfile::tempdir().unwrap();
+    let other = tempfile::tempdir().unwrap();
+    let (program, marker) = (other.path().join("program"), other.path().join("started"));
+    let script =
+        format!("#!/bin/sh\ntouch '{}'\nexec '{}' \"$@\"\n", marker.display(), env!("CARGO_BIN_EXE_hongyan"));
+    // A file that this process has open for writing cannot be executed while other tests start processes.
+    let install = ["-c", r#"printf %s "$1" > "$0" && chmod +x "$0""#, program.to_str().unwrap(), &script];
+    assert!(Command::new("sh").args(install).status().unwrap().success());
+    let small = ["--pairs", "2", "--seconds", "1", "--warmup", "0", "--rounds", "1", "--json"];
+    let run = json(&bench(&directory, &[&small[..], &["--baseline", program.to_str().unwrap()]].concat()));
+    assert!(marker.exists(), "the other program was not started");
+    let ratio = median(&run, "messages_per_second") / median(&run["baseline"], "messages_per_second");
+    let reported = run["ratio_to_baseline"]["messages_per_second"][1].as_f64().unwrap();
+    assert!((reported / ratio - 1.0).abs() < 1e-9, "{run}");
+}
+
+#[test]
+fn users_with_few_and_many_groups_are_compared() {
+    let directory = tempfile::tempdir().unwrap();
+    let run = json(&bench(&directory, &["--groups", "50", "--left", "20", "--json"]));
+    assert_eq!(run["groups"], serde_json::json!([5, 50]));
+    let ratio = [0, 1, 2].map(|index| run["steps"]["total"]["ratio"][index].as_f64().unwrap());
+    assert!(ratio[0] > 0.0 && ratio.is_sorted(), "{run}");
+}
+
 #[test]
 fn a_drain_loses_no_message() {
     let directory = tempfile::tempdir().unwrap();

@@ -1,6 +1,7 @@
 //! Starts a cluster on this machine.
 
 use super::{
+    network::{Conditions, Network},
     probe::Samples,
     server::{self, Server, ServerOptions},
 };
@@ -22,7 +23,19 @@ const LINK_TIMEOUT: Duration = Duration::from_secs(30);
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 const ANY_PORT: (Ipv4Addr, u16) = (Ipv4Addr::LOCALHOST, 0);
 
+/// Running nodes.
+pub(super) struct Cluster {
+    /// The nodes.
+    pub(super) nodes: Vec<Server>,
+    /// The app that they serve.
+    pub(super) app: App,
+    /// The emulator between them, if there is one.
+    pub(super) network: Option<Network>,
+}
+
 /// Starts a cluster of `count` nodes with their data in `directory`. Waits until all are linked and accept clients.
+///
+/// * `conditions`: those of the links. `None`: the nodes reach each other directly.
 ///
 /// # Errors
 /// If a node does not start or link.
@@ -30,7 +43,8 @@ pub(super) async fn start(
     directory: &Path,
     count: usize,
     options: ServerOptions<'_>,
-) -> anyhow::Result<(Vec<Server>, App)> {
+    conditions: Option<Conditions>,
+) -> anyhow::Result<Cluster> {
     let certificates = directory.join("certs");
     certs::init(&certificates, CA_DAYS)?;
     let app = apps_file::create(&directory.join("n0"), None, None, "bench")?;
@@ -46,17 +60,20 @@ pub(super) async fn start(
     }
     let clients = sockets.iter().map(|(tcp, _)| tcp.local_addr()).collect::<Result<Vec<_>, _>>()?;
     let links = sockets.iter().map(|(_, udp)| udp.local_addr()).collect::<Result<Vec<_>, _>>()?;
+    let network = conditions.map(|conditions| Network::start(&links, conditions)).transpose()?;
+    let advertised = network.as_ref().map_or(&links[..], Network::addresses);
     drop(sockets);
     let certificates = certificates.to_str().context("the directory's path is not UTF-8")?;
     let mut nodes = Vec::with_capacity(count);
     for (number, (client, link)) in clients.iter().zip(&links).enumerate() {
-        let others = links.iter().filter(|other| *other != link).map(SocketAddr::to_string);
+        let others =
+            advertised.iter().filter(|other| **other != advertised[number]).map(SocketAddr::to_string);
         let settings = [
             ("node", name(number)),
             ("region", name(number)),
             ("listen", client.to_string()),
             ("mesh.listen", link.to_string()),
-            ("mesh.advertise", String::new()),
+            ("mesh.advertise", advertised[number].to_string()),
             ("mesh.seeds", others.collect::<Vec<_>>().join(",")),
             ("mesh.certs", certificates.to_owned()),
             ("mesh.public_url", format!("http://{client}")),
@@ -64,7 +81,7 @@ pub(super) async fn start(
         nodes.push(server::start_node(&directory.join(name(number)), options, &settings).await?);
     }
     wait_until_linked(&nodes).await?;
-    Ok((nodes, app))
+    Ok(Cluster { nodes, app, network })
 }
 
 fn name(number: usize) -> String {

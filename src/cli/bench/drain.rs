@@ -69,7 +69,7 @@ impl Latencies {
 /// # Errors
 /// If a device cannot connect to any node, or the drain fails.
 pub(super) async fn run(load: &Load, target: &Target, mut nodes: Vec<Server>) -> anyhow::Result<Outcome> {
-    let (mut sessions, pairs) = load::open(load, Transport::Ws, target, true).await?;
+    let (mut sessions, pairs) = load::open(load, Transport::Ws, target, load::Placement::Roaming).await?;
     let shared = sessions.shared.clone();
     let first = nodes.first_mut().context("no node")?;
     let admin = first.admin.context("the node has no admin address")?;

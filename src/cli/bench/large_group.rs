@@ -5,7 +5,7 @@
 
 use super::{
     listener::{self, Received},
-    load::{self, Load, Sessions, Target, Transport},
+    load::{self, Load, Placement, Sessions, Target, Transport},
     server::Server,
     stats::{Phase, Times},
 };
@@ -155,7 +155,7 @@ pub(super) async fn run(
     if !listeners.until(|shared| shared.live.load(Ordering::Relaxed)).await? {
         bail!("not all members are connected after {} s", SETTLE_TIMEOUT.as_secs());
     }
-    let (mut sessions, pairs) = load::open(load, Transport::Ws, target, false).await?;
+    let (mut sessions, pairs) = load::open(load, Transport::Ws, target, Placement::Spread).await?;
     let servers = std::slice::from_ref(server);
     let (mut measured, mut sent) = (Vec::new(), 0);
     for _ in 0..rounds {

@@ -313,9 +313,18 @@ impl Opener {
 /// The records of all pairs.
 pub(super) type Pairs = Vec<Rc<RefCell<Pair>>>;
 
+/// To which servers the devices connect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Placement {
+    /// Each server has senders and receivers.
+    Spread,
+    /// Senders connect to the first server, and receivers to the others.
+    OneWay,
+    /// All connect to the first server, and continue at the others when it shuts down.
+    Roaming,
+}
+
 /// Opens all sessions and waits until they are live.
-///
-/// * `drain`: whether all devices connect to the first server and continue at the others when it shuts down.
 ///
 /// # Errors
 /// If a session fails.
@@ -323,28 +332,34 @@ pub(super) async fn open(
     load: &Load,
     transport: Transport,
     target: &Target,
-    drain: bool,
+    placement: Placement,
 ) -> anyhow::Result<(Sessions, Pairs)> {
     let mut sessions = Sessions::new()?;
     let shared = sessions.shared.clone();
-    let opener = Opener::new(target, drain);
-    let endpoint = |number: usize| if drain { 0 } else { number };
+    let opener = Opener::new(target, placement == Placement::Roaming);
+    let others = target.endpoints.len().saturating_sub(1).max(1);
+    // The servers of the receiver and of the sender.
+    let endpoints = |number: usize| match placement {
+        Placement::Spread => (number, number + 1),
+        Placement::OneWay => (1 + number % others, 0),
+        Placement::Roaming => (0, 0),
+    };
     let mut pairs = Vec::with_capacity(load.pairs);
     for number in 0..load.pairs {
         let pace = Pace::new(load.every, number, load.pairs);
         let pair = Rc::new(RefCell::new(Pair::new(number, target.user("r", number), pace)));
         let sender = Role::Sender { pair: pair.clone(), window: load.window, size: load.size };
         let receiver_spec =
-            SessionSpec { prefix: "r", number, index: 2 * number, endpoint: endpoint(number) };
+            SessionSpec { prefix: "r", number, index: 2 * number, endpoint: endpoints(number).0 };
         let sender_spec =
-            SessionSpec { prefix: "s", number, index: 2 * number + 1, endpoint: endpoint(number + 1) };
+            SessionSpec { prefix: "s", number, index: 2 * number + 1, endpoint: endpoints(number).1 };
         for (role, spec) in [(Role::Receiver(pair.clone()), receiver_spec), (sender, sender_spec)] {
             sessions.start(opener.clone().session(shared.clone(), role, transport, spec));
         }
         pairs.push(pair);
     }
     for number in 2 * load.pairs..load.users {
-        let spec = SessionSpec { prefix: "i", number, index: number, endpoint: endpoint(number) };
+        let spec = SessionSpec { prefix: "i", number, index: number, endpoint: endpoints(number).0 };
         sessions.start(opener.clone().session(shared.clone(), Role::Idle, transport, spec));
     }
     sessions.all_live(load.users.max(2 * load.pairs)).await?;
@@ -432,7 +447,7 @@ fn total<T: Sum>(
 }
 
 /// The sum of the metrics of all servers.
-async fn metrics(servers: &[Server]) -> anyhow::Result<Option<Samples>> {
+pub(super) async fn metrics(servers: &[Server]) -> anyhow::Result<Option<Samples>> {
     let mut sum: Option<Samples> = None;
     for admin in servers.iter().filter_map(|server| server.admin) {
         let response = tokio::task::spawn_blocking(move || http::get(admin, "/metrics")).await?;

@@ -30,6 +30,11 @@ impl Pace {
         }
     }
 
+    /// Begins the schedule again after a pause, so that the messages of the pause are not due.
+    pub(super) fn restart(&mut self, now: u64) {
+        self.next = now + self.offset;
+    }
+
     /// The number of messages that are due.
     pub(super) fn due(&self, now: u64) -> usize {
         match self.every {

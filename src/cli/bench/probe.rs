@@ -136,6 +136,15 @@ impl Samples {
         self.0.get(name).copied().unwrap_or_default()
     }
 
+    /// The sum of the samples of a metric with labels.
+    pub(super) fn sum(&self, name: &str) -> f64 {
+        self.0
+            .iter()
+            .filter(|(sample, _)| sample.split('{').next() == Some(name))
+            .map(|(_, value)| value)
+            .sum()
+    }
+
     /// A quantile of a histogram, interpolated within its bucket. `None` if the histogram is empty.
     pub(super) fn quantile(&self, name: &str, quantile: f64) -> Option<f64> {
         let rank = self.get(&format!("{name}_count")) * quantile;

@@ -7,7 +7,7 @@
 //! does not slow the next round down.
 
 use super::{
-    load::{self, Load, Outcome, Pairs, ResourceUsage, Sessions, Target, Transport},
+    load::{self, Load, Outcome, Pairs, Placement, ResourceUsage, Sessions, Target, Transport},
     server::Server,
     stats::{Phase, Times},
 };
@@ -64,7 +64,7 @@ impl<'a> Measurement<'a> {
         target: &Target,
         servers: &'a [Server],
     ) -> anyhow::Result<Self> {
-        let (sessions, pairs) = load::open(load, transport, target, false).await?;
+        let (sessions, pairs) = load::open(load, transport, target, Placement::Spread).await?;
         Ok(Self { servers, sessions, pairs, rounds: Vec::new() })
     }
 
@@ -75,6 +75,7 @@ impl<'a> Measurement<'a> {
     pub(super) async fn round(&mut self, load: &Load) -> anyhow::Result<()> {
         let shared = self.sessions.shared.clone();
         let (arrived, cpu) = (self.arrived(), load::cpu(self.servers)?);
+        self.pairs.iter().for_each(|pair| pair.borrow_mut().pace.restart(shared.now()));
         shared.enter(Phase::Warming);
         self.sessions.watch(load.warmup).await?;
         let used = load::measure(&mut self.sessions, load.measure, self.servers).await?;

@@ -7,6 +7,10 @@ use std::{
     net::SocketAddr,
     path::Path,
     process::{self, Command, Stdio},
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering::Relaxed},
+    },
     time::Duration,
 };
 use tokio::sync::oneshot;
@@ -17,6 +21,8 @@ const START_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) const SERVER_CORE: usize = 0;
 /// The load runs on this core with `--pin`.
 pub(super) const LOAD_CORE: usize = 1;
+/// What a node logs when it declares another one dead.
+const DECLARED_DEAD: &str = "node is down or cannot be reached";
 
 /// A running server.
 #[derive(Debug)]
@@ -26,12 +32,18 @@ pub(super) struct Server {
     pub(super) address: SocketAddr,
     /// Admin address, if there is one.
     pub(super) admin: Option<SocketAddr>,
+    declared_dead: Arc<AtomicU64>,
 }
 
 impl Server {
     /// Its process id.
     pub(super) fn pid(&self) -> u32 {
         self.process.id()
+    }
+
+    /// How often it has declared another node dead.
+    pub(super) fn declared_dead(&self) -> u64 {
+        self.declared_dead.load(Relaxed)
     }
 
     /// Whether it has ended: `true` after a success, `false` after a failure.
@@ -62,15 +74,15 @@ impl Drop for Starting {
     }
 }
 
-/// A command that runs this program with `arguments`. With `pin`, it runs on [`SERVER_CORE`].
-fn command(pin: bool, arguments: &[String]) -> anyhow::Result<Command> {
-    let own = subprocess::executable()?;
+/// A command that runs `program`, or this one, with `arguments`. With `pin`, it runs on [`SERVER_CORE`].
+fn command(program: Option<&Path>, pin: bool, arguments: &[String]) -> anyhow::Result<Command> {
+    let program = program.map_or_else(subprocess::executable, |path| Ok(path.to_owned()))?;
     let mut command = if pin {
         let mut command = Command::new("taskset");
-        command.args(["-c", &SERVER_CORE.to_string()]).arg(own);
+        command.args(["-c", &SERVER_CORE.to_string()]).arg(program);
         command
     } else {
-        Command::new(own)
+        Command::new(program)
     };
     for name in subprocess::hongyan_variables() {
         command.env_remove(name);
@@ -88,6 +100,8 @@ pub(super) struct ServerOptions<'a> {
     pub(super) connections: usize,
     /// Whether the servers run on [`SERVER_CORE`].
     pub(super) pin: bool,
+    /// The program of the nodes. `None`: this one.
+    pub(super) program: Option<&'a Path>,
 }
 
 /// Starts a node with the data directory `data`.
@@ -101,7 +115,7 @@ pub(super) async fn start_node(
     options: ServerOptions<'_>,
     settings: &[(&'static str, String)],
 ) -> anyhow::Result<Server> {
-    let ServerOptions { config, connections, pin } = options;
+    let ServerOptions { config, connections, pin, program } = options;
     let data = data.to_str().context("the directory's path is not UTF-8")?;
     let connections = connections + 1_000;
     let mut arguments = vec!["serve".to_owned()];
@@ -124,11 +138,19 @@ pub(super) async fn start_node(
     let defaults = defaults.into_iter().filter(|(key, _)| !is_set(key));
     let overrides: Vec<_> = defaults.chain(settings.iter().cloned()).collect();
     arguments.extend(subprocess::setting_arguments(config, &overrides));
-    let mut process =
-        command(pin, &arguments)?.stderr(Stdio::piped()).spawn().context("cannot start the server")?;
+    let mut process = command(program, pin, &arguments)?
+        .stderr(Stdio::piped())
+        .spawn()
+        .context("cannot start the server")?;
     let stderr = process.stderr.take().context("no standard error")?;
-    let (process, (address, admin)) = wait_for_line(Starting(Some(process)), stderr, parse_addresses).await?;
-    Ok(Server { process, address, admin })
+    let declared_dead = Arc::new(AtomicU64::new(0));
+    let count = declared_dead.clone();
+    let parse = move |line: &str| {
+        count.fetch_add(line.contains(DECLARED_DEAD).into(), Relaxed);
+        parse_addresses(line)
+    };
+    let (process, (address, admin)) = wait_for_line(Starting(Some(process)), stderr, parse).await?;
+    Ok(Server { process, address, admin, declared_dead })
 }
 
 /// Starts an echo server.
@@ -136,14 +158,14 @@ pub(super) async fn start_node(
 /// # Errors
 /// If it does not start.
 pub(super) async fn start_echo(pin: bool) -> anyhow::Result<Server> {
-    let mut process = command(pin, &["bench-echo".to_owned()])?
+    let mut process = command(None, pin, &["bench-echo".to_owned()])?
         .stdout(Stdio::piped())
         .spawn()
         .context("cannot start the echo server")?;
     let stdout = process.stdout.take().context("no standard output")?;
     let address = |line: &str| line.trim().parse().ok();
     let (process, address) = wait_for_line(Starting(Some(process)), stdout, address).await?;
-    Ok(Server { process, address, admin: None })
+    Ok(Server { process, address, admin: None, declared_dead: Arc::default() })
 }
 
 /// Waits for a line that `parse` accepts. Warnings and errors are printed until the process ends.

@@ -10,6 +10,8 @@ use std::{
 
 /// Largest value of the histograms: one minute in nanoseconds.
 const LONGEST: u64 = 60_000_000_000;
+/// A message is late if it takes longer than this, in nanoseconds.
+const LATE: u64 = 1_000_000_000;
 
 /// The phase of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -42,6 +44,8 @@ pub(super) struct Shared {
     pub(super) live: Cell<usize>,
     /// Messages delivered during the measurement.
     pub(super) delivered: Cell<u64>,
+    /// When the last message arrived that took more than a second, in any phase.
+    pub(super) last_late: Cell<u64>,
     /// Transport messages to receivers during the measurement.
     pub(super) batches: Cell<u64>,
     /// From sending a message until `ok`, in nanoseconds.
@@ -71,6 +75,7 @@ impl Shared {
             waiting: RefCell::default(),
             live: Cell::new(0),
             delivered: Cell::new(0),
+            last_late: Cell::new(0),
             batches: Cell::new(0),
             ack: RefCell::new(times()?),
             end_to_end: RefCell::new(times()?),
@@ -120,6 +125,9 @@ impl Shared {
 
     /// Counts the delivery of a message that was sent at `sent`. Ignored outside the measurement.
     pub(super) fn deliver(&self, sent: u64, now: u64) {
+        if now.saturating_sub(sent) > LATE {
+            self.last_late.set(now);
+        }
         if self.phase.get() == Phase::Measuring {
             self.delivered.set(self.delivered.get() + 1);
             self.end_to_end.borrow_mut().saturating_record(now.saturating_sub(sent));

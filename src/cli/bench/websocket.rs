@@ -101,6 +101,11 @@ impl<P: Protocol> WebSocketSession<P> {
         &self.protocol
     }
 
+    /// The protocol of the session, to change it.
+    pub(super) const fn protocol_mut(&mut self) -> &mut P {
+        &mut self.protocol
+    }
+
     /// Runs until `done`.
     ///
     /// # Errors
