@@ -1,9 +1,128 @@
-//! Measures the throughput of a lane.
+//! Links with delay, loss and little bandwidth, and the throughput of a lane.
 
-use crate::cluster::Cluster;
+#[path = "../../src/cli/bench/network.rs"]
+mod network;
+
+use crate::cluster::{Cluster, Node, exchange_frames, wait_until_linked};
 use bytes::Bytes;
-use hongyan::mesh::{Event, Lane, SendError};
-use std::time::{Duration, Instant};
+use hongyan::{
+    config::CongestionControl,
+    mesh::{Event, Lane, MeshOptions, SendError},
+};
+use network::{Conditions, Network};
+use std::{
+    net::UdpSocket,
+    time::{Duration, Instant},
+};
+
+/// A round trip of 160 ms.
+const LONG: Conditions = Conditions { delay: Duration::from_millis(80), loss: 0.0, bandwidth: 100.0 };
+/// Size of the frames in bytes.
+const FRAME: usize = 10_000;
+
+/// Two nodes that are linked through an emulated network.
+async fn linked(
+    cluster: &Cluster,
+    conditions: Conditions,
+    control: [CongestionControl; 2],
+) -> (Network, [Node; 2]) {
+    let sockets = [(); 2].map(|()| UdpSocket::bind("127.0.0.1:0").unwrap());
+    let listen = sockets.each_ref().map(|socket| socket.local_addr().unwrap());
+    let network = Network::start(&listen, conditions).unwrap();
+    drop(sockets);
+    let mut nodes = [0, 1].map(|number| {
+        Node::start(MeshOptions {
+            listen: listen[number],
+            advertise: Some(network.addresses()[number].to_string()),
+            seeds: vec![network.addresses()[1 - number].to_string()],
+            congestion_control: control[number],
+            ..cluster.options(["a", "b"][number], &[])
+        })
+    });
+    wait_until_linked(nodes.each_mut()).await;
+    let [a, b] = &mut nodes;
+    exchange_frames(a, b).await;
+    (network, nodes)
+}
+
+fn send(from: &Node, to: &Node, lane: Lane, count: usize) {
+    let frame = Bytes::from(vec![7; FRAME]);
+    (0..count).for_each(|_| from.handle.send(to.id(), lane, frame.clone()).unwrap());
+}
+
+/// Waits for `count` frames. Returns their lanes in the order of arrival.
+async fn receive(node: &mut Node, count: usize) -> Vec<Lane> {
+    let mut lanes = Vec::new();
+    node.wait_for("frames", |event| {
+        if let Event::Frames { lane, frames, .. } = event {
+            lanes.extend(frames.iter().map(|_| *lane));
+        }
+        (lanes.len() >= count).then_some(())
+    })
+    .await;
+    lanes
+}
+
+async fn assert_still_linked(nodes: &mut [Node; 2]) {
+    for node in nodes {
+        node.collect_events(Duration::from_millis(10)).await;
+        let is_loss = |event: &&Event| matches!(event, Event::LinkDown { .. } | Event::MemberDown { .. });
+        assert_eq!(node.seen.iter().find(is_loss), None, "{}", node.name());
+    }
+}
+
+/// With Cubic, this transfer takes more than a minute.
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_long_link_that_loses_packets_carries_a_backlog() {
+    let cluster = Cluster::new(&["a", "b"]);
+    let lossy = Conditions { loss: 2.0, ..LONG };
+    let (_network, mut nodes) = linked(&cluster, lossy, Default::default()).await;
+    send(&nodes[0], &nodes[1], Lane::Chat, 600);
+    assert_eq!(receive(&mut nodes[1], 600).await, [Lane::Chat; 600]);
+    assert_still_linked(&mut nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic() {
+    const BACKLOG: usize = 900;
+    let cluster = Cluster::new(&["a", "b"]);
+    let narrow = Conditions { bandwidth: 10.0, ..LONG };
+    let (network, mut nodes) = linked(&cluster, narrow, Default::default()).await;
+    // The window of BBR grows while the link is not full, so the backlog leaves as a burst.
+    for _ in 0..100 {
+        send(&nodes[0], &nodes[1], Lane::Chat, 1);
+        tokio::time::sleep(Duration::from_millis(12)).await;
+    }
+    receive(&mut nodes[1], 100).await;
+    send(&nodes[0], &nodes[1], Lane::Chat, BACKLOG);
+    tokio::time::sleep(Duration::from_millis(500)).await;
+    let others = [Lane::Control, Lane::Edge, Lane::Ephemeral];
+    for lane in others {
+        nodes[0].handle.send(nodes[1].id(), lane, Bytes::from_static(b"small")).unwrap();
+    }
+    let lanes = receive(&mut nodes[1], BACKLOG + others.len()).await;
+    for lane in others {
+        assert!(lanes[..BACKLOG * 3 / 4].contains(&lane), "{lane} has waited for the backlog");
+    }
+    assert!(network.take_traffic().overflows > 0, "the link was not full");
+    assert_still_linked(&mut nodes).await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn nodes_with_different_congestion_control_continue_after_a_short_outage() {
+    let cluster = Cluster::new(&["a", "b"]);
+    let control = [CongestionControl::Bbr, CongestionControl::Cubic];
+    let (network, mut nodes) = linked(&cluster, LONG, control).await;
+    network.set_cut(true);
+    send(&nodes[0], &nodes[1], Lane::Chat, 20);
+    send(&nodes[1], &nodes[0], Lane::Chat, 20);
+    tokio::time::sleep(Duration::from_millis(500)).await;
+    network.set_cut(false);
+    for node in &mut nodes {
+        assert_eq!(receive(node, 20).await, [Lane::Chat; 20]);
+    }
+    assert_still_linked(&mut nodes).await;
+}
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "benchmark"]
