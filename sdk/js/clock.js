@@ -12,6 +12,9 @@ import { ulid, ulidTime } from './ulid.js';
 /** Messages that are further ahead of the server's time are ignored, ms. The server refuses ids that are 60 s ahead. */
 const MAX_AHEAD = 30_000;
 
+/** Smaller errors of the estimate are not corrected during a session, ms. */
+const TOLERANCE = 1000;
+
 export class Clock {
   /** Server time minus local time, ms. */
   offset = 0;
@@ -22,6 +25,16 @@ export class Clock {
   /** @param {number} now @param {number} time the server's time at `now` */
   set(now, time) {
     if (Number.isFinite(time)) this.offset = Math.round(time - now);
+  }
+
+  /**
+   * Corrects an estimate that is behind, because a monotonic clock can stop while the device sleeps.
+   *
+   * @param {number} now
+   * @param {number} time the server's time at some moment before `now`
+   */
+  atLeast(now, time) {
+    if (time > now + this.offset + TOLERANCE) this.set(now, time);
   }
 
   /** Ensures that later ids are greater than this one. @param {number} now @param {any} id of a message that was received */

@@ -7,8 +7,8 @@
  * because a device has only one. Messages that arrive over both connections are recognised by their
  * ids, and unanswered sends are repeated.
  *
- * Components: race.js connects to several nodes in parallel, node-selector.js selects the nodes, and
- * transport-selector.js the transports and retry delays.
+ * Components: race.js connects to several nodes in parallel, node-selector.js selects the nodes,
+ * transport-selector.js the transports and retry delays, and keepalive.js detects dead connections.
  *
  * Phases: idle → connecting → open; waiting between two rounds of attempts; closed.
  *
@@ -16,6 +16,7 @@
  */
 
 import { CLOSE_CODES, FINAL_CODES, HongyanError } from './errors.js';
+import { Keepalive } from './keepalive.js';
 import { NodeSelector } from './node-selector.js';
 import { parseNodeUrl } from './nodes.js';
 import { Race } from './race.js';
@@ -36,6 +37,7 @@ const MAX_MOVE_AFTER = 3_600_000;
  * @property {(now: number, helloAt: number, welcome: any) => void} welcomed
  * @property {() => void} disconnected the connection of the session is closed
  * @property {() => boolean} busy returns whether sends or requests are in flight
+ * @property {() => number} unanswered returns their size in bytes
  * @property {(error: HongyanError) => void} ended the session has ended and the client does not reconnect
  */
 
@@ -52,9 +54,11 @@ export class ConnectionManager {
   #transports;
   #race;
   #selector;
+  #keepalive;
   /** @type {NodeInfo | null} of `conn` */
   #node = null;
   #sessionBegun = false; // on `conn`
+  #answered = false; // a request or `ping` on `conn`
   #moving = false; // the node shuts down, and the client is connecting to others
   /** @type {string | null} `url` of the last `move` frame */
   #moveUrl = null;
@@ -63,14 +67,10 @@ export class ConnectionManager {
   /** @type {HongyanError | null} from a node other than the configured one: see `OTHER_SERVICE_CODES` */
   #refusal = null;
   #reportedNode = ''; // in the last `node` event
-  #pingInterval = 25_000;
   #lastActivity = 0;
 
   // Deadlines, ms. Infinity: none.
   #retryAt = Infinity;
-  #pingAt = Infinity;
-  #testAt = Infinity; // a ping tests the connection, because a request has no response
-  #pongDeadline = Infinity;
   #moveAt = Infinity;
   #upgradeAt = Infinity;
   #targetDeadline = Infinity; // the session moves to `#target` even if it is not idle
@@ -88,6 +88,7 @@ export class ConnectionManager {
     this.#transports = new TransportSelector({ transports, random, times });
     this.#race = new Race(this.#transports, times, listener.effect);
     this.#selector = new NodeSelector({ url, node, secure, random, times });
+    this.#keepalive = new Keepalive(times, listener.unanswered);
   }
 
   /** The node of the current or last session. */
@@ -99,7 +100,7 @@ export class ConnectionManager {
 
   deadline() {
     const { phase } = this;
-    let time = Math.min(this.#retryAt, this.#reportConnectingAt, this.#pingAt, this.#testAt, this.#pongDeadline, this.#moveAt, this.#upgradeAt, this.#race.deadline());
+    let time = Math.min(this.#retryAt, this.#reportConnectingAt, this.#keepalive.deadline(), this.#moveAt, this.#upgradeAt, this.#race.deadline());
     if (this.#canChangeNode) time = Math.min(time, this.#target ? this.#targetAt : this.#selector.measureAt);
     return phase === 'idle' || phase === 'closed' ? Infinity : time;
   }
@@ -142,6 +143,7 @@ export class ConnectionManager {
   /** Handles an input of a pending connection. @param {number} now @param {{type: string, [field: string]: any}} input */
   pendingInput(now, { type, conn, frames, code, error }) {
     if (type === 'opened' && this.#race.opened(now, conn)) this.#listener.sendHello(conn);
+    if (type === 'progress') this.#race.progress(now, conn);
     if (type === 'closed') this.closed(now, conn, code, error);
     if (type !== 'frames') return;
     const frame = frames.find((/** @type {any} */ one) => ['welcome', 'err', 'kick'].includes(one?.t));
@@ -201,8 +203,8 @@ export class ConnectionManager {
   /** The session has begun on the new connection. @param {number} now @param {any} welcome */
   begun(now, welcome) {
     this.#sessionBegun = true;
-    this.#pingInterval = (welcome.ping > 0 ? welcome.ping : 25) * 1000;
-    this.#pingAt = now + this.#pingInterval;
+    this.#answered = false;
+    this.#keepalive.start(now, welcome.ping);
     this.#lastActivity = now;
     this.#transports.welcomed(now);
     if (this.#transports.canUpgrade) this.#upgradeAt = now + this.#times.upgradeDelay;
@@ -225,7 +227,7 @@ export class ConnectionManager {
   lost(now, reason) {
     const error = typeof reason === 'string' ? new HongyanError('network', reason) : reason;
     if (this.#moveAt !== Infinity) this.#selector.moved(now, this.#moveUrl);
-    if (this.#sessionBegun) this.#transports.lost(now);
+    if (this.#sessionBegun) this.#transports.lost(now, this.#keepalive.isDead(now) && !this.#answered);
     if (this.#race.running) {
       // The session is already moving. The service can end the old session before the new
       // `welcome` arrives. All other nodes are now candidates as well.
@@ -265,7 +267,8 @@ export class ConnectionManager {
     if (this.conn !== 0) this.#listener.effect({ do: 'close', conn: this.conn, bye });
     this.conn = 0;
     this.#sessionBegun = this.#moving = false;
-    this.#pingAt = this.#testAt = this.#pongDeadline = this.#moveAt = this.#upgradeAt = this.#targetDeadline = this.#reportConnectingAt = Infinity;
+    this.#keepalive.stop();
+    this.#moveAt = this.#upgradeAt = this.#targetDeadline = this.#reportConnectingAt = Infinity;
     this.#moveUrl = this.#target = null;
     this.#listener.disconnected();
   }
@@ -274,17 +277,24 @@ export class ConnectionManager {
 
   /** @param {number} now @param {any[]} frames */
   transmit(now, frames) {
-    this.#pingAt = now + this.#pingInterval;
-    const isRequest = frames.some((frame) => frame.r !== undefined);
-    if (isRequest && this.#pongDeadline === Infinity) this.#testAt = Math.min(this.#testAt, now + this.#times.responseTimeout);
+    this.#keepalive.sent(now, frames.some((frame) => frame.r !== undefined));
     this.#lastActivity = now;
     this.#listener.effect({ do: 'transmit', conn: this.conn, frames });
   }
 
-  /** The connection of the session has received frames. @param {number} now */
-  received(now) {
-    this.#pongDeadline = this.#testAt = Infinity;
+  /** The session has processed frames of its connection. @param {number} now @param {any[]} frames */
+  received(now, frames) {
+    this.#answered ||= frames.some((frame) => frame?.t === 'pong' || frame?.r !== undefined);
+    this.#keepalive.received(now);
     this.#lastActivity = now;
+  }
+
+  /** A large message is under way on the connection of the session. @param {number} now */
+  progress(now) {
+    if (this.#sessionBegun) this.#keepalive.progress(now);
+    this.#lastActivity = now;
+    // A new connection would begin the transfer again.
+    if (this.#upgradeAt !== Infinity) this.#upgradeAt = Math.max(this.#upgradeAt, now + this.#times.pongTimeout);
   }
 
   /**
@@ -300,13 +310,12 @@ export class ConnectionManager {
       if (this.#selector.nearest) this.#listener.effect({ do: 'storeNodes', record: null });
     }
     if (this.phase === 'waiting') this.#retry(now);
-    else if (this.#sessionBegun && this.#pongDeadline === Infinity) this.#sendPing(now); // tests the connection
+    else if (this.#sessionBegun && !this.#keepalive.testing) this.#sendPing(now); // tests the connection
   }
 
   /** @param {number} now */
   #sendPing(now) {
-    this.#pongDeadline = now + this.#times.pongTimeout;
-    this.#testAt = Infinity;
+    this.#keepalive.pinged(now);
     this.transmit(now, [{ t: 'ping' }]);
   }
 
@@ -322,12 +331,12 @@ export class ConnectionManager {
     }
     if (!this.#sessionBegun) return;
     if (now >= this.#moveAt) return this.#leaveNode(now);
-    if (now >= this.#pongDeadline) return this.lost(now, 'the server did not respond to a ping');
+    if (this.#keepalive.isDead(now)) return this.lost(now, 'the server did not respond to a ping');
     if (now >= this.#upgradeAt) {
       this.#transports.upgrade();
       return this.#retry(now, this.#node);
     }
-    if (now >= this.#pingAt || now >= this.#testAt) this.#sendPing(now);
+    if (this.#keepalive.isPingDue(now)) this.#sendPing(now);
     if (!this.#canChangeNode) return;
     if (this.#target && now >= this.#targetAt) this.#moveTo(now, this.#target);
     else if (!this.#target && now >= this.#selector.measureAt) this.#listener.effect({ do: 'measure', ...this.#selector.startMeasurement(now) });

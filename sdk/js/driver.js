@@ -1,17 +1,18 @@
 /**
  * Connects the session (session.js) to the browser: executes its effects, and reports events of
- * the connections to it. Owns the connections, the timer, storage and the device name. Makes no decisions about
- * messages.
+ * the connections to it. Owns the connections, the clock, the timer and the tab's stored state (tab.js). Makes no
+ * decisions about messages.
  */
 
-import { DeviceNames, randomName } from './device.js';
 import { HongyanError } from './errors.js';
+import { randomName } from './locks.js';
 import { measure } from './measure.js';
-import { utf8Length } from './message.js';
 import { Session } from './session.js';
-import { Store, browserStorage, memoryStorage } from './storage.js';
+import { Tab } from './tab.js';
 import { TIMING } from './timing.js';
-import { PollTransport, WsTransport } from './transports.js';
+import { PollTransport, WsTransport, toTransportMessages } from './transports.js';
+
+export { toTransportMessages };
 
 /**
  * @typedef {import('./message.js').Message} Message
@@ -42,7 +43,6 @@ const MAX_TIMEOUT = 2 ** 31 - 1;
 
 export class Driver {
   session;
-  device = '';
   /** @type {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} */
   state = 'idle';
   /** `ws` or `poll`; empty before the first connection. */
@@ -50,9 +50,11 @@ export class Driver {
 
   #options;
   #emit;
-  #store;
-  #names;
-  #releaseDevice = () => {};
+  #tab;
+  /** The system's time when `performance.now()` was 0, as long as nobody sets the clock. */
+  #origin = Date.now() - performance.now();
+  /** The time for which the last timer was set. Browsers round `performance.now()`, so it can be behind. */
+  #reached = 0;
 
   /** @type {Map<number, Connection>} open connections */
   #connections = new Map();
@@ -80,20 +82,39 @@ export class Driver {
   /** @type {string | null} not stored yet; null: nothing to store */
   #cursor = null;
   #unsentChanged = false;
+  /** @type {string | null} the user with whom this device has last used the token */
+  #expectedUser = null;
 
   /**
    * @param {DriverOptions} options
    * @param {(name: string, detail: any) => void} emit
    */
   constructor(options, emit) {
-    const { url, storage } = options;
     this.#options = options;
     this.#emit = emit;
     const secure = options.secure ?? globalThis.location?.protocol === 'https:';
     this.session = new Session({ ...options, secure });
-    this.#store = new Store(storage ?? browserStorage('localStorage') ?? memoryStorage(), url);
-    const locks = storage || typeof navigator === 'undefined' ? null : (navigator.locks ?? null);
-    this.#names = new DeviceNames(this.#store, storage ? null : browserStorage('sessionStorage'), locks);
+    this.#tab = new Tab(options, () => this.#storeUnsent());
+  }
+
+  get device() {
+    return this.#tab.device;
+  }
+
+  /** Server time minus the system's time, ms. */
+  get clockOffset() {
+    return this.session.user === null ? 0 : this.session.clock.offset - this.#drift();
+  }
+
+  /** The time of the session, ms. Setting the system's clock does not change it. */
+  #now() {
+    return Math.max(this.#reached, Math.round(this.#origin + performance.now()));
+  }
+
+  /** The system's time minus that of the session, ms. */
+  #drift() {
+    const drift = Date.now() - this.#now();
+    return Math.abs(drift) > 2 ? drift : 0; // both clocks are rounded
   }
 
   /** @param {string} token @returns {Promise<Welcome>} */
@@ -130,11 +151,21 @@ export class Driver {
 
   /** @param {any} frame a request without `r` @returns {Promise<any>} the `ok` frame */
   request(frame) {
+    return this.#ask({ type: 'request', frame });
+  }
+
+  /** @param {boolean} live see `Session.isCovered` @returns {Promise<string>} the first cursor that covers the page's messages */
+  async awaitCursor(live) {
+    return (await this.#ask({ type: 'awaitCursor', live })).cursor;
+  }
+
+  /** @param {Input} input @returns {Promise<any>} */
+  #ask(input) {
     return new Promise((resolve, reject) => {
       const key = this.#nextKey;
       this.#nextKey += 1;
       this.#requests.set(key, { resolve, reject });
-      this.#run({ type: 'request', key, frame });
+      this.#run({ ...input, key });
     });
   }
 
@@ -155,8 +186,11 @@ export class Driver {
         if (next.type === 'connect') {
           this.#currentConnect = next.call;
           this.#listenToBrowser(true);
+        } else if (isAboutConnection(next) && !this.#tab.hasName) {
+          this.#inputs.unshift(next);
+          return void this.#rename();
         }
-        for (const effect of this.session.handle(Date.now(), next)) this.#execute(effect);
+        for (const effect of this.session.handle(this.#now(), next)) this.#execute(effect);
       }
     } finally {
       this.#running = false;
@@ -175,20 +209,17 @@ export class Driver {
       case 'transmit': return this.#transmit(effect.conn, effect.frames);
       case 'state': return this.#stateChanged(effect);
       case 'event': return this.#emit(effect.name, effect.detail);
-      case 'settleSend': return this.#settleSend(effect.key, effect.message, effect.error);
+      case 'settleSend': return this.#settleSend(effect);
       case 'settleRequest': return this.#settleRequest(effect.key, effect.ok, effect.error);
       case 'resolveConnect': return this.#currentConnect?.resolve(effect.info);
       case 'rejectConnect': return this.#currentConnect?.reject(effect.error);
       case 'restore': return this.#restore(effect.user);
       case 'measure': return void this.#measure(effect);
-      case 'storeNodes': return this.#store.setNodes(effect.record);
+      case 'storeNodes': return this.#tab.store.setNodes(shiftTimes(effect.record, this.#drift()));
       case 'storeCursor':
         this.#cursor = effect.cursor;
         return this.#scheduleStore();
-      case 'storeUnsent':
-        if (!this.#unsentChanged) this.#scheduleStore();
-        this.#unsentChanged = true;
-        return;
+      case 'storeUnsent': return this.#storeUnsent();
       default: throw new TypeError(`unknown effect ${effect.do}`);
     }
   }
@@ -197,8 +228,12 @@ export class Driver {
     clearTimeout(this.#timer);
     const deadline = this.session.deadline();
     if (deadline === Infinity) return;
-    const delay = Math.min(Math.max(0, deadline - Date.now()), MAX_TIMEOUT);
-    this.#timer = setTimeout(() => this.#run({ type: 'tick' }), delay);
+    const now = this.#now();
+    const delay = Math.min(Math.max(0, deadline - now), MAX_TIMEOUT);
+    this.#timer = setTimeout(() => {
+      this.#reached = now + delay;
+      this.#run({ type: 'tick' });
+    }, delay);
   }
 
   // ── Transport ───────────────────────────────────────────────────────────────
@@ -210,6 +245,7 @@ export class Driver {
     const listener = {
       opened: () => this.#run({ type: 'opened', conn }),
       frames: (frames) => this.#run({ type: 'frames', conn, frames }),
+      progress: () => this.#run({ type: 'progress', conn }),
       closed: (code, error) => this.#run({ type: 'closed', conn, code, error }),
     };
     const transport = name === 'ws' ? new WsTransport(url, listener, this.#options) : new PollTransport(url, listener, this.#options);
@@ -252,19 +288,24 @@ export class Driver {
     this.state = state;
     if (state === 'closed' && !this.#inputs.some((input) => input.type === 'connect')) {
       this.#listenToBrowser(false);
-      this.#releaseDevice();
-      this.#releaseDevice = () => {};
+      this.#tab.release();
     }
     this.#emit('state', { state, retryIn, error });
   }
 
-  /** @param {string} key @param {Message} [message] @param {HongyanError} [error] */
-  #settleSend(key, message, error) {
+  /** @param {Effect} effect */
+  #settleSend({ key, frame, message, error }) {
     const deferred = this.#sends.get(key);
     this.#sends.delete(key);
-    if (!message) deferred?.reject(error ?? new HongyanError('internal'));
-    else if (deferred) deferred.resolve(message);
-    else this.#emit('sent', message); // sent by an earlier page, or its promise has timed out
+    if (deferred) return message ? deferred.resolve(message) : deferred.reject(error);
+    // The message is from an earlier page, or its promise has timed out.
+    if (message) this.#emit('sent', message);
+    else if (error.code !== 'closed') this.#reportUnsent(frame, error);
+  }
+
+  /** @param {any} frame @param {HongyanError} error */
+  #reportUnsent({ kind, target, type, content }, error) {
+    this.#emit('unsent', { kind, target, type, content, error });
   }
 
   /** @param {number} key @param {any} ok @param {HongyanError} [error] */
@@ -280,47 +321,49 @@ export class Driver {
   /** Selects the device name. Inputs wait until this is done. */
   async #claimDevice() {
     this.#claimingDevice = true;
-    if (this.#options.device) {
-      this.device = this.#options.device;
-    } else {
-      const { name, release } = await this.#names.claim().catch(() => ({ name: randomName('web-'), release: () => {} }));
-      this.device = name;
-      this.#releaseDevice = release;
-    }
+    const claiming = this.#tab.claim();
+    if (claiming) await claiming;
+    const { store, device } = this.#tab;
     for (const input of this.#inputs) {
+      if (input.type === 'rename') input.device = device;
       if (input.type !== 'connect') continue;
-      const user = this.#store.userOf(input.token, this.device);
-      const cursor = user === null ? null : this.#store.cursor(user, this.device);
-      Object.assign(input, { device: this.device, nodes: this.#store.nodes(), cursor });
+      const user = (this.#expectedUser = store.userOf(input.token, device));
+      Object.assign(input, { device, nodes: shiftTimes(store.nodes(), -this.#drift()), cursor: user === null ? null : this.#tab.cursor(user) });
     }
     this.#claimingDevice = false;
     this.#run();
   }
 
+  /** Another tab has taken the device name, and with it the stored messages. */
+  #rename() {
+    this.#inputs.unshift(takenOver(this.#tab.unsent.takenOver(true)), { type: 'rename' });
+    this.#tab.release();
+    void this.#claimDevice();
+  }
+
   /** Loads the stored state of this user for the session. @param {string} user */
   #restore(user) {
     const { token } = /** @type {ConnectCall} */ (this.#currentConnect);
-    this.#store.setUser(token, this.device, user);
-    const cursor = this.#store.cursor(user, this.device);
-    const receivedIds = this.#store.receivedIds(user, this.device);
-    const sends = this.#store.unsent(user, this.device);
-    this.#inputs.unshift({ type: 'restored', cursor, receivedIds, sends });
-    if (!this.#options.device) void this.#adopt(user);
+    const { store, unsent, device } = this.#tab;
+    store.setUser(token, device, user);
+    const { sends, lost } = unsent.load(user, device);
+    this.#inputs.unshift({ type: 'restored', cursor: this.#tab.cursor(user), receivedIds: store.receivedIds(user, device), sends });
+    this.#reportLost(lost);
+    void this.#tab.adopt(user, () => this.session.user === user && this.state !== 'closed', (adopted) => {
+      this.#run({ type: 'adopt', sends: adopted.sends });
+      this.#storeState();
+      this.#reportLost(adopted.lost);
+    });
   }
 
-  /** Takes over the unsent messages of closed tabs. @param {string} user */
-  async #adopt(user) {
-    for (const name of this.#store.devices()) {
-      if (name === this.device || this.#store.unsent(user, name).length === 0) continue;
-      const release = await this.#names.lock(name);
-      if (!release) continue;
-      if (this.session.user === user && this.state !== 'closed') {
-        this.#run({ type: 'adopt', sends: this.#store.unsent(user, name) });
-        this.#storeState(); // for this device, before it is removed from the other
-        this.#store.setUnsent(user, name, []);
-      }
-      release();
-    }
+  /** @param {any[]} frames of an earlier page, without their content */
+  #reportLost(frames) {
+    for (const frame of frames) this.#reportUnsent(frame, storageFull());
+  }
+
+  #storeUnsent() {
+    if (!this.#unsentChanged) this.#scheduleStore();
+    this.#unsentChanged = true;
   }
 
   #scheduleStore() {
@@ -328,13 +371,17 @@ export class Driver {
   }
 
   #storeState() {
-    const { user, outbox, receivedIds } = this.session;
-    if (user === null) return;
-    this.#store.setReceivedIds(user, this.device, receivedIds.changes());
-    if (this.#unsentChanged) this.#store.setUnsent(user, this.device, outbox.unsent());
-    this.#unsentChanged = false;
-    if (this.#cursor !== null) this.#store.setCursor(user, this.device, this.#cursor);
+    const { outbox, receivedIds } = this.session;
+    const { store, device } = this.#tab;
+    const [user, cursor, unsentChanged] = [this.session.user ?? this.#expectedUser, this.#cursor, this.#unsentChanged];
     this.#cursor = null;
+    this.#unsentChanged = false;
+    if (user === null || !this.#tab.hasName) return;
+    store.setReceivedIds(user, device, receivedIds.changes());
+    const keys = unsentChanged ? this.#tab.saveUnsent(user, outbox.unsent()) : [];
+    if (cursor !== null) store.setCursor(user, device, cursor);
+    // With a connection, the messages leave soon.
+    if (keys.length > 0 && this.state !== 'connected') this.#run({ type: 'drop', keys, onlyNew: true, error: storageFull() });
   }
 
   // ── Events of the browser ───────────────────────────────────────────────────
@@ -343,11 +390,17 @@ export class Driver {
   #listenToBrowser(on) {
     const method = on ? 'addEventListener' : 'removeEventListener';
     globalThis[method]?.('online', this.#online);
-    globalThis[method]?.('pageshow', this.#wake);
+    globalThis[method]?.('pageshow', this.#shown);
     if (typeof document !== 'undefined') document[method]('visibilitychange', this.#wake);
     networkInformation()?.[method]?.('change', this.#online);
     this.#network = networkInformation()?.type;
   }
+
+  /** While a page was in the back/forward cache, other tabs have taken it for closed. */
+  #shown = (/** @type {any} */ event) => {
+    if (event?.persisted) this.#run(takenOver(this.#tab.unsent.takenOver(false)));
+    this.#wake();
+  };
 
   /** If the page is visible, the session tests its connection or reconnects. */
   #wake = () => {
@@ -364,36 +417,26 @@ export class Driver {
   };
 }
 
+/** Whether the input can end or open a connection. @param {Input} input */
+function isAboutConnection({ type, frames }) {
+  return type === 'frames' ? frames.some((/** @type {any} */ frame) => frame?.t === 'kick') : ['tick', 'wake', 'opened', 'closed'].includes(type);
+}
+
+/** The input for sends that another tab has adopted. @param {string[]} keys @returns {Input} */
+function takenOver(keys) {
+  return { type: 'drop', keys, onlyNew: false, error: new HongyanError('closed', 'another tab has taken over the message and sends it') };
+}
+
+function storageFull() {
+  return new HongyanError('storage_full', "the message was not sent: there was no connection, and the browser's storage is full");
+}
+
+/** Converts a record of nodes between the time of the session and the system's time, which other pages use. @param {any} record @param {number} ms */
+function shiftTimes(record, ms) {
+  return record && { ...record, at: record.at + ms, measured: record.measured && record.measured + ms };
+}
+
 /** @returns {any} `navigator.connection`, which only some browsers have */
 function networkInformation() {
   return typeof navigator === 'undefined' ? undefined : /** @type {any} */ (navigator).connection;
-}
-
-/**
- * Combines frames into transport messages, each of which is a frame or an array of frames.
- *
- * @param {any[]} frames
- * @param {number} limit bytes of one transport message
- * @returns {string[]} JSON
- */
-export function toTransportMessages(frames, limit) {
-  /** @type {string[]} */
-  const messages = [];
-  /** @type {string[]} */
-  let batch = [];
-  let bytes = 2;
-  const close = () => {
-    if (batch.length > 0) messages.push(batch.length === 1 ? batch[0] : `[${batch.join(',')}]`);
-    batch = [];
-    bytes = 2;
-  };
-  for (const frame of frames) {
-    const text = JSON.stringify(frame);
-    const length = utf8Length(text) + 1;
-    if (bytes + length > limit) close();
-    batch.push(text);
-    bytes += length;
-  }
-  close();
-  return messages;
 }

@@ -20,7 +20,8 @@ export const CLOSE_CODES = new Map([
  * `code` comes from the server (see the table in docs/protocol.md), or is one of
  * - `timeout`: no response within `sendTimeout`;
  * - `closed`: the client is not connected, or `disconnect` was called;
- * - `network`: the connection was lost and the SDK does not repeat the operation.
+ * - `network`: the connection was lost and the SDK does not repeat the operation;
+ * - `storage_full`: there is no connection, and no room to store the message until there is one.
  */
 export class HongyanError extends Error {
   /**

@@ -9,6 +9,7 @@ import { check } from './arguments.js';
 import { Driver } from './driver.js';
 import { HongyanError } from './errors.js';
 import { DISCUSSION, toConversation, toMessage } from './message.js';
+import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, userPage } from './paging.js';
 import { smallestUlid, ulidTime } from './ulid.js';
 
 export { HongyanError, smallestUlid, ulidTime };
@@ -86,7 +87,7 @@ export class Hongyan extends EventTarget {
 
   /** Server time minus local time, ms. */
   get clockOffset() {
-    return this.#driver.session.clock.offset;
+    return this.#driver.clockOffset;
   }
 
   /**
@@ -129,7 +130,8 @@ export class Hongyan extends EventTarget {
   }
 
   /**
-   * Marks a conversation as read, up to the last message that this client has received.
+   * Marks a conversation as read, up to the last message that this client has received. A client that is still receiving what
+   * it has missed waits for that, unless it has received the message `id`.
    *
    * @param {number} kind
    * @param {string} target
@@ -137,14 +139,16 @@ export class Hongyan extends EventTarget {
    * @returns {Promise<void>}
    */
   async read(kind, target, id) {
-    if (id) return void (await this.#request({ t: 'read', kind, target, id }));
-    // What arrives during the next requests stays unread, unless the session is so new that it has no cursor yet.
-    const upto = this.#driver.session.cursor ?? undefined;
+    const { session } = this.#driver;
+    const live = !id || !session.receivedIds.has(id);
+    const upto = session.isCovered(live) ? session.cursor : await this.#driver.awaitCursor(live);
+    if (id) return void (await this.#request({ t: 'read', kind, target, id, upto }));
+    // What arrives during the next requests stays unread.
     const arrived = new Set();
     const add = (/** @type {any} */ event) => arrived.add(event.detail.id);
-    if (upto) this.addEventListener('message', add);
+    this.addEventListener('message', add);
     try {
-      let newest = (await this.conversation(kind, target))?.last;
+      let newest = (await this.conversation(kind, target, { preview: true }))?.last;
       while (newest && arrived.has(newest.id)) {
         newest = (await this.history(kind, target, { before: newest.id, limit: 1 })).messages[0];
       }
@@ -170,36 +174,39 @@ export class Hongyan extends EventTarget {
    * @param {number} kind
    * @param {string} target
    * @param {{before?: string, after?: string, limit?: number}} [options] exclusive message ids; `limit`: 1 to 100
-   * @returns {Promise<{messages: Message[], more: boolean}>} oldest first
+   * @returns {Promise<{messages: Message[], more: boolean}>} oldest first. Not empty if there are more
    */
   async history(kind, target, { before, after, limit } = {}) {
-    let ok = await this.#request({ t: 'history', kind, target, before, after, limit });
-    // A page can be empty and still have a next one.
-    while (ok.more && ok.messages.length === 0) {
-      const from = after === undefined ? { before: ok.next } : { after: ok.next };
-      ok = await this.#request({ t: 'history', kind, target, ...from, limit });
-    }
-    return { messages: ok.messages.map((/** @type {any} */ m) => toMessage(m, this.user ?? '')), more: ok.more };
+    const { messages, more } = await historyPage(this.#request, { kind, target, before, after, limit });
+    return { messages: messages.map((m) => toMessage(m, this.user ?? '')), more };
   }
 
   /**
-   * @param {{limit?: number, before?: string}} [options] `before`: id of a conversation's `last` message
-   * @returns {Promise<{conversations: Conversation[], more: boolean}>} newest first, but without `before`, pinned ones come first
+   * @param {{limit?: number, before?: string, preview?: boolean}} [options] `before`: `next` of the previous page; `preview`: shorten
+   *   large contents in `last`
+   * @returns {Promise<{conversations: Conversation[], more: boolean, next?: string}>} newest first, but without `before`, pinned ones
+   *   come first. Not empty if there are more
    */
-  async conversations({ limit, before } = {}) {
-    const ok = await this.#request({ t: 'conversations', limit, before });
-    return { conversations: ok.conversations.map((/** @type {any} */ c) => toConversation(c, this.user ?? '')), more: ok.more };
+  async conversations({ limit, before, preview } = {}) {
+    const page = await conversationPage(this.#request, { limit, before, preview });
+    return { ...page, conversations: page.conversations.map((c) => toConversation(c, this.user ?? '')) };
   }
 
-  /** @param {number} kind @param {string} target @returns {Promise<Conversation | null>} null: there is no such conversation */
-  async conversation(kind, target) {
-    const { conversation } = await this.#request({ t: 'conversation', kind, target });
+  /**
+   * @param {number} kind
+   * @param {string} target
+   * @param {{preview?: boolean}} [options] as in `conversations`
+   * @returns {Promise<Conversation | null>} null: there is no such conversation
+   */
+  async conversation(kind, target, { preview } = {}) {
+    const { conversation } = await this.#request({ t: 'conversation', kind, target, preview });
     return toConversation(conversation ?? null, this.user ?? '');
   }
 
   /** @param {number} kind @param {string} target @returns {Promise<void>} */
   async removeConversation(kind, target) {
-    await this.#request({ t: 'remove', kind, target });
+    const { session } = this.#driver;
+    await this.#request({ t: 'remove', kind, target, upto: session.isCovered(true) ? session.cursor : await this.#driver.awaitCursor(true) });
   }
 
   /** @returns {Promise<number>} unread messages in all conversations */
@@ -240,10 +247,9 @@ export class Hongyan extends EventTarget {
     return (await this.#request({ t: 'blocked', user })).blocked;
   }
 
-  /** @param {string[]} ids at most 100 @returns {Promise<Map<string, {id: string, name: string, portrait: string}>>} */
+  /** @param {string[]} ids @returns {Promise<Map<string, {id: string, name: string, portrait: string}>>} */
   async users(ids) {
-    const { users } = await this.#request({ t: 'users', ids });
-    return new Map(users.map((/** @type {any} */ user) => [user.id, user]));
+    return new Map((await allUsers(this.#request, ids)).map((user) => [user.id, user]));
   }
 
   /**
@@ -255,7 +261,19 @@ export class Hongyan extends EventTarget {
    */
   async findUsers(text, { limit } = {}) {
     check({ text });
-    return (await this.#request({ t: 'find', text, limit })).users;
+    return matchingUsers(this.#request, text, limit);
+  }
+
+  /**
+   * One page of the search. Users whose id or name begins with the text come first.
+   *
+   * @param {string} text
+   * @param {{limit?: number, after?: string}} [options] `after`: `next` of the previous page
+   * @returns {Promise<{users: {id: string, name: string, portrait: string}[], more: boolean, next?: string}>} can be empty although there are more
+   */
+  async searchUsers(text, { limit, after } = {}) {
+    check({ text });
+    return userPage(this.#request, { text, limit, after });
   }
 
   /** @param {string[]} users at most 200; replaces those of earlier calls @returns {Promise<Set<string>>} the online users */
@@ -267,7 +285,7 @@ export class Hongyan extends EventTarget {
 
   /** @returns {Promise<{kind: number, target: string, name: string}[]>} the groups and discussions of which the user is a member */
   async groups() {
-    return (await this.#request({ t: 'groups' })).groups;
+    return allGroups(this.#request);
   }
 
   /**
@@ -324,8 +342,8 @@ export class Hongyan extends EventTarget {
    * @param {number} kind
    * @param {string} target
    * @param {{after?: string, limit?: number}} [options] `after`: the last user of the previous page; `limit`: 1 to 1,000, default 100
-   * @returns {Promise<{users: string[], more: boolean, total: number, name: string, admin?: string, open?: boolean}>}
-   *   `users`: ids of the members, sorted; `admin` and `open`: only for discussions
+   * @returns {Promise<{users: string[], more: boolean, total: number, total_capped?: boolean, name: string, admin?: string, open?: boolean}>}
+   *   `users`: ids of the members, sorted; `total_capped`: there are more than `total`; `admin` and `open`: only for discussions
    */
   async members(kind, target, { after, limit } = {}) {
     const { t, r, ...members } = await this.#request({ t: 'members', kind, target, after, limit });
@@ -352,13 +370,14 @@ export class Hongyan extends EventTarget {
    * @param {string} target
    * @param {{count?: number, create?: boolean}} [options] `count`: of the newest messages, 0 to 50, default 10; `create`: create an
    *   unknown room, default true
-   * @returns {Promise<{messages: Message[], total: number, attributes: Attribute[]}>} `messages`: oldest first; `total`: number of members
+   * @returns {Promise<{messages: Message[], total: number, attributes: Attribute[], more?: boolean}>} `messages`: oldest first; `total`: number of
+   *   members; `more`: large messages have made the list shorter than `count`
    */
   async joinRoom(target, { count, create } = {}) {
     check({ target });
     // After a reconnect, the session needs to know which messages were the newest at this time.
-    const { messages, total, attributes } = await this.#request({ t: 'room_join', target, count: count === 0 ? 1 : count, create });
-    return { messages: count === 0 ? [] : messages.map((/** @type {any} */ m) => toMessage(m, this.user ?? '')), total, attributes };
+    const { messages, total, attributes, more } = await this.#request({ t: 'room_join', target, count: count === 0 ? 1 : count, create });
+    return { messages: count === 0 ? [] : messages.map((/** @type {any} */ m) => toMessage(m, this.user ?? '')), total, attributes, ...(more && { more }) };
   }
 
   /** @param {string} target @returns {Promise<void>} */
@@ -399,8 +418,8 @@ export class Hongyan extends EventTarget {
   }
 
   /** @param {any} frame @returns {Promise<any>} the `ok` frame */
-  #request(frame) {
+  #request = (frame) => {
     for (const name of Object.keys(frame)) if (frame[name] === undefined) delete frame[name];
     return this.#driver.request(frame);
-  }
+  };
 }

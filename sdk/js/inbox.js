@@ -8,6 +8,7 @@
  * Pure: time is an argument; events and settled sends go to the listener.
  */
 
+import { applyDelta } from './cursor.js';
 import { toMessage } from './message.js';
 import { ReceivedIds } from './received-ids.js';
 
@@ -23,6 +24,12 @@ const EVENTS = new Set(['read', 'receipt', 'recall', 'gap', 'setting']);
 export class Inbox {
   /** @type {string | null} covers all entries that the page has received */
   cursor = null;
+
+  /** Whether the page has received a message that `cursor` does not cover yet. A large message can arrive without its cursor. */
+  uncovered = false;
+
+  /** Whether the device is still receiving what it has missed. */
+  catchingUp = true;
 
   receivedIds = new ReceivedIds();
 
@@ -58,6 +65,7 @@ export class Inbox {
   /** Another user has connected. */
   reset() {
     this.cursor = null;
+    this.uncovered = false;
     this.receivedIds.clear();
     this.watched = null;
     this.#online.clear();
@@ -72,6 +80,7 @@ export class Inbox {
   /** A session begins. @param {any} welcome */
   begin(welcome) {
     this.#user = welcome.user;
+    this.catchingUp = true;
     this.#window = Math.min(this.#window, welcome.limits?.window ?? this.#window);
     this.#received = 0;
     this.#acked = 0;
@@ -82,6 +91,7 @@ export class Inbox {
   /** Processes an entry, a status message, a setting or a presence frame. Ignores unknown types. @param {any} frame */
   receive(frame) {
     const { t, ...detail } = frame;
+    if (t === 'gap' || (t === 'msg' && !frame.m.status)) this.uncovered = true;
     if (t === 'msg') this.message(frame.m);
     else if (t === 'presence') this.#presence(frame.user, frame.online === true);
     else if (EVENTS.has(t)) this.#listener.event(t, detail);
@@ -91,13 +101,18 @@ export class Inbox {
    * The server has sent a cursor. It covers all earlier entries.
    *
    * @param {number} now
-   * @param {{n: number, cursor: string}} frame
+   * @param {{n: number, cursor?: string, delta?: string}} frame
+   * @returns {boolean} false: it is invalid
    */
-  covered(now, { n, cursor }) {
-    this.cursor = cursor;
+  covered(now, { n, cursor, delta }) {
+    const next = typeof delta === 'string' && this.cursor !== null ? applyDelta(this.cursor, delta) : cursor;
+    if (typeof next !== 'string') return false;
+    this.cursor = next;
+    this.uncovered = false;
     this.#received = n;
     const unacked = n - this.#acked;
     if (unacked > 0) this.ackAt = Math.min(this.ackAt, unacked >= this.#window / 2 ? now : now + this.#ackDelay);
+    return true;
   }
 
   /** Returns the `ack` frame for all entries received so far. */

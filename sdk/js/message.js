@@ -26,6 +26,7 @@ export const CHATROOM = 4;
  * @property {string[]} [to_users] the receivers, if they are not all members of the group
  * @property {{text?: string, data?: string}} [push]
  * @property {boolean} [recalled]
+ * @property {boolean} [preview] the long strings of `content` are shortened; only in the `last` of a conversation
  * @property {boolean} [dup] the server had already stored this message
  * @property {boolean} [dropped] the chatroom was at its rate limit, and nobody receives this message
  *
@@ -38,6 +39,8 @@ export const CHATROOM = 4;
  * @property {boolean} [dnd] do not disturb: no push notifications
  * @property {boolean} [pinned]
  * @property {string} [mention] id of the newest unread message that mentions the user
+ * @property {string} [first_unread] id of the oldest message that `unread` counts
+ * @property {boolean} [unread_partial] counting has stopped early, so there can be more unread messages
  */
 
 /**

@@ -17,6 +17,15 @@ import { CHATROOM, utf8Length } from './message.js';
 /** Maximum number of sends in flight: enough for a slow connection, few enough to repeat. */
 export const MAX_IN_FLIGHT = 128;
 
+/** No further send leaves while this many bytes are unanswered, so that later requests do not wait long on a slow line. */
+const MAX_BYTES_IN_FLIGHT = 262_144;
+
+/** Behind this many bytes, a send can reach the server after the time in its id has expired. `again` makes the server accept it. */
+const SLOW_BYTES = 16_384;
+
+/** Maximum number of requests in flight. The server refuses more than 16, and their answers have to fit into its outbox. */
+const MAX_REQUESTS_IN_FLIGHT = 8;
+
 /** Bytes that `id`, `r`, `again`, `follows` and the brackets of an array add to a frame. */
 const FRAME_OVERHEAD = 128;
 
@@ -55,10 +64,14 @@ export class Outbox {
   /** @type {Map<number | string, Request>} oldest first */
   #requests = new Map();
 
-  /** @type {Map<number, {send?: Send, key?: number | string}>} sends, and keys of requests, by `r` */
+  /** @type {Map<number, {send?: Send, key?: number | string, bytes: number}>} sends, and keys of requests, by `r` */
   #inFlight = new Map();
 
+  /** Size of the sends and requests in flight. */
+  bytesInFlight = 0;
+
   #sendsInFlight = 0;
+  #requestsInFlight = 0;
   #nextR = 1;
 
   /** The `r` of the latest send; 0 after a refusal. */
@@ -152,7 +165,7 @@ export class Outbox {
    * @param {string | null} session.user likewise
    * @param {(target: string) => boolean} session.isJoining returns whether messages to this chatroom have to wait
    * @param {() => string} newId
-   * @returns {{frames: any[], refused: Result[]}} `refused`: sends that exceed the limits
+   * @returns {{frames: any[], refused: Result[]}} `refused`: sends and requests that exceed the limits
    */
   take(now, limits, { cursor, user, isJoining }, newId) {
     /** @type {any[]} */
@@ -160,10 +173,18 @@ export class Outbox {
     /** @type {Result[]} */
     const refused = [];
     for (const request of this.#requests.values()) {
+      if (this.#requestsInFlight >= MAX_REQUESTS_IN_FLIGHT) break;
       if (request.r !== 0) continue;
       if (request.frame.upto === null) request.frame = { ...request.frame, upto: cursor };
       if (request.frame.users === null) request.frame = { ...request.frame, users: [user] };
-      request.r = this.#register({ key: request.key });
+      const bytes = sizeOf(request.frame);
+      if (bytes > limits.frame) {
+        this.#requests.delete(request.key);
+        refused.push({ request, error: new HongyanError('too_large', `the request has ${bytes} bytes, the limit is ${limits.frame}`) });
+        continue;
+      }
+      request.r = this.#register({ key: request.key, bytes });
+      this.#requestsInFlight += 1;
       frames.push({ ...request.frame, r: request.r });
     }
     if (now < this.pausedUntil) return { frames, refused };
@@ -173,18 +194,20 @@ export class Outbox {
     this.#serverWasBusy = false;
     if (this.#sendsInFlight < Math.min(MAX_IN_FLIGHT, this.#sends.size)) {
       for (const send of this.#sends.values()) {
-        if (this.#sendsInFlight >= MAX_IN_FLIGHT) break;
+        if (this.#sendsInFlight >= MAX_IN_FLIGHT || this.bytesInFlight >= MAX_BYTES_IN_FLIGHT) break;
         if (send.r !== 0 || (send.frame.kind === CHATROOM && isJoining(send.frame.target))) continue;
-        const error = checkSize(send.frame, limits);
+        const bytes = sizeOf(send.frame);
+        const error = checkSize(send.frame, bytes, limits);
         if (error) {
           this.#sends.delete(send.key);
           refused.push({ send, error });
           continue;
         }
         if (send.frame.id === undefined) send.frame = { ...send.frame, id: newId() };
-        send.r = this.#register({ send });
+        send.r = this.#register({ send, bytes });
+        const again = send.again || this.bytesInFlight > SLOW_BYTES;
         const follows = this.#sendsInFlight > 0 && { follows: this.#lastSent };
-        frames.push({ ...send.frame, r: send.r, ...(send.again && { again: true }), ...follows });
+        frames.push({ ...send.frame, r: send.r, ...(again && { again }), ...follows });
         send.again = true;
         this.#lastSent = send.r;
         this.#sendsInFlight += 1;
@@ -204,7 +227,9 @@ export class Outbox {
     const entry = this.#inFlight.get(frame.r);
     if (!entry) return null;
     this.#inFlight.delete(frame.r);
+    this.bytesInFlight -= entry.bytes;
     if (entry.key !== undefined) {
+      this.#requestsInFlight -= 1;
       const request = this.#requests.get(entry.key);
       if (!request) return null;
       this.#requests.delete(entry.key);
@@ -260,7 +285,7 @@ export class Outbox {
    */
   connectionLost() {
     this.#inFlight.clear();
-    this.#sendsInFlight = 0;
+    this.#sendsInFlight = this.#requestsInFlight = this.bytesInFlight = 0;
     this.pausedUntil = 0;
     /** @type {Result[]} */
     const dropped = [];
@@ -292,6 +317,18 @@ export class Outbox {
     for (const send of this.#sends.values()) if (send.deadline > 0 && send.deadline <= now) expired.push(send);
     for (const send of expired) this.#abandon(send);
     return expired;
+  }
+
+  /**
+   * Removes and returns some sends.
+   *
+   * @param {string[]} keys
+   * @param {boolean} onlyNew keep those that a server may have received
+   */
+  takeByKeys(keys, onlyNew) {
+    const sends = keys.flatMap((key) => this.#sends.get(key) ?? []).filter(({ again }) => !(onlyNew && again));
+    for (const send of sends) this.#abandon(send);
+    return sends;
   }
 
   /** Removes and returns all sends. */
@@ -340,11 +377,12 @@ export class Outbox {
     }
   }
 
-  /** @param {{send?: Send, key?: number | string}} entry @returns {number} its `r` */
+  /** @param {{send?: Send, key?: number | string, bytes: number}} entry @returns {number} its `r` */
   #register(entry) {
     const r = this.#nextR;
     this.#nextR += 1;
     this.#inFlight.set(r, entry);
+    this.bytesInFlight += entry.bytes;
     return r;
   }
 }
@@ -354,17 +392,22 @@ export function isStatus(frame) {
   return typeof frame.status === 'boolean' ? frame.status : frame.type === 'RC:TypSts';
 }
 
+/** The bytes of a frame on the wire, at most. @param {any} frame */
+function sizeOf(frame) {
+  return utf8Length(JSON.stringify(frame)) + FRAME_OVERHEAD;
+}
+
 /**
  * @param {any} frame
+ * @param {number} total its size
  * @param {{content: number, frame: number}} limits
  * @returns {HongyanError | null}
  */
-function checkSize(frame, limits) {
+function checkSize(frame, total, limits) {
   const content = utf8Length(typeof frame.content === 'string' ? frame.content : JSON.stringify(frame.content));
   if (content > limits.content) {
     return new HongyanError('too_large', `the content has ${content} bytes, the limit is ${limits.content}`);
   }
-  const total = utf8Length(JSON.stringify(frame)) + FRAME_OVERHEAD;
   if (total > limits.frame) return new HongyanError('too_large', `the message has ${total} bytes with all fields, the limit is ${limits.frame}`);
   return null;
 }

@@ -123,6 +123,16 @@ export class Race {
     return true;
   }
 
+  /** A part of the message with the `welcome` has arrived. @param {number} now @param {number} conn */
+  progress(now, conn) {
+    const attempt = this.#attempts.get(conn);
+    if (!attempt) return;
+    attempt.deadline = now + this.#times.welcomeTimeout;
+    // Another `hello` would end this session.
+    this.#nextAt = Math.max(this.#nextAt, now + this.#times.responseTimeout);
+    if (this.#repeatAt !== Infinity) this.#repeatAt = Math.max(this.#repeatAt, this.#nextAt);
+  }
+
   /**
    * An attempt has failed.
    *

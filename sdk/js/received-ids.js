@@ -41,6 +41,11 @@ export class ReceivedIds {
     this.#changed.clear();
   }
 
+  /** Whether the page has received this message. @param {string} id */
+  has(id) {
+    return this.#hashes.has(hash53(id));
+  }
+
   /**
    * @param {string} id message id
    * @returns {boolean} false: the page has already received this message

@@ -97,9 +97,11 @@ export class Rooms {
   }
 
   /** The server has accepted a `room_join` of `rejoin`. @param {string} target @param {any} ok */
-  rejoined(target, { messages, attributes }) {
+  rejoined(target, { messages, attributes, more }) {
     const room = this.#rooms.get(target);
     if (!room) return;
+    const [oldest] = messages;
+    if ((more || messages.length >= REJOIN_COUNT) && oldest?.id > room.since && !room.receivedIds.has(oldest.id)) this.#listener.event('room', { target, missed: true });
     this.#deliver(room, messages.filter((/** @type {any} */ m) => m.id > room.since));
     const before = room.attributes;
     room.attributes = byKey(attributes);
@@ -124,9 +126,10 @@ export class Rooms {
   }
 
   /** Processes a message of a chatroom or a `room` frame. @param {any} frame */
-  receive({ t, m, target, attributes, end }) {
+  receive({ t, m, target, attributes, end, missed }) {
     if (t === 'msg') return this.#message(m);
     if (end !== undefined) return this.#end(target, end);
+    if (missed) return this.#listener.event('room', { target, missed });
     const known = this.#rooms.get(target)?.attributes;
     for (const attribute of attributes ?? []) {
       if (attribute.value === undefined) known?.delete(attribute.key);

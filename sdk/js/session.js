@@ -6,8 +6,8 @@
  * `deadline()` is the only timer.
  *
  * Components: connection-manager.js keeps the session connected, inbox.js processes what the server
- * sends, rooms.js joins chatrooms again, outbox.js keeps unanswered sends and requests, clock.js creates
- * message ids.
+ * sends, rooms.js joins chatrooms again, outbox.js keeps unanswered sends and requests, read-marks.js shortens
+ * `read` requests, clock.js creates message ids.
  *
  * Only the server knows the user of a token. After the first `welcome` for a token, the driver therefore
  * loads what storage has for this user (effect `restore`). The session waits for the result (input
@@ -24,6 +24,7 @@ import { FINAL_CODES, HongyanError } from './errors.js';
 import { Inbox } from './inbox.js';
 import { CHATROOM, sentMessage } from './message.js';
 import { Outbox, isStatus } from './outbox.js';
+import { ReadMarks } from './read-marks.js';
 import { Rooms } from './rooms.js';
 import { TIMING } from './timing.js';
 
@@ -63,6 +64,9 @@ export class Session {
   #connection;
   #inbox;
   #rooms;
+  #readMarks = new ReadMarks();
+  /** @type {{key: number, live: boolean}[]} see `isCovered` */
+  #awaitingCursor = [];
   #ready = false; // the session has begun on the current connection
   #state = ''; // in the last `state` effect
   #now = 0;
@@ -95,6 +99,7 @@ export class Session {
       welcomed: (now, helloAt, frame) => this.#welcomed(now, helloAt, frame),
       disconnected: () => this.#disconnected(),
       busy: () => this.outbox.busy,
+      unanswered: () => this.outbox.bytesInFlight,
       ended: (error) => this.#ended(error),
     });
     /** @type {import('./inbox.js').Listener} */
@@ -126,7 +131,16 @@ export class Session {
     return this.#inbox.receivedIds;
   }
 
-  /** @param {number} now milliseconds @param {Input} input @returns {Effect[]} */
+  /**
+   * Whether `cursor` covers all messages that the page has received. The input `awaitCursor` waits for this.
+   *
+   * @param {boolean} live it also has to cover those that the device has missed before it connected
+   */
+  isCovered(live) {
+    return this.cursor !== null && !this.#inbox.uncovered && !(live && this.#inbox.catchingUp);
+  }
+
+  /** @param {number} now milliseconds, monotonic @param {Input} input @returns {Effect[]} */
   handle(now, input) {
     this.#effects = [];
     this.#now = now;
@@ -146,11 +160,19 @@ export class Session {
     switch (input.type) {
       case 'connect': return this.#connect(now, input);
       case 'frames': return this.#frames(now, input.frames);
+      case 'progress':
+        this.#connection.progress(now);
+        return this.#event('progress', {});
       case 'closed': return this.#connection.closed(now, input.conn, input.code, input.error);
       case 'restored': return this.#restore(now, input);
       case 'adopt': return this.#adopt(now, input.sends);
+      case 'drop': return this.#drop(input);
+      case 'rename': return this.#rename(now, input.device);
       case 'send': return this.#send(now, input.key, input.frame);
       case 'request': return this.#request(now, input.key, input.frame);
+      case 'awaitCursor':
+        this.#awaitingCursor.push({ key: input.key, live: input.live });
+        return this.#settleAwaiting(this.phase === 'idle' || this.phase === 'closed' ? notConnected() : undefined);
       case 'measured': return this.#connection.measured(now, input.nodes, input.unlisted === true);
       case 'wake': return this.#connection.wake(now, input.networkChanged === true);
       case 'disconnect': return this.#disconnect(now);
@@ -169,14 +191,23 @@ export class Session {
     this.#device = device;
     this.#cursor = cursor ?? null;
     this.#connectSettled = false;
+    this.#inbox.catchingUp = true;
     this.#connection.connect(now, nodes ?? null);
+  }
+
+  /** Another tab has taken the device name. The session continues with a new one. @param {number} now @param {string} device */
+  #rename(now, device) {
+    this.#cursor = this.cursor ?? this.#cursor;
+    this.#device = device;
+    this.#restored = false;
+    if (this.phase !== 'idle' && this.phase !== 'closed') this.#connection.reopen(now);
   }
 
   /** @param {number} conn */
   #sendHello(conn) {
     const { window, delivered, sdk } = this.#options;
     /** @type {any} */
-    const hello = { t: 'hello', v: 1, token: this.#token, device: this.#device, window, delivered, sdk };
+    const hello = { t: 'hello', v: 1, token: this.#token, device: this.#device, window, delivered, sdk, cursor_deltas: true, parts: true };
     const cursor = this.#restored ? this.#inbox.cursor : this.#cursor;
     if (cursor !== null) hello.cursor = cursor;
     this.#effect({ do: 'transmit', conn, frames: [hello] });
@@ -267,6 +298,7 @@ export class Session {
     this.#connection.close(this.#now, bye);
     this.#connectSettled = true;
     this.#rooms.clear();
+    this.#settleAwaiting(error);
     for (const request of this.outbox.takeRequests()) this.#effect({ do: 'settleRequest', key: request.key, error });
   }
 
@@ -275,6 +307,7 @@ export class Session {
     this.#ready = false;
     this.#earlyFrames = [];
     this.#inbox.ackAt = Infinity;
+    this.#readMarks.clear();
     for (const result of this.outbox.connectionLost()) this.#settle(result);
   }
 
@@ -294,12 +327,13 @@ export class Session {
   /** @param {number} now @param {any[]} frames */
   #frames(now, frames) {
     const { conn } = this.#connection;
-    this.#connection.received(now);
     for (let i = 0; i < frames.length && conn === this.#connection.conn; i += 1) {
       if (!this.#ready) return void this.#earlyFrames.push(...frames.slice(i));
       if (typeof frames[i]?.t === 'string') this.#frame(now, frames[i]);
     }
     if (conn !== this.#connection.conn || !this.#ready) return;
+    if (frames.length > 0) this.#connection.received(now, frames);
+    this.#settleAwaiting();
     this.#ack(now);
     this.#transmitQueued(now);
   }
@@ -314,13 +348,14 @@ export class Session {
         return this.#response(now, frame);
       case 'kick': return this.#refused(now, frame);
       case 'cursor':
-        if (typeof frame.cursor !== 'string') return;
-        this.#inbox.covered(now, /** @type {any} */ (frame));
-        return this.#effect({ do: 'storeCursor', cursor: frame.cursor });
-      case 'live': return this.#event('live', {});
+        if (!this.#inbox.covered(now, frame)) return this.#connection.lost(now, 'the server has sent an invalid cursor');
+        return this.#effect({ do: 'storeCursor', cursor: this.#inbox.cursor });
+      case 'live':
+        this.#inbox.catchingUp = this.#inbox.uncovered = false;
+        return this.#event('live', {});
       case 'move': return this.#connection.move(now, frame);
-      case 'welcome':
-      case 'pong': return;
+      case 'welcome': return;
+      case 'pong': return this.clock.atLeast(now, frame.time);
       default:
         this.clock.observe(now, frame.m?.id);
         if (frame.t === 'room' || frame.m?.kind === CHATROOM) this.#rooms.receive(frame);
@@ -351,6 +386,7 @@ export class Session {
       this.#settleSend(send, message, error);
     } else if (request) {
       if (request.frame.t === 'watch' && ok) this.#inbox.watching(request.frame.users, ok.online ?? [], request.key === REPEATED_WATCH);
+      if (request.frame.t === 'read' && ok) this.#readMarks.confirm(this.#now, request.frame);
       this.#effect({ do: 'settleRequest', key: request.key, ok, error });
       if (request.frame.t === 'room_join') this.#roomJoined(request, ok, error);
     }
@@ -385,6 +421,20 @@ export class Session {
     this.#transmitQueued(now);
   }
 
+  /** Rejects sends that this page cannot keep. @param {Input} input */
+  #drop({ keys, onlyNew, error }) {
+    for (const send of this.outbox.takeByKeys(keys, onlyNew)) this.#settleSend(send, undefined, error);
+  }
+
+  /** Settles the calls that wait for a cursor: those that have it, or all. @param {HongyanError} [error] */
+  #settleAwaiting(error) {
+    this.#awaitingCursor = this.#awaitingCursor.filter(({ key, live }) => {
+      if (!error && !this.isCovered(live)) return true;
+      this.#effect({ do: 'settleRequest', key, ok: { cursor: this.cursor }, error });
+      return false;
+    });
+  }
+
   /** @param {number} now @param {number} key @param {any} frame */
   #request(now, key, frame) {
     if (this.phase === 'idle' || this.phase === 'closed') {
@@ -408,7 +458,7 @@ export class Session {
     for (const result of refused) this.#settle(result);
     if (frames.length === 0) return;
     this.#effect({ do: 'storeUnsent' }); // with the new message ids
-    this.#connection.transmit(now, frames);
+    this.#connection.transmit(now, frames.map((frame) => this.#readMarks.shorten(now, frame)));
   }
 
   /** @param {number} now */
@@ -431,7 +481,7 @@ export class Session {
 
   /** @param {import('./outbox.js').Send} send @param {any} message @param {HongyanError} [error] */
   #settleSend(send, message, error) {
-    this.#effect({ do: 'settleSend', key: send.key, message, error });
+    this.#effect({ do: 'settleSend', key: send.key, frame: send.frame, message, error });
     if (!isStatus(send.frame)) this.#effect({ do: 'storeUnsent' });
   }
 }

@@ -11,7 +11,9 @@ import { SLOTS, hash53 } from './received-ids.js';
 
 /** @typedef {{getItem(key: string): string | null, setItem(key: string, value: string): void, removeItem(key: string): void}} StorageLike */
 
-/** Maximum number of device names that are stored. If more tabs are open, the others use names that are not stored. */
+/** @typedef {{key: string, frame?: any, head?: any}} UnsentRecord a `send` frame, or its `head`: the frame without its content (unsent.js) */
+
+/** Maximum number of device names that are stored. The name of a further tab is stored only if it has unsent messages. */
 const MAX_DEVICES = 16;
 
 /** Maximum number of user and device pairs whose received message ids are stored, at most 50 kB each. */
@@ -38,11 +40,12 @@ export function browserStorage(name) {
   try {
     const storage = /** @type {any} */ (globalThis)[name];
     if (typeof document === 'undefined' || !storage) return null;
+    if (storage.length > 0) return storage; // it can be full, and still has to be read
     storage.setItem('hongyan:probe', '1');
     storage.removeItem('hongyan:probe');
     return storage;
   } catch {
-    return null; // full, or blocked by the browser's settings
+    return null; // blocked by the browser's settings
   }
 }
 
@@ -123,19 +126,25 @@ export class Store {
   /**
    * @param {string} user
    * @param {string} device
-   * @returns {{key: string, frame: any}[]} the sends of `Outbox.unsent`
+   * @returns {{key: string, frame: any}[]} the sends of `Outbox.unsent` that were stored with their content
    */
   unsent(user, device) {
-    const value = this.#read(this.#key('unsent', user, device));
-    if (!Array.isArray(value)) return [];
-    return value.filter((one) => typeof one?.key === 'string' && one.frame?.t === 'send');
+    return this.unsentRecords(user, device).flatMap(({ key, frame }) => (frame ? { key, frame } : []));
   }
 
-  /** @param {string} user @param {string} device @param {{key: string, frame: any}[]} sends */
-  setUnsent(user, device, sends) {
+  /** @param {string} user @param {string} device @returns {UnsentRecord[]} */
+  unsentRecords(user, device) {
+    const value = this.#read(this.#key('unsent', user, device));
+    if (!Array.isArray(value)) return [];
+    return value.filter((one) => typeof one?.key === 'string' && (one.frame ?? one.head)?.t === 'send');
+  }
+
+  /** @param {string} user @param {string} device @param {UnsentRecord[]} records @returns {boolean} false: the storage is full */
+  setUnsent(user, device, records) {
     const key = this.#key('unsent', user, device);
-    if (sends.length > 0) this.#write(key, sends);
-    else this.#remove(key);
+    if (records.length > 0) return this.#write(key, records);
+    this.#remove(key);
+    return true;
   }
 
   /** Device names that this browser has used. @returns {string[]} */
@@ -144,10 +153,10 @@ export class Store {
     return Array.isArray(value) ? value.filter((name) => typeof name === 'string') : [];
   }
 
-  /** @param {string} name */
-  addDevice(name) {
+  /** @param {string} name @param {boolean} [always] also beyond `MAX_DEVICES` */
+  addDevice(name, always = false) {
     const names = this.devices();
-    if (!names.includes(name) && names.length < MAX_DEVICES) this.#write('hongyan:devices', [...names, name]);
+    if (!names.includes(name) && (always || names.length < MAX_DEVICES)) this.#write('hongyan:devices', [...names, name]);
   }
 
   /** @param {string} kind @param {string} user @param {string} device */
@@ -164,12 +173,13 @@ export class Store {
     }
   }
 
-  /** @param {string} key @param {any} value */
+  /** @param {string} key @param {any} value @returns {boolean} whether it was written */
   #write(key, value) {
     try {
       this.#storage.setItem(key, JSON.stringify(value));
+      return true;
     } catch {
-      // Full or blocked: this page continues to work, but later pages do not have the value.
+      return false; // full or blocked: this page continues to work, but later pages do not have the value
     }
   }
 

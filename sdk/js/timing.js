@@ -2,11 +2,11 @@
 export const TIMING = {
   /** Until a WebSocket is open. */
   openTimeout: 5000,
-  /** From `hello` to `welcome`. */
+  /** From `hello` to `welcome`, or to a part of it. */
   welcomeTimeout: 10_000,
   /** From a request to a `ping`, if the server has sent nothing. */
   responseTimeout: 5000,
-  /** From `ping` to the next frame from the server. */
+  /** From `ping` to the next data from the server. Unanswered data extends it: see keepalive.js. */
   pongTimeout: 10_000,
   /** Entries are acknowledged after this delay at the latest. */
   ackDelay: 100,
@@ -17,6 +17,15 @@ export const TIMING = {
   stableAfter: 10_000,
   /** A session on a fallback transport returns to a better one that has worked before, after this delay. */
   upgradeDelay: 60_000,
+
+  /** How long the server may delay the response to a poll. */
+  pollWait: 25_000,
+  /** Longest pause between two polls of a tab whose polls must not wait: see poll-slots.js. */
+  maxPollPause: 1000,
+  /** A request of a polling session fails if nothing arrives for this time, in addition to `pollWait` and the time for its body. */
+  requestTimeout: 10_000,
+  /** Before a request is repeated, the client waits 50 to 100 % of this time. Doubles with each retry. */
+  requestRetryDelay: 250,
 
   /** If a node has not opened the connection or answered `hello` after this delay, the client tries the next node as well. */
   attemptDelay: 400,

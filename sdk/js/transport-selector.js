@@ -8,6 +8,9 @@
  * Pure: time and randomness are arguments.
  */
 
+/** A transport is avoided after this many sessions in a row that got no answer. */
+const MAX_MUTE_SESSIONS = 2;
+
 export class TransportSelector {
   #transports;
   #random;
@@ -15,6 +18,7 @@ export class TransportSelector {
   #index = 0; // into #transports
   #retries = 0; // since the last stable connection
   #welcomeAt = 0;
+  #mute = 0; // sessions in a row
   /** @type {Set<number>} indices of transports that have carried a session */
   #proven = new Set();
 
@@ -76,9 +80,16 @@ export class TransportSelector {
    * A connection was lost after its `welcome`.
    *
    * @param {number} now
+   * @param {boolean} [mute] the server has not answered any request or `ping`. Some proxies pass only the beginning of a connection
    */
-  lost(now) {
+  lost(now, mute = false) {
     if (now - this.#welcomeAt >= this.#times.stableAfter) this.#retries = 0;
+    this.#mute = mute ? this.#mute + 1 : 0;
+    if (this.#mute >= MAX_MUTE_SESSIONS) {
+      this.#mute = 0;
+      this.#proven.delete(this.#index);
+      this.#index = (this.#index + 1) % this.count;
+    }
     this.#index = this.#best();
   }
 

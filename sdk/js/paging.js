@@ -1,0 +1,102 @@
+/**
+ * Requests whose answers have pages.
+ *
+ * The server limits the work for a page, so a page can be short or empty and still have a next one. Servers that do not page an
+ * answer send no `more`.
+ */
+
+/** @typedef {(frame: any) => Promise<any>} Request sends a request and returns its `ok` frame */
+
+/** Groups and users per request: the most that the server allows. */
+const GROUPS_PAGE = 1000;
+const USERS_PAGE = 100;
+
+/** The server's default for `limit` in `find`. */
+const DEFAULT_FOUND = 20;
+
+/** Attempts for a further page that the server refuses for the moment. */
+const MAX_ATTEMPTS = 10;
+
+/**
+ * The next page of the history that has messages, or the last one.
+ *
+ * @param {Request} request
+ * @param {{kind: number, target: string, before?: string, after?: string, limit?: number}} query
+ * @returns {Promise<{messages: any[], more: boolean}>}
+ */
+export async function historyPage(request, query) {
+  const direction = query.after === undefined ? 'before' : 'after';
+  let ok = await request({ t: 'history', ...query });
+  while (ok.more && ok.messages.length === 0) ok = await further(request, { t: 'history', ...query, [direction]: ok.next });
+  return ok;
+}
+
+/**
+ * The next page of the list that has conversations, or the last one.
+ *
+ * @param {Request} request
+ * @param {{limit?: number, before?: string, preview?: boolean}} query
+ * @returns {Promise<{conversations: any[], more: boolean, next?: string}>}
+ */
+export async function conversationPage(request, query) {
+  let ok = await request({ t: 'conversations', ...query });
+  while (ok.more && ok.next && ok.conversations.length === 0) ok = await further(request, { t: 'conversations', ...query, before: ok.next });
+  const { conversations, more } = ok;
+  if (!more) return { conversations, more };
+  // Pinned conversations are not in the order of their messages.
+  const next = ok.next ?? conversations.filter((/** @type {any} */ c) => c.last && !c.pinned).pop()?.last.id;
+  return { conversations, more, next };
+}
+
+/** @param {Request} request @returns {Promise<any[]>} */
+export async function allGroups(request) {
+  let ok = await request({ t: 'groups', limit: GROUPS_PAGE });
+  const { groups } = ok;
+  while (ok.more) {
+    ok = await further(request, { t: 'groups', limit: GROUPS_PAGE, after: ok.next });
+    groups.push(...ok.groups);
+  }
+  return groups;
+}
+
+/** @param {Request} request @param {string[]} ids @returns {Promise<any[]>} those who are registered */
+export async function allUsers(request, ids) {
+  if (!Array.isArray(ids)) return (await request({ t: 'users', ids })).users;
+  const { users } = await request({ t: 'users', ids: ids.slice(0, USERS_PAGE) });
+  for (let at = USERS_PAGE; at < ids.length; at += USERS_PAGE) users.push(...(await further(request, { t: 'users', ids: ids.slice(at, at + USERS_PAGE) })).users);
+  return users;
+}
+
+/**
+ * @param {Request} request
+ * @param {{text: string, limit?: number, after?: string}} query
+ * @returns {Promise<{users: any[], more: boolean, next?: string}>}
+ */
+export async function userPage(request, query) {
+  const frame = { t: 'find', ...query };
+  const { users, more, next } = await (query.after === undefined ? request(frame) : further(request, frame));
+  return more ? { users, more, next } : { users, more: false };
+}
+
+/** Searches until there are `limit` users, or no more. @param {Request} request @param {string} text @param {number} [limit] */
+export async function matchingUsers(request, text, limit) {
+  const wanted = limit ?? DEFAULT_FOUND;
+  const found = new Map();
+  for (let page = await userPage(request, { text, limit }); ; page = await userPage(request, { text, limit, after: page.next })) {
+    for (const user of page.users) found.set(user.id, user);
+    if (!page.more || found.size >= wanted) return [...found.values()].slice(0, wanted);
+  }
+}
+
+/** Requests a further page. The caller has made only one call, so the SDK keeps to the server's rate itself. @param {Request} request @param {any} frame */
+async function further(request, frame) {
+  for (let attempt = 1; ; attempt += 1) {
+    try {
+      return await request(frame);
+    } catch (error) {
+      const { code, retryAfter = 1000 } = /** @type {import('./errors.js').HongyanError} */ (error);
+      if ((code !== 'rate_limited' && code !== 'busy') || attempt >= MAX_ATTEMPTS) throw error;
+      await new Promise((resolve) => setTimeout(resolve, retryAfter));
+    }
+  }
+}

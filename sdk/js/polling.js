@@ -1,0 +1,296 @@
+/**
+ * Long polling. The first message (`hello`) creates the session. Responses are numbered, so a lost response
+ * can be requested again. Messages are sent in order, one request at a time. A request without a valid response is
+ * repeated after a delay, which is safe because all requests except `hello` are idempotent.
+ *
+ * Proxies can cache, delay, cut or invent responses. Each request of a session therefore has a nonce, which the server repeats. Polls use `GET`,
+ * and change between `GET` and `POST` after an invalid response.
+ *
+ * Bodies are sent as text/plain, so pages of other origins need no preflight requests.
+ */
+
+import { utf8Length } from './message.js';
+import { PollSlots } from './poll-slots.js';
+import { TIMING } from './timing.js';
+
+const BYE = '{"t":"bye"}';
+
+/** After this number of failed retries, the polling session is lost. */
+const MAX_RETRIES = 4;
+
+/** A request has this much time for each byte of its body, in addition to its timeout, ms (8 kbit/s). */
+const TIME_PER_BYTE = 1;
+
+/** A larger body can take longer than a poll, characters. */
+const LARGE_BODY = 4096;
+
+/** How long the server may delay a poll while a large body is being sent, and if proxies cut longer polls, ms. */
+const SHORT_WAIT = 2000;
+
+/** The server delays an empty response by at least half a second. One that comes before this time is not from the server, ms. */
+const MIN_WAIT = 300;
+
+/** First pause between two polls that do not wait, ms. Doubles while nothing arrives, up to `maxPollPause`. */
+const FIRST_PAUSE = 20;
+
+/**
+ * @typedef {import('./transports.js').Listener} Listener
+ * @typedef {import('./transports.js').Transport} Transport
+ * @typedef {{status: number, json: any, problem: string}} Reply `status` 0: no complete response. `problem`: empty if it is valid
+ */
+
+/** @implements {Transport} */
+export class PollTransport {
+  /** @type {Listener | null} */
+  #listener;
+  #url;
+  #fetch;
+  #random;
+  #times;
+  #slots;
+  /** @type {Map<AbortController, () => void>} the requests in flight, and functions that restart their timeouts */
+  #requests = new Map();
+  #sid = '';
+  #seq = 0;
+  /** @type {string[]} */
+  #queue = [];
+  #posting = false;
+  #nonce = Math.floor(Math.random() * 2 ** 40);
+  #redirected = false; // `hello` was redirected, so later requests can be, too
+  #pause = FIRST_PAUSE;
+  #endPause = () => {};
+
+  /**
+   * @param {string} url
+   * @param {Listener} listener
+   * @param {{fetch?: typeof globalThis.fetch, random?: () => number, times?: Partial<typeof TIMING>}} [globals]
+   */
+  constructor(url, listener, { fetch = globalThis.fetch, random = Math.random, times } = {}) {
+    this.#url = `${url}/v1/poll`;
+    this.#listener = listener;
+    this.#fetch = fetch;
+    this.#random = random;
+    this.#times = { ...TIMING, ...times };
+    this.#slots = new PollSlots(url);
+    queueMicrotask(() => this.#listener?.opened());
+  }
+
+  /** @param {string} text */
+  send(text) {
+    this.#queue.push(text);
+    if (!this.#posting) void this.#post();
+  }
+
+  close(bye = false) {
+    const open = this.#listener !== null;
+    const rest = this.#queue.splice(0);
+    if (open && bye && this.#sid) {
+      const url = `${this.#url}/${this.#sid}`;
+      // Queued messages have to arrive before `bye`. `keepalive`: the requests outlive the page.
+      const finish = async () => {
+        for (const body of [...rest, BYE]) await this.#fetch.call(globalThis, url, { method: 'POST', body, keepalive: true });
+      };
+      finish().catch(() => {}); // without `bye`, the server ends the session after a timeout
+    }
+    this.#stop();
+  }
+
+  // ── Sending ─────────────────────────────────────────────────────────────────
+
+  async #post() {
+    this.#posting = true;
+    if (this.#sid === '') await this.#hello();
+    for (let failures = 0; this.#queue.length > 0 && this.#listener; ) {
+      const reply = await this.#request('POST', `/${this.#sid}?`, 0, this.#queue[0]);
+      if (reply.status === 413 && this.#tooLarge()) continue;
+      if (reply.problem) {
+        await this.#failed(reply, failures++);
+        continue;
+      }
+      failures = 0;
+      this.#queue.shift();
+      this.#pause = FIRST_PAUSE;
+      this.#endPause();
+      if (reply.json.frames.length > 0) this.#listener?.frames(reply.json.frames);
+    }
+    this.#posting = false;
+  }
+
+  /** `hello` is not repeated here: a second one would end the session that the first one has created. */
+  async #hello() {
+    const { json, problem } = await this.#request('POST', '', 0, this.#queue[0]);
+    if (isError(json)) this.#listener?.frames([json]); // the session decides whether the error is final
+    if (problem) return this.#end(problem);
+    if (typeof json.sid !== 'string' || json.sid === '' || !Number.isSafeInteger(json.seq)) {
+      return this.#end('the server has not created a polling session: `sid` or `seq` is missing');
+    }
+    this.#queue.shift();
+    this.#sid = encodeURIComponent(json.sid);
+    this.#seq = json.seq;
+    void this.#poll();
+    this.#listener?.frames(json.frames);
+  }
+
+  /**
+   * A proxy has refused the first message of the queue because of its size. Divides it, or refuses its only frame.
+   *
+   * @returns {boolean} false: it is small, so its size cannot be the reason
+   */
+  #tooLarge() {
+    const [text] = this.#queue;
+    if (!text || text.length <= LARGE_BODY) return false;
+    const frames = JSON.parse(text);
+    if (Array.isArray(frames)) {
+      this.#queue.splice(0, 1, ...frames.map((frame) => JSON.stringify(frame)));
+      return true;
+    }
+    this.#queue.shift();
+    this.#listener?.frames([{ t: 'err', r: frames.r, code: 'too_large', msg: `a proxy does not accept requests of ${utf8Length(text)} bytes (HTTP 413)` }]);
+    return true;
+  }
+
+  // ── Receiving ───────────────────────────────────────────────────────────────
+
+  async #poll() {
+    let [longest, usePost] = [this.#times.pollWait, false];
+    for (let failures = 0; this.#listener; ) {
+      const hasSlot = await this.#slots.take();
+      if (!this.#listener) break;
+      // During a long upload, only polls show that the connection works.
+      const uploading = this.#queue[0]?.length > LARGE_BODY;
+      const wait = hasSlot ? Math.min(longest, uploading ? SHORT_WAIT : Infinity) : 0;
+      const started = performance.now();
+      const path = `/${this.#sid}${usePost ? '/next' : ''}?wait=${Math.ceil(wait / 1000)}&seq=${this.#seq}&`;
+      const reply = await this.#request(usePost ? 'POST' : 'GET', path, wait);
+      const took = performance.now() - started;
+      reply.problem ||= this.#checkPoll(reply.json, wait > 0 && took < MIN_WAIT);
+      if (reply.problem) {
+        if (took > SHORT_WAIT) longest = Math.max(SHORT_WAIT, longest / 2); // a proxy may limit the duration of requests
+        else if (reply.status !== 0) usePost = !usePost;
+        await this.#failed(reply, failures++);
+        continue;
+      }
+      failures = 0;
+      this.#seq = reply.json.seq;
+      if (reply.json.frames.length > 0) {
+        this.#pause = FIRST_PAUSE;
+        this.#listener?.frames(reply.json.frames);
+        continue;
+      }
+      if (this.#queue[0]?.length > LARGE_BODY) this.#listener?.progress?.();
+      if (!hasSlot) await this.#rest();
+    }
+    this.#slots.release();
+  }
+
+  /** Returns what is wrong with the response to a poll. @param {any} json @param {boolean} early */
+  #checkPoll({ seq, frames }, early) {
+    if (seq !== this.#seq + (frames.length > 0 ? 1 : 0)) return 'the response to a poll has an unexpected `seq`';
+    return frames.length === 0 && early ? 'a poll was answered at once and without frames, probably by a proxy' : '';
+  }
+
+  /** Waits before the next poll that does not wait at the server. A sent message ends the pause, because its answer is due. */
+  async #rest() {
+    await new Promise((resolve) => {
+      const timer = setTimeout(resolve, this.#pause);
+      this.#pause = Math.min(this.#pause * 2, this.#times.maxPollPause);
+      this.#endPause = () => resolve(clearTimeout(timer));
+    });
+  }
+
+  // ── Requests ────────────────────────────────────────────────────────────────
+
+  /**
+   * Ends the transport if the failure is final. Otherwise, waits until the request can be repeated.
+   *
+   * @param {Reply} reply
+   * @param {number} failures of this request before this one
+   */
+  async #failed({ status, json, problem }, failures) {
+    if (json?.code === 'session_gone' || failures >= MAX_RETRIES) return this.#end(problem);
+    if (isError(json) && status < 500 && status !== 429) {
+      this.#listener?.frames([json]); // the session decides whether the error is final
+      return this.#end(problem);
+    }
+    const delay = (0.5 + this.#random() / 2) * this.#times.requestRetryDelay * 2 ** failures;
+    if (this.#listener) await new Promise((resolve) => setTimeout(resolve, delay));
+  }
+
+  /**
+   * Sends a request. It times out if neither it nor another request receives anything, because they share the line.
+   *
+   * @param {string} method
+   * @param {string} path after `/v1/poll`, up to the place of the nonce in the query; empty: `hello`
+   * @param {number} wait how long the server may delay the response, ms
+   * @param {string} [body]
+   * @returns {Promise<Reply>}
+   */
+  async #request(method, path, wait, body) {
+    const abort = new AbortController();
+    const nonce = (this.#nonce += 1);
+    const earliest = performance.now() + wait + utf8Length(this.#queue[0] ?? '') * TIME_PER_BYTE;
+    /** @type {ReturnType<typeof setTimeout> | undefined} */
+    let timer;
+    const restart = () => {
+      clearTimeout(timer);
+      timer = setTimeout(() => abort.abort(), Math.max(0, earliest - performance.now()) + this.#times.requestTimeout);
+    };
+    restart();
+    this.#requests.set(abort, restart);
+    try {
+      const redirect = this.#sid === '' || this.#redirected ? 'follow' : 'error';
+      const response = await this.#fetch.call(globalThis, path ? `${this.#url}${path}nonce=${nonce}` : this.#url, { method, body, signal: abort.signal, cache: 'no-store', redirect });
+      this.#redirected ||= response.redirected;
+      const { status, ok } = response;
+      const json = await this.#readJson(response);
+      if (!ok || !Array.isArray(json?.frames)) return { status, json, problem: json?.msg || `HTTP ${status} without frames` };
+      return { status, json, problem: (json.nonce ?? nonce) === nonce ? '' : 'a cache has sent the response to another request' };
+    } catch (cause) {
+      return { status: 0, json: null, problem: abort.signal.aborted ? 'the server did not respond in time' : String(cause) };
+    } finally {
+      clearTimeout(timer);
+      this.#requests.delete(abort);
+      abort.abort(); // ends a body that was not read to its end
+    }
+  }
+
+  /** Reads a body, and reports its progress. @param {Response} response @returns {Promise<any>} null: it is not JSON */
+  async #readJson(response) {
+    const reader = response.body?.getReader?.();
+    if (!reader) return response.json().catch(() => null);
+    const decoder = new TextDecoder();
+    let text = '';
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+      const isFirst = text === '';
+      text += decoder.decode(part.value, { stream: true });
+      if (isFirst && text !== '' && !text.startsWith('{')) return null; // the page of a proxy
+      if (isFirst || !response.ok) continue;
+      for (const restart of this.#requests.values()) restart();
+      this.#listener?.progress?.();
+    }
+    try {
+      return JSON.parse(text);
+    } catch {
+      return null;
+    }
+  }
+
+  #stop() {
+    this.#listener = null;
+    for (const abort of this.#requests.keys()) abort.abort();
+    this.#endPause();
+    this.#slots.release();
+  }
+
+  /** @param {string} error */
+  #end(error) {
+    const listener = this.#listener;
+    this.#stop();
+    listener?.closed(undefined, error);
+  }
+}
+
+/** @param {any} json */
+function isError(json) {
+  return json?.t === 'err' || json?.t === 'kick';
+}

@@ -1,0 +1,149 @@
+/**
+ * Stores the unsent messages of this device for later pages.
+ *
+ * The list is in `localStorage`, which holds only a few megabytes. Beyond a budget, the list has a send without its content, and the
+ * content is in IndexedDB (overflow.js). A send whose content fits nowhere is still in the list, so a later page can report it.
+ *
+ * Invariant: `save` removes only sends that this page has loaded or saved.
+ */
+
+/** Characters of content in `localStorage` if IndexedDB can take the rest. The page needs space there, too. */
+const INLINE_BUDGET = 1_000_000;
+
+/** After a write has failed, the next attempt has this share of the content. */
+const SHRINK = 0.9;
+
+/**
+ * @typedef {{key: string, frame: any}} Send
+ * @typedef {import('./storage.js').UnsentRecord} UnsentRecord
+ */
+
+export class UnsentStore {
+  #store;
+  #overflow;
+  #failed;
+  #user = '';
+  #device = '';
+  /** @type {UnsentRecord[]} of earlier pages, until `load` */
+  #earlier = [];
+  /** @type {Set<string>} keys of this page's sends in the list */
+  #saved = new Set();
+  /** @type {Set<string>} keys whose content is in IndexedDB */
+  #moved = new Set();
+  #fitted = 0; // characters of content in the last successful write
+
+  /**
+   * @param {import('./storage.js').Store} store
+   * @param {import('./overflow.js').Overflow | null} overflow
+   * @param {() => void} failed is called if `save` has to be repeated
+   */
+  constructor(store, overflow, failed) {
+    this.#store = store;
+    this.#overflow = overflow;
+    this.#failed = failed;
+  }
+
+  /**
+   * The sends of earlier pages. The caller passes them to `save` from now on.
+   *
+   * @param {string} user
+   * @param {string} device
+   * @returns {{sends: Send[], lost: any[]}} `lost`: frames whose content was not stored
+   */
+  load(user, device) {
+    this.#select(user, device);
+    this.#earlier = [];
+    return this.adopt(this.#store.unsentRecords(user, device));
+  }
+
+  /** The same for the list of another device. @param {UnsentRecord[]} records @returns {{sends: Send[], lost: any[]}} */
+  adopt(records) {
+    const [sends, lost] = [/** @type {Send[]} */ ([]), /** @type {any[]} */ ([])];
+    for (const { key, frame, head } of records) {
+      const content = this.#overflow?.loaded.get(key);
+      if (frame) sends.push({ key, frame });
+      else if (content !== undefined) {
+        sends.push({ key, frame: { ...head, content } });
+        this.#moved.add(key);
+      } else if (!this.#saved.has(key)) lost.push(head);
+    }
+    for (const { key } of records) this.#saved.add(key);
+    return { sends, lost };
+  }
+
+  /**
+   * @param {string} user
+   * @param {string} device
+   * @param {Send[]} sends all of this page, oldest first
+   * @returns {string[]} keys of the sends that do not fit
+   */
+  save(user, device, sends) {
+    this.#select(user, device);
+    const keys = new Set(sends.map(({ key }) => key));
+    let { records, size } = this.#records(sends, this.#overflow?.works ? INLINE_BUDGET : Infinity);
+    while (!this.#store.setUnsent(user, device, [...this.#earlier, ...records])) {
+      // A storage that takes nothing at all is like none: messages wait in memory.
+      if (size === 0) return this.#saved.size > 0 ? [...keys].filter((key) => !this.#saved.has(key)) : [];
+      ({ records, size } = this.#records(sends, Math.max(size * SHRINK, size > this.#fitted ? this.#fitted : 0)));
+    }
+    this.#fitted = size;
+    this.#saved = keys;
+    for (const key of this.#moved) if (!keys.has(key) && this.#moved.delete(key)) this.#overflow?.delete(key);
+    const outside = sends.filter(({ key }, i) => records[i].head && !this.#moved.has(key));
+    if (!this.#overflow?.works) return outside.map(({ key }) => key);
+    for (const send of outside) void this.#move(this.#overflow, send);
+    return [];
+  }
+
+  /**
+   * Forgets the sends for which another tab has become responsible.
+   *
+   * @param {boolean} all the other tab still uses the device name. Otherwise, it has removed what it has sent
+   * @returns {string[]} their keys
+   */
+  takenOver(all) {
+    const left = new Set(all ? [] : this.#store.unsentRecords(this.#user, this.#device).map(({ key }) => key));
+    const taken = [...this.#saved].filter((key) => !left.has(key));
+    for (const key of taken) {
+      this.#saved.delete(key);
+      this.#moved.delete(key);
+    }
+    return taken;
+  }
+
+  /** @param {import('./overflow.js').Overflow} overflow @param {Send} send */
+  async #move(overflow, { key, frame }) {
+    this.#moved.add(key);
+    if (await overflow.put(key, frame.content)) return;
+    this.#moved.delete(key);
+    this.#failed();
+  }
+
+  /** @param {string} user @param {string} device */
+  #select(user, device) {
+    if (user === this.#user && device === this.#device) return;
+    [this.#user, this.#device] = [user, device];
+    this.#earlier = this.#store.unsentRecords(user, device);
+    this.#saved = new Set();
+    this.#moved = new Set();
+    this.#fitted = 0;
+  }
+
+  /**
+   * @param {Send[]} sends
+   * @param {number} budget characters of content
+   * @returns {{records: UnsentRecord[], size: number}} `size`: characters of content in them
+   */
+  #records(sends, budget) {
+    let size = 0;
+    const records = sends.map(({ key, frame }) => {
+      const { content, ...head } = frame;
+      if (this.#moved.has(key)) return { key, head };
+      const length = JSON.stringify(content ?? null).length;
+      if (size + length > budget) return { key, head };
+      size += length;
+      return { key, frame };
+    });
+    return { records, size };
+  }
+}
