@@ -55,6 +55,7 @@ export class Actions {
       find: (text) => this.search.find(text),
       hint: () => t(this.page.account.dev ? 'new.nobody' : this.search.idsOnly ? 'new.search.id' : 'new.search'),
       idsOnly: () => this.search.idsOnly,
+      incomplete: () => this.search.incomplete,
       explain,
     };
   }
@@ -97,6 +98,7 @@ export class Actions {
   async readers(item) {
     const key = keyOf(item.kind, item.target);
     await Promise.all([this.chat.loadReaders(item), this.groups.loadMembers(key)]);
+    await this.groups.loadManyMembers(key);
     const { people } = this.store;
     const readers = item.readers ?? { users: [], total: 0 };
     await this.names.load(readers.users);

@@ -62,8 +62,8 @@ async function logIn(account) {
   client.addEventListener('state', (e) => {
     const { state, retryIn = 0 } = /** @type {CustomEvent} */ (e).detail;
     if (state !== 'waiting' || page) return;
-    const until = Date.now() + retryIn;
-    login.busy(() => t('login.waiting', { n: Math.max(1, Math.ceil((until - Date.now()) / 1000)) }));
+    const until = performance.now() + retryIn;
+    login.busy(() => t('login.waiting', { n: Math.max(1, Math.ceil((until - performance.now()) / 1000)) }));
   });
   const countdown = setInterval(() => login.render(), 500);
   const next = new Page(client, account, logOut);

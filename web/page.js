@@ -2,7 +2,7 @@
  * The page after the login: connects the services with the views, and renders what has changed.
  */
 
-import { Actions } from './actions.js';
+import { Actions, explain } from './actions.js';
 import { countText, distinctId } from './format.js';
 import { t } from './language.js';
 import { preview } from './model/content.js';
@@ -57,6 +57,7 @@ export class Page {
     this.connection = new Connection(client, () => ping(client.node?.url ?? ''));
     this.actions = new Actions(this);
     this.refresher = new Refresher({ ...this, visible: () => this.#attention() !== 'away' });
+    client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
   }
 
   /** Logs in and shows the page. Rejects if the server refuses the token. */
@@ -92,6 +93,8 @@ export class Page {
       options: (key) => actions.options(key),
       create: () => actions.create(),
       find: (text) => this.search.find(text),
+      incomplete: () => this.search.incomplete,
+      more: () => actions.attempt(chat.loadConversations(store.nextConversations)),
       write: (user) => actions.write(user),
     });
     this.thread = new ThreadView(store, {
@@ -114,6 +117,7 @@ export class Page {
       typing: (what) => chat.sendTyping(what),
       draft: (key, draft) => store.setDraft(key, draft),
       members: () => actions.mentionable(),
+      loadMembers: () => this.groups.loadManyMembers(store.open).catch(() => {}),
       leave: () => this.close(),
     });
   }
@@ -181,6 +185,12 @@ export class Page {
     if (!c || (c.dnd && c.mention !== m.id)) return;
     const group = m.kind === KIND.private || m.kind === KIND.system ? '' : people.peer(c).name;
     announce(t(group ? 'arrived.group' : 'arrived', { name: people.name(m.from), group, text: preview(m, t, people) }));
+  }
+
+  /** A message of an earlier page has failed. @param {{kind: number, target: string, error: Error}} message */
+  async #unsent({ kind, target, error }) {
+    if (kind === KIND.private) await this.names.load([target]);
+    toast(t('unsent', { name: this.store.people.peer({ kind, target }).name, why: explain(error) }));
   }
 
   // ---- rendering ----

@@ -10,7 +10,7 @@ import { changeText, discussionChange, groupChange } from './notices.js';
 /** @typedef {import('./types.js').Message} Message */
 
 /**
- * @typedef {{as: 'text', text: string, mentioned: string[], quote?: {from: string, text: string}}
+ * @typedef {{as: 'text', text: string, rest?: string, mentioned: string[], quote?: {from: string, text: string}}
  *   | {as: 'image', data: string, url: string}
  *   | {as: 'voice', data: string, url: string, seconds: number}
  *   | {as: 'card', title: string, text: string, image: string, url: string}
@@ -33,8 +33,15 @@ const num = (value) => (Number.isFinite(Number(value)) ? Number(value) : 0);
 /** @param {unknown} c @returns {Record<string, any>} */
 const object = (c) => (c && typeof c === 'object' && !Array.isArray(c) ? /** @type {Record<string, any>} */ (c) : {});
 
-/** Longer texts are cut, because they would slow the browser down. */
+/** The rest of a longer text is shown on request, because it would slow the browser down. */
 const TEXT_LIMIT = 20_000;
+
+/** @param {string} text */
+function folded(text) {
+  if (text.length <= TEXT_LIMIT) return { text };
+  const end = /[\udc00-\udfff]/.test(text[TEXT_LIMIT]) ? TEXT_LIMIT - 1 : TEXT_LIMIT; // not within a character
+  return { text: text.slice(0, end), rest: text.slice(end) };
+}
 
 /**
  * @param {Message} m
@@ -45,11 +52,11 @@ export function describe(m) {
   const c = object(m.content);
   switch (m.type) {
     case 'RC:TxtMsg':
-      return { as: 'text', text: textOf(m.content).slice(0, TEXT_LIMIT), mentioned: mentionedUsers(c) };
+      return { as: 'text', ...folded(textOf(m.content)), mentioned: mentionedUsers(c) };
     case 'RC:ReferenceMsg':
       return {
         as: 'text',
-        text: str(c.content).slice(0, TEXT_LIMIT),
+        ...folded(str(c.content)),
         mentioned: mentionedUsers(c),
         quote: { from: str(c.referMsgUserId), text: str(object(c.referMsg).content ?? object(c.referMsg).title).slice(0, 200) },
       };
@@ -133,7 +140,7 @@ export function preview(m, t, names) {
     case 'bundle': return t('preview.bundle');
     case 'notice': return oneLine(d.text) || t('preview.notice');
     case 'change': return oneLine(changeText(d, t, names));
-    case 'recalled': return m.mine ? t('recalled.mine') : t('recalled.other', { name: names.name(m.from) });
+    case 'recalled': return m.admin ? t('recalled.admin') : m.mine ? t('recalled.mine') : t('recalled.other', { name: names.name(m.from) });
     default: return t('unsupported');
   }
 }

@@ -14,7 +14,7 @@ export const hasMembers = ({ kind }) => kind === KIND.discussion || kind === KIN
 /** @param {number} kind @param {string} target @returns {import('./types.js').Conversation} */
 export function emptyConversation(kind, target) {
   return {
-    key: keyOf(kind, target), kind, target, unread: 0, last: null, mention: '', dnd: false, pinned: false,
+    key: keyOf(kind, target), kind, target, unread: 0, partial: false, firstUnread: '', last: null, mention: '', dnd: false, pinned: false,
     peerRead: '', peerDelivered: '', draft: '', touched: 0,
   };
 }

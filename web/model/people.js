@@ -93,20 +93,30 @@ export class People {
 
   // ---- groups ----
 
-  /** Takes the list of the user's groups and discussions. @param {Iterable<{kind: number, target: string, name: string}>} groups */
-  setGroups(groups) {
-    this.#groupsLoaded = true;
-    for (const group of this.#groups.values()) group.member = false;
-    for (const { kind, target, name } of groups) this.setGroup(keyOf(kind, target), { name, member: true });
+  /**
+   * Takes the list of the user's groups and discussions.
+   *
+   * @param {Iterable<{kind: number, target: string, name: string}>} groups
+   * @param {boolean} [complete] the user is in no others
+   */
+  setGroups(groups, complete = true) {
+    this.#groupsLoaded ||= complete;
+    if (complete) for (const group of this.#groups.values()) group.member = false;
+    for (const { kind, target, name } of groups) this.#merge(keyOf(kind, target), { name, member: true });
     this.#changed();
   }
 
   /** @param {string} key @param {Partial<Group>} changes */
   setGroup(key, changes) {
-    const group = this.#groups.get(key) ?? { name: '', member: true, total: 0, users: [], more: false, admin: '', open: true };
+    this.#merge(key, changes);
+    this.#changed();
+  }
+
+  /** @param {string} key @param {Partial<Group>} changes */
+  #merge(key, changes) {
+    const group = this.#groups.get(key) ?? { name: '', member: true, total: 0, capped: false, users: [], more: false, admin: '', open: true };
     for (const [name, value] of Object.entries(changes)) if (value !== undefined) Object.assign(group, { [name]: value });
     this.#groups.set(key, group);
-    this.#changed();
   }
 
   /** @param {string} key */

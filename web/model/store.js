@@ -12,7 +12,7 @@ import { isShown } from './content.js';
 import { emptyConversation, keyOf, KIND } from './conversation.js';
 import { mentions } from './mentions.js';
 import { People } from './people.js';
-import { emptyThread, firstUnread, newestId, nextSeq, putMessage, sortThread } from './thread.js';
+import { dividerOf, emptyThread, newestId, nextSeq, putMessage, sortThread } from './thread.js';
 
 /** @typedef {import('./types.js').Message} Message */
 /** @typedef {import('./types.js').Item} Item */
@@ -23,6 +23,8 @@ import { emptyThread, firstUnread, newestId, nextSeq, putMessage, sortThread } f
 const KEPT = 200;
 /** Unread counts end here, as on the server. */
 export const MAX_UNREAD = 1000;
+/** A conversation without unread messages. */
+const READ = { unread: 0, partial: false, firstUnread: '', mention: '' };
 
 export class Store extends EventTarget {
   people = new People(() => this.#changed('people'));
@@ -32,6 +34,8 @@ export class Store extends EventTarget {
   typing = /** @type {Map<string, 'text' | 'voice'>} */ (new Map());
   /** Key of the open conversation, or ''. */
   open = '';
+  /** Where the list continues on the server; '': all conversations are loaded. */
+  nextConversations = '';
 
   /** @param {'list' | 'thread' | 'people'} part @param {string} [key] */
   #changed(part, key = '') {
@@ -71,14 +75,21 @@ export class Store extends EventTarget {
     const current = !c.last || !s.last || c.last.id <= s.last.id;
     if (current) c.last = s.last;
     if (s.peer_read > c.peerRead) c.peerRead = s.peer_read;
-    Object.assign(c, { unread: s.unread, mention: s.mention ?? '', dnd: s.dnd === true, pinned: s.pinned === true });
+    Object.assign(c, { unread: s.unread, partial: s.unread_partial === true, firstUnread: s.first_unread ?? '' });
+    Object.assign(c, { mention: s.mention ?? '', dnd: s.dnd === true, pinned: s.pinned === true });
     this.#bothChanged(c.key);
     return current;
   }
 
+  /** @param {string} next see `nextConversations` */
+  setNextConversations(next) {
+    this.nextConversations = next;
+    this.#changed('list');
+  }
+
   /** Removes everything that the server has sent, after a `reset`. Drafts and unsent messages stay. */
   forget() {
-    for (const c of this.conversations.values()) Object.assign(c, { last: null, unread: 0, mention: '' });
+    for (const c of this.conversations.values()) Object.assign(c, { last: null }, READ);
     for (const key of this.threads.keys()) this.forgetThread(key);
     this.#changed('list');
   }
@@ -110,7 +121,7 @@ export class Store extends EventTarget {
   markRead(key) {
     const c = this.conversations.get(key);
     if (!c) return;
-    Object.assign(c, { unread: 0, mention: '' });
+    Object.assign(c, READ);
     this.#changed('list', key);
   }
 
@@ -183,7 +194,7 @@ export class Store extends EventTarget {
    * @param {string} key
    * @param {Message[]} messages
    * @param {boolean} more whether there are older messages
-   * @param {boolean} [newest] whether this is the newest page
+   * @param {boolean} [newest] whether the thread has its newest messages with this page, and all unread ones
    */
   addHistory(key, messages, more, newest = false) {
     const t = this.thread(key);
@@ -191,12 +202,12 @@ export class Store extends EventTarget {
     sortThread(t);
     t.more = more;
     t.loading = '';
+    const c = this.conversations.get(key);
+    const last = messages.at(-1);
+    if (c && last && isShown(last) && (!c.last || c.last.id <= last.id)) c.last = last;
     if (newest) {
       t.loaded = true;
-      const c = this.conversations.get(key);
-      const last = messages.at(-1);
-      if (c && last && isShown(last) && (!c.last || c.last.id <= last.id)) c.last = last;
-      if (c?.unread) t.divider = firstUnread(t, c.unread);
+      if (c?.unread) t.divider = dividerOf(t, c);
     }
     this.#bothChanged(key);
   }
@@ -204,7 +215,7 @@ export class Store extends EventTarget {
   /** Places the divider above the first unread message. @param {string} key */
   placeDivider(key) {
     const t = this.thread(key);
-    t.divider = firstUnread(t, this.conversations.get(key)?.unread ?? 0);
+    t.divider = dividerOf(t, this.conversations.get(key));
     this.#changed('thread', key);
   }
 
@@ -242,6 +253,7 @@ export class Store extends EventTarget {
       if (m.mine || (seen && !c.unread)) t.divider = '';
     }
     if (isNew && counts) {
+      if (!c.unread) c.firstUnread = m.id;
       c.unread = Math.min(MAX_UNREAD, c.unread + 1);
       if (mentions(m, this.people.me.id)) c.mention = m.id;
     }
@@ -313,15 +325,27 @@ export class Store extends EventTarget {
 
   // ---- changes of messages ----
 
-  /** @param {string} key @param {string} id */
-  recall(key, id) {
+  /** @param {string} key @param {string} id @param {boolean} [admin] an administrator has recalled it, not its sender */
+  recall(key, id, admin = false) {
+    const recalled = { recalled: true, content: {}, ...(admin && { admin }) };
     const item = this.threads.get(key)?.items.find((i) => i.id === id);
     if (item && !item.recalled) {
-      if (item.mine && item.type === 'RC:TxtMsg') item.again = item.content;
-      Object.assign(item, { recalled: true, content: {} });
+      if (item.mine && item.type === 'RC:TxtMsg' && !admin) item.again = item.content;
+      Object.assign(item, recalled);
     }
     const c = this.conversations.get(key);
-    if (c?.last?.id === id) c.last = { ...c.last, recalled: true, content: {} };
+    if (c?.last?.id === id) c.last = { ...c.last, ...recalled };
+    this.#bothChanged(key);
+  }
+
+  /** Removes a message without a trace. @param {string} key @param {string} id */
+  deleteMessage(key, id) {
+    const t = this.thread(key);
+    const at = t.items.findIndex((i) => i.id === id);
+    if (at >= 0) t.items.splice(at, 1);
+    if (t.divider === id) t.divider = t.items[at]?.id ?? '';
+    const c = this.conversations.get(key);
+    if (c?.last?.id === id) Object.assign(c, { touched: c.last.time, last: t.items.findLast((i) => i.id) ?? null });
     this.#bothChanged(key);
   }
 

@@ -55,6 +55,32 @@ const place = (item) => item.id || (item.state === 'failed' ? item.after ?? '' :
 export const newestId = (thread) => thread.items.findLast((i) => i.id)?.id ?? '';
 
 /**
+ * The message above which the divider belongs, or ''.
+ *
+ * @param {Thread} thread
+ * @param {import('./types.js').Conversation | undefined} c
+ */
+export function dividerOf(thread, c) {
+  if (!c?.unread) return '';
+  const known = c.firstUnread && thread.items.find((i) => i.id >= c.firstUnread && isCounted(i));
+  return known ? known.id : firstUnread(thread, c.unread);
+}
+
+/**
+ * Whether the thread reaches back to the first unread message.
+ *
+ * @param {Thread} thread
+ * @param {import('./types.js').Conversation} c
+ */
+export function hasAllUnread({ items, more }, c) {
+  if (!more || !c.unread) return true;
+  return c.firstUnread ? items.some((i) => i.id && i.id <= c.firstUnread) : items.filter(isCounted).length >= c.unread;
+}
+
+/** @param {Item} m */
+const isCounted = (m) => !m.mine && m.id !== '' && m.counted !== false && !m.recalled;
+
+/**
  * The first of the newest `unread` messages from others, or ''.
  *
  * @param {Thread} thread
@@ -64,7 +90,7 @@ export function firstUnread(thread, unread) {
   let first = '';
   for (let i = thread.items.length - 1; i >= 0 && unread > 0; i--) {
     const m = thread.items[i];
-    if (m.mine || !m.id || m.counted === false || m.recalled) continue;
+    if (!isCounted(m)) continue;
     first = m.id;
     unread--;
   }

@@ -21,6 +21,7 @@
  * @property {boolean} [status]
  * @property {boolean} [mentioned]
  * @property {boolean} [recalled]
+ * @property {boolean} [admin] an administrator has recalled it
  * @property {boolean} [dropped] the chatroom had too many messages, and nobody receives this one
  */
 
@@ -47,7 +48,9 @@
  * @property {number} kind
  * @property {string} target
  * @property {number} unread at most 1,000, which means 1,000 or more
- * @property {Message | null} last the newest message
+ * @property {boolean} partial the server has stopped counting, so there can be more than `unread`
+ * @property {string} firstUnread id of the oldest unread message; '': not known
+ * @property {Message | null} last the newest message. Its content can be shortened
  * @property {string} mention id of the newest unread message that mentions the user, or ''
  * @property {boolean} dnd do not disturb
  * @property {boolean} pinned
@@ -76,6 +79,7 @@
  * @property {string} name
  * @property {boolean} member whether the user is a member
  * @property {number} total number of members; 0: not known yet
+ * @property {boolean} capped there are more members than `total`
  * @property {string[]} users
  * @property {boolean} more whether there are more members than `users`
  * @property {string} admin user id; only discussions
@@ -93,15 +97,15 @@
  *   read(kind: number, target: string, id?: string): Promise<unknown>,
  *   recall(message: Message): Promise<unknown>,
  *   history(kind: number, target: string, options?: {before?: string, after?: string, limit?: number}): Promise<{messages: Message[], more: boolean}>,
- *   conversations(options?: {limit?: number, before?: string}): Promise<{conversations: any[], more: boolean}>,
- *   conversation(kind: number, target: string): Promise<any>,
+ *   conversations(options?: {limit?: number, before?: string, preview?: boolean}): Promise<{conversations: any[], more: boolean, next?: string}>,
+ *   conversation(kind: number, target: string, options?: {preview?: boolean}): Promise<any>,
  *   removeConversation(kind: number, target: string): Promise<unknown>,
  *   setConversation(kind: number, target: string, settings: {dnd?: boolean, pinned?: boolean}): Promise<unknown>,
  *   block(user: string): Promise<unknown>,
  *   unblock(user: string): Promise<unknown>,
  *   blocks(): Promise<string[]>,
  *   users(ids: string[]): Promise<Map<string, Person>>,
- *   findUsers(text: string, options?: {limit?: number}): Promise<Person[]>,
+ *   searchUsers(text: string, options?: {limit?: number, after?: string}): Promise<{users: Person[], more: boolean, next?: string}>,
  *   watch(users: string[]): Promise<Set<string>>,
  *   groups(): Promise<{kind: number, target: string, name: string}[]>,
  *   createGroup(name: string, users: string[]): Promise<{kind: number, target: string}>,
@@ -110,9 +114,9 @@
  *   leaveGroup(kind: number, target: string): Promise<unknown>,
  *   setGroup(kind: number, target: string, settings: {name?: string, open?: boolean}): Promise<unknown>,
  *   members(kind: number, target: string, options?: {after?: string, limit?: number}):
- *     Promise<{users: string[], more: boolean, total?: number, name?: string, admin?: string, open?: boolean}>,
+ *     Promise<{users: string[], more: boolean, total?: number, total_capped?: boolean, name?: string, admin?: string, open?: boolean}>,
  *   readers(kind: number, target: string, id: string): Promise<Readers>,
- *   joinRoom(target: string, options?: {count?: number, create?: boolean}): Promise<{messages: Message[], total: number}>,
+ *   joinRoom(target: string, options?: {count?: number, create?: boolean}): Promise<{messages: Message[], total: number, more?: boolean}>,
  *   leaveRoom(target: string): Promise<unknown>,
  *   roomInfo(target: string, options?: {limit?: number, newest?: boolean}): Promise<{total: number, members: {user: string}[]}>,
  * }} Client

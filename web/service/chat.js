@@ -3,6 +3,7 @@
  */
 
 import { hasMembers, keyOf, KIND } from '../model/conversation.js';
+import { hasAllUnread } from '../model/thread.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Message} Message */
@@ -15,14 +16,20 @@ import { hasMembers, keyOf, KIND } from '../model/conversation.js';
  */
 
 const PAGE = 30;
-/** Conversations per request, and the maximum number of requests. */
+/** The most messages that the server returns at once. */
+const MAX_PAGE = 100;
+/** A conversation opens with at most this many messages, even if its first unread one is older. */
+const MAX_OPENED = 3000;
+/** Conversations per request, and how many are loaded until the user asks for more. */
 const LIST_PAGE = 200;
-const LIST_PAGES = 5;
+const LIST_STEP = 1000;
 /** Shortest time between two typing indicators, and how long one is displayed, ms. */
 const TYPING_EVERY = 4000;
 const TYPING_SHOWN = 7000;
 /** If the server has not stored a message after this time, the connection is checked, ms. */
 const SLOW = 3000;
+/** The time grows by what the waiting messages need on a slow line, characters per ms (32 kbit/s). */
+const SLOW_LINE = 4;
 /** Unread counts are requested this long after the event that made them uncertain, ms. */
 const RECOUNT = 100;
 
@@ -31,7 +38,10 @@ const RECOUNT = 100;
  * takes long.
  */
 export class Chat extends EventTarget {
-  #typingSent = 0;
+  /** Runs while no further typing indicator is sent. @type {ReturnType<typeof setTimeout> | undefined} */
+  #typingPause;
+  /** Characters of the messages that are being sent. */
+  #uploading = 0;
   /** @type {Map<string, ReturnType<typeof setTimeout>>} */
   #typingTimers = new Map();
   /** Conversations that the user has read, but the server does not know it yet: key → message id. @type {Map<string, string>} */
@@ -40,6 +50,8 @@ export class Chat extends EventTarget {
   #reporting = new Set();
   /** @type {Map<string, ReturnType<typeof setTimeout>>} */
   #recounts = new Map();
+  /** Key → number of the newest call of `#loadNewest`. Earlier ones stop. @type {Map<string, number>} */
+  #loads = new Map();
   #started = false;
   #sent = 0;
 
@@ -63,9 +75,11 @@ export class Chat extends EventTarget {
     on('setting', (s) => store.setSettings(keyOf(s.kind, s.target), s));
     on('recall', (r) => {
       const key = keyOf(r.kind, r.target);
-      store.recall(key, r.id);
-      if (store.conversations.get(key)?.unread) this.#recount(key); // recalled messages do not count
+      if (r.delete) store.deleteMessage(key, r.id);
+      else store.recall(key, r.id, r.admin === true);
+      if (r.delete || store.conversations.get(key)?.unread) this.#recount(key); // recalled messages do not count
     });
+    on('room', (r) => r.missed && this.#gap(keyOf(KIND.room, r.target)));
     on('reset', () => this.#reset());
     on('state', (s) => {
       if (s.state === 'connected') this.#reconnected();
@@ -85,15 +99,20 @@ export class Chat extends EventTarget {
   async refresh() {
     const blocks = this.client.blocks();
     blocks.catch(() => {}); // awaited below, unless the list fails first
-    /** @type {string | undefined} */
-    let before;
-    for (let page = 0; page < LIST_PAGES; page++) {
-      const { conversations, more } = await this.client.conversations({ limit: LIST_PAGE, before });
-      for (const c of conversations) if (!this.store.mergeConversation(c)) this.#recount(keyOf(c.kind, c.target));
-      before = conversations.findLast((c) => c.last)?.last.id;
-      if (!more || !before) break;
-    }
+    await this.loadConversations();
     for (const user of await blocks) this.store.people.setBlocked(user, true);
+  }
+
+  /** Loads the newest conversations, or older ones. @param {string} [before] `nextConversations` of the store */
+  async loadConversations(before) {
+    let loaded = 0;
+    do {
+      const { conversations, more, next } = await this.client.conversations({ limit: LIST_PAGE, before, preview: true });
+      for (const c of conversations) if (!this.store.mergeConversation(c)) this.#recount(keyOf(c.kind, c.target));
+      loaded += conversations.length;
+      before = more ? next : undefined;
+    } while (before && loaded < LIST_STEP);
+    this.store.setNextConversations(before ?? '');
   }
 
   /**
@@ -108,7 +127,7 @@ export class Chat extends EventTarget {
       const c = this.store.conversations.get(key);
       if (!c || c.kind === KIND.room) return;
       const newest = c.last?.id;
-      const answer = await this.client.conversation(c.kind, c.target).catch(() => undefined);
+      const answer = await this.client.conversation(c.kind, c.target, { preview: true }).catch(() => undefined);
       if (this.#unreported.has(key)) return; // the count is requested again when the server knows what was read
       if (answer === null) this.store.markRead(key); // it is not in the list any more
       else if (answer && !this.store.mergeConversation(answer) && c.last?.id !== newest) this.#recount(key);
@@ -117,12 +136,14 @@ export class Chat extends EventTarget {
 
   /** The server has not sent all messages of this conversation. @param {string} key */
   #gap(key) {
+    this.#loads.set(key, (this.#loads.get(key) ?? 0) + 1);
     this.store.forgetThread(key);
     this.#recount(key);
     if (key === this.store.open) this.#loadNewest(key);
   }
 
   #reset() {
+    if (!this.store.people.me.id) return; // `start` loads everything
     this.store.forget();
     this.refresh().catch(() => {});
     if (this.store.open) this.#loadNewest(this.store.open);
@@ -132,7 +153,7 @@ export class Chat extends EventTarget {
     for (const key of this.#unreported.keys()) this.#reportRead(key);
     const key = this.store.open;
     const t = key && this.store.threads.get(key);
-    if (t && !t.loaded) this.#loadNewest(key);
+    if (t && !t.loaded && t.loading !== 'busy') this.#loadNewest(key);
   }
 
   /** @param {Message} m */
@@ -144,8 +165,9 @@ export class Chat extends EventTarget {
       return;
     }
     const attention = key === this.store.open ? this.attention() : 'away';
+    const notLoaded = this.store.nextConversations !== '' && !this.store.conversations.has(key);
     const what = this.store.addMessage(m, attention === 'reading');
-    if (what === 'late') this.#recount(key);
+    if (what === 'late' || notLoaded) this.#recount(key);
     if (attention === 'reading') this.markRead();
     else if (attention === 'away' && key === this.store.open) this.store.placeDivider(key);
     if (what === 'new' && this.#started) this.dispatchEvent(new CustomEvent('arrived', { detail: { message: m, key } }));
@@ -164,21 +186,33 @@ export class Chat extends EventTarget {
   openConversation(key) {
     const c = this.store.conversations.get(key);
     if (!c || this.store.open === key) return;
-    const { loaded } = this.store.thread(key);
+    const t = this.store.thread(key);
+    if (t.loaded && !hasAllUnread(t, c)) this.store.forgetThread(key);
     this.store.setOpen(key);
-    if (!loaded) this.#loadNewest(key);
-    else if (c.unread) this.store.placeDivider(key);
+    if (t.loaded && c.unread) this.store.placeDivider(key);
+    else if (!t.loaded && t.loading !== 'busy') this.#loadNewest(key);
   }
 
-  /** @param {string} key */
+  /** Loads the newest messages, back to the first unread one. Each page is shown when it arrives. @param {string} key */
   async #loadNewest(key) {
     const c = this.store.conversations.get(key);
     if (!c) return;
-    this.store.setLoading(key, 'busy');
+    const turn = (this.#loads.get(key) ?? 0) + 1;
+    this.#loads.set(key, turn);
+    const t = this.store.thread(key);
+    const limit = Math.min(MAX_PAGE, Math.max(PAGE, c.unread + 5));
     try {
-      const limit = Math.min(100, Math.max(PAGE, c.unread + 5));
-      const { messages, more } = await this.client.history(c.kind, c.target, { limit });
-      this.store.addHistory(key, messages, more, true);
+      for (let before, loaded = 0; ; ) {
+        this.store.setLoading(key, 'busy');
+        /** @type {{messages: Message[], more: boolean}} */
+        const { messages, more } = await this.client.history(c.kind, c.target, before ? { before, limit } : { limit });
+        if (this.#loads.get(key) !== turn) return;
+        loaded += messages.length;
+        before = messages[0]?.id;
+        this.store.addHistory(key, messages, more);
+        if (!before || loaded >= MAX_OPENED || hasAllUnread(t, c)) return this.store.addHistory(key, [], more, true);
+        if (key !== this.store.open) return this.store.forgetThread(key);
+      }
     } catch (e) {
       // Former members cannot read the history on every server.
       if (code(e) === 'not_member') this.store.addHistory(key, [], false, true);
@@ -245,7 +279,8 @@ export class Chat extends EventTarget {
     if (!c) return;
     const mentioned = content.mentionedInfo ? { mentioned: true } : {};
     const item = this.store.addPending({ kind: c.kind, target: c.target, type, content, ...mentioned, local: String(++this.#sent), time: Date.now() });
-    this.#typingSent = 0;
+    clearTimeout(this.#typingPause);
+    this.#typingPause = undefined;
     this.#deliver(c.key, item);
   }
 
@@ -258,7 +293,9 @@ export class Chat extends EventTarget {
 
   /** @param {string} key @param {Item} item */
   async #deliver(key, { kind, target, type, content, mentioned, local = '' }) {
-    const slow = setTimeout(() => this.dispatchEvent(new Event('slow')), SLOW);
+    const size = JSON.stringify(content).length;
+    this.#uploading += size;
+    const slow = setTimeout(() => this.dispatchEvent(new Event('slow')), SLOW + this.#uploading / SLOW_LINE);
     try {
       const sent = await this.client.send({ kind, target, type, content, ...(mentioned ? { mentioned } : {}) });
       if (sent.dropped) this.store.setSending(key, local, 'failed', 'dropped');
@@ -269,6 +306,7 @@ export class Chat extends EventTarget {
     } catch (e) {
       this.store.setSending(key, local, 'failed', code(e));
     } finally {
+      this.#uploading -= size;
       clearTimeout(slow);
     }
   }
@@ -276,10 +314,9 @@ export class Chat extends EventTarget {
   /** Sends a typing indicator, at most one every few seconds. @param {string} [what] class of the message that the user prepares */
   sendTyping(what = 'RC:TxtMsg') {
     const c = this.store.conversations.get(this.store.open);
-    const now = Date.now();
-    if (c?.kind !== KIND.private || this.client.state !== 'connected' || now - this.#typingSent < TYPING_EVERY) return;
+    if (c?.kind !== KIND.private || this.client.state !== 'connected' || this.#typingPause) return;
     if (this.store.people.blocked.has(c.target)) return;
-    this.#typingSent = now;
+    this.#typingPause = setTimeout(() => (this.#typingPause = undefined), TYPING_EVERY);
     this.client.send({ kind: c.kind, target: c.target, type: 'RC:TypSts', content: { typingContentType: what, data: '' }, status: true })
       .catch(() => {}); // not repeated
   }
@@ -322,7 +359,7 @@ export class Chat extends EventTarget {
   }
 
   async stop() {
-    for (const timer of [...this.#typingTimers.values(), ...this.#recounts.values()]) clearTimeout(timer);
+    for (const timer of [...this.#typingTimers.values(), ...this.#recounts.values(), this.#typingPause]) clearTimeout(timer);
     await this.client.disconnect();
   }
 }

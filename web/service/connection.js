@@ -3,7 +3,8 @@
  *
  * The SDK reports a lost connection. If the network silently stops working, it notices that only with its next ping.
  * The browser's `offline` event and messages without an answer are earlier signs, so the page then checks
- * the connection itself. `offline` alone proves nothing, because a server on the same machine remains reachable.
+ * the connection itself. `offline` alone proves nothing, because a server on the same machine remains reachable. A check that
+ * fails during a large transfer proves nothing either, because it waits behind the transfer.
  */
 
 /** Shorter interruptions are not displayed, ms. */
@@ -17,10 +18,12 @@ export class Connection extends EventTarget {
   lost = false;
   /** State of the SDK. */
   state = 'idle';
-  /** Time of the SDK's next attempt, ms. */
+  /** Time of the SDK's next attempt, by `performance.now()`. */
   retryAt = 0;
   #silent = false;
   #checking = false;
+  /** Whether a transfer has advanced during the current request. */
+  #advanced = false;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #patience;
 
@@ -34,10 +37,11 @@ export class Connection extends EventTarget {
     client.addEventListener('state', (e) => {
       const { state, retryIn = 0 } = /** @type {CustomEvent} */ (e).detail;
       this.state = state;
-      this.retryAt = Date.now() + retryIn;
+      this.retryAt = performance.now() + retryIn;
       this.#silent = false;
       this.#update();
     });
+    client.addEventListener('progress', () => (this.#advanced = true));
   }
 
   /** Checks the connection until it works, or until the SDK reports another state. */
@@ -45,11 +49,12 @@ export class Connection extends EventTarget {
     if (this.#checking) return;
     this.#checking = true;
     while (this.state === 'connected') {
-      const silent = await this.request().then(() => false, () => true);
+      this.#advanced = false;
+      const failed = await this.request().then(() => false, () => true);
       if (this.state !== 'connected') break;
-      this.#silent = silent;
+      this.#silent = failed && !this.#advanced;
       this.#update();
-      if (!silent) break;
+      if (!failed) break;
       await new Promise((resolve) => setTimeout(resolve, PAUSE));
     }
     this.#checking = false;

@@ -6,8 +6,13 @@ import { hasMembers, keyOf, KIND } from '../model/conversation.js';
 
 /** Members per request. */
 const PAGE = 300;
+/** Members that are loaded for mentions and for the list of readers: those of the largest discussion. */
+const MOST = 3000;
 
 export class Groups {
+  /** @type {Map<string, Promise<void>>} running calls of `loadManyMembers`, by key */
+  #loading = new Map();
+
   /**
    * @param {import('../model/types.js').Client} client
    * @param {import('../model/store.js').Store} store
@@ -53,10 +58,21 @@ export class Groups {
     const c = this.#conversation(key);
     const known = (next && this.store.people.group(key)?.users) || [];
     const { users, more, ...info } = await this.client.members(c.kind, c.target, { after: known.at(-1), limit: PAGE });
-    const { total, name, admin, open } = info;
+    const { total, total_capped: capped, name, admin, open } = info;
     const all = [...known, ...users];
-    this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, name: name || undefined, admin, open, member: true });
+    this.store.people.setGroup(key, { users: all, more, total: total ?? all.length, capped: capped === true, name: name || undefined, admin, open, member: true });
     await this.names.load(users);
+  }
+
+  /** Loads further members, up to `MOST`. @param {string} key */
+  loadManyMembers(key) {
+    const load = async () => {
+      const incomplete = (group = this.store.people.group(key)) => group?.more && group.users.length < MOST;
+      while (incomplete()) await this.loadMembers(key, { next: true });
+    };
+    const loading = this.#loading.get(key) ?? load().finally(() => this.#loading.delete(key));
+    this.#loading.set(key, loading);
+    return loading;
   }
 
   /** @param {string} key @param {string[]} users */

@@ -12,6 +12,8 @@ export class Names {
   /** @type {Set<string>} ids of users and keys of groups that were requested */
   #requested = new Set();
   #queued = false;
+  #loadingGroups = false;
+  #groupsChanged = false;
 
   /**
    * @param {import('../model/types.js').Client} client
@@ -48,11 +50,23 @@ export class Names {
     this.load(users);
   }
 
-  /** Loads the user's groups and discussions. */
-  loadGroups() {
-    return this.client.groups().then((groups) => this.store.people.setGroups(groups), () => {
+  /** Loads the user's groups and discussions. The list can be long, so calls during a request lead to one more. */
+  async loadGroups() {
+    this.#groupsChanged = true;
+    if (this.#loadingGroups) return;
+    this.#loadingGroups = true;
+    try {
+      while (this.#groupsChanged) {
+        this.#groupsChanged = false;
+        const groups = await this.client.groups();
+        // An outdated list would make a new group look like a former one.
+        this.store.people.setGroups(groups, !this.#groupsChanged);
+      }
+    } catch {
       for (const c of this.store.conversations.values()) if (hasMembers(c)) this.#requested.delete(c.key);
-    });
+    } finally {
+      this.#loadingGroups = false;
+    }
   }
 
   /** Loads the names and pictures of these users, unless they are known. @param {Iterable<string>} users */

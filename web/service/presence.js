@@ -1,5 +1,5 @@
 /**
- * Subscribes to the online status of the users in the conversation list.
+ * Subscribes to the online status of the users in the open conversation and in the newest ones.
  */
 
 import { keyOf, KIND } from '../model/conversation.js';
@@ -42,7 +42,10 @@ export class Presence {
   }
 
   async #subscribe() {
-    const users = this.store.list().filter((c) => c.kind === KIND.private).map((c) => c.target).slice(0, MAX_USERS);
+    const chats = this.store.list().filter((c) => c.kind === KIND.private);
+    const open = chats.findIndex((c) => c.key === this.store.open);
+    if (open >= MAX_USERS) chats[MAX_USERS - 1] = chats[open];
+    const users = chats.slice(0, MAX_USERS).map((c) => c.target);
     const key = [...users].sort().join('\n');
     if (key === this.#subscribed || this.client.state !== 'connected') return;
     this.#subscribed = key;

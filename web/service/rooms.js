@@ -41,10 +41,10 @@ export class Rooms extends EventTarget {
    * @returns {Promise<string>} key of the conversation
    */
   async join(target, { create = true } = {}) {
-    const { messages, total } = await this.client.joinRoom(target, { count: COUNT, create });
+    const { messages, total, more } = await this.client.joinRoom(target, { count: COUNT, create });
     const { key } = this.store.conversation(KIND.room, target);
     this.store.people.setGroup(key, { total, member: true });
-    this.store.addHistory(key, messages, messages.length === COUNT, true);
+    this.store.addHistory(key, messages, more === true || messages.length === COUNT, true);
     this.store.touch(key, Date.now());
     this.#store(target, true);
     return key;

@@ -19,9 +19,9 @@ async function started(t, attention = () => 'reading') {
 test('the start loads conversations and blocked users', async (t) => {
   const client = new FakeClient();
   client.answers.blocks = ['cy'];
-  client.answers.conversations = ({ before }) => {
+  client.answers.conversations = () => {
     const n = client.requests('conversations').length;
-    return { conversations: [{ kind: 1, target: `u${n}`, unread: 1, last: message(10 - n) }], more: n < 3, before };
+    return { conversations: [{ kind: 1, target: `u${n}`, unread: 1, last: message(10 - n) }], more: n < 3, next: message(10 - n).id };
   };
   const store = annsStore();
   await new Chat(client, store, () => 'away').start('token');

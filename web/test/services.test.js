@@ -78,7 +78,7 @@ test('members are loaded in pages', async () => {
   await groups.loadMembers(key);
   assert.equal(store.people.group(key).more, true);
   await groups.loadMembers(key, { next: true });
-  assert.deepEqual(store.people.group(key), { name: 'Trip', member: true, total: 3, users: ['ann', 'bo', 'cy'], more: false, admin: 'ann', open: false });
+  assert.deepEqual(store.people.group(key), { name: 'Trip', member: true, total: 3, capped: false, users: ['ann', 'bo', 'cy'], more: false, admin: 'ann', open: false });
   assert.equal(store.people.name('cy'), 'CY');
 });
 
@@ -179,20 +179,20 @@ test('a closed chatroom disappears', async () => {
 test('users are found by name, without the user who searches', async () => {
   const { client, store } = services();
   store.people.add([{ id: 'u1', name: 'Bo Lee', portrait: '' }]);
-  client.answers.findUsers = [{ id: 'u2', name: 'Bob', portrait: '' }, { id: 'ann', name: 'Ann', portrait: '' }];
+  client.answers.searchUsers = { users: [{ id: 'u2', name: 'Bob', portrait: '' }, { id: 'ann', name: 'Ann', portrait: '' }], more: false };
   const found = await new Search(client, store).find(' bo ');
   assert.deepEqual(found.map((p) => p.name), ['Bo Lee', 'Bob']);
-  assert.equal(client.requests('findUsers')[0][0], 'bo');
+  assert.equal(client.requests('searchUsers')[0][0], 'bo');
 });
 
 test('if the server does not allow the search, users are found by their id', async () => {
   const { client, store } = services();
-  client.answers.findUsers = error('not_allowed');
+  client.answers.searchUsers = error('not_allowed');
   const search = new Search(client, store);
   assert.deepEqual((await search.find('u7')).map((p) => p.id), ['u7']);
   assert.equal(search.idsOnly, true);
   await search.find('u8');
-  assert.equal(client.requests('findUsers').length, 1);
+  assert.equal(client.requests('searchUsers').length, 1);
 });
 
 // ---- connection ----

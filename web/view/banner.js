@@ -33,7 +33,7 @@ export class Banner {
     if (!lost) return '';
     if (state === 'closed') return t('error.closed');
     if (state === 'connected' || !navigator.onLine) return t('state.offline');
-    if (state === 'waiting') return t('state.waiting', { n: Math.max(1, Math.ceil((retryAt - Date.now()) / 1000)) });
+    if (state === 'waiting') return t('state.waiting', { n: Math.max(1, Math.ceil((retryAt - performance.now()) / 1000)) });
     return t('state.connecting');
   }
 }

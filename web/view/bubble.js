@@ -39,10 +39,14 @@ export function bubbleBody(what, key, people) {
 }
 
 /** @param {Extract<Description, {as: 'text'}>} what @param {People} people */
-function text({ text: value, quote, mentioned }, people) {
+function text({ text: value, rest, quote, mentioned }, people) {
   if (!quote && isJumbo(value)) return { kind: 'jumbo', body: h('p', { class: 'text', dir: 'auto' }, value.trim()) };
   const parts = linkParts(value).flatMap((p) => (p.href ? [outLink(p.href, {}, p.text)] : withMentions(p.text, mentioned, people)));
   const words = h('p', { class: 'text', dir: 'auto' }, ...parts);
+  if (rest) {
+    const more = h('button', { type: 'button', class: 'link', onclick: () => more.replaceWith(rest) }, `… ${t('more')}`);
+    words.append(more);
+  }
   if (!quote) return { kind: 'text', body: words };
   const source = h('blockquote', { class: 'quote', dir: 'auto' }, quote.from && h('cite', {}, people.name(quote.from)), quote.text);
   return { kind: 'text', body: h('div', {}, source, words) };

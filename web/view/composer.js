@@ -18,6 +18,7 @@ import { Recorder, RecordError } from './recorder.js';
  * @property {(what: string) => void} typing
  * @property {(key: string, draft: string) => void} draft
  * @property {() => import('./mention-list.js').Person[]} members whom the message can mention
+ * @property {() => Promise<unknown>} loadMembers loads more of them, in a large group
  * @property {() => void} leave Escape was pressed in the empty field
  */
 
@@ -38,7 +39,7 @@ export class Composer {
     this.record = byId('record', HTMLButtonElement);
     this.send = byId('send', HTMLButtonElement);
     this.recording = byId('recording', HTMLElement);
-    this.mentions = new MentionList(this.input, byId('emoji-place', HTMLElement), actions.members);
+    this.mentions = new MentionList(this.input, byId('emoji-place', HTMLElement), actions.members, actions.loadMembers);
     this.form.addEventListener('submit', (e) => {
       e.preventDefault();
       this.#submit();

@@ -7,6 +7,7 @@ import { t } from '../language.js';
 import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
 import { avatar, fill, h, icon, iconButton } from './dom.js';
+import { totalText } from './header.js';
 
 /** @typedef {import('../model/types.js').Group} Group */
 
@@ -84,12 +85,12 @@ export class GroupInfo {
   }
 
   /** @param {Group} group */
-  #head({ total }) {
+  #head(group) {
     const peer = this.store.people.peer(this.conversation);
     const title = h('div', { class: 'info-name' }, h('h3', {}, peer.name),
       this.isDiscussion && iconButton('compose', t('group.rename'), () => this.#rename(title, peer.name), { 'data-focus': 'rename' }));
     return h('div', { class: 'info-head' }, avatar(peer, { size: 'large' }), title,
-      h('p', { class: 'hint' }, total ? t(this.isRoom ? 'room.total' : 'group.total', { n: total }) : ''));
+      h('p', { class: 'hint' }, group.total ? totalText(this.conversation.kind, group) : ''));
   }
 
   /** Replaces the name with a form. @param {HTMLElement} title @param {string} name */
@@ -133,12 +134,13 @@ export class GroupInfo {
   }
 
   /** @param {Group} group */
-  #members({ users, more, admin, open }) {
+  #members({ users, total, more, admin, open }) {
     const isAdmin = admin === this.store.people.me.id;
     const sorted = [...users].sort((a, b) => Number(b === admin) - Number(a === admin));
     return h('section', {},
       h('h3', {}, t('group.members')),
       this.isDiscussion && (isAdmin || open) && h('button', { type: 'button', class: 'start', 'data-focus': 'add', onclick: this.actions.add }, icon('invite'), t('group.add')),
+      this.isRoom && users.length > 0 && users.length < total && h('p', { class: 'hint' }, t('room.newest', { n: users.length })),
       h('ul', { class: 'people' }, ...sorted.map((id) => this.#member(id, admin))),
       more && h('button', { type: 'button', class: 'link', 'data-focus': 'more', onclick: () => this.#attempt(this.actions.load({ next: true })) }, t('more')));
   }

@@ -50,8 +50,13 @@ function statusText({ people, typing }, c) {
   if (what) return t(what === 'voice' ? 'typing.voice' : 'typing');
   if (c.kind === KIND.private) return people.away ? '' : t(people.isOnline(c.target) ? 'online' : 'offline');
   if (c.kind === KIND.system) return t('system');
-  const n = people.isFormer(c) ? 0 : people.group(c.key)?.total;
-  return n ? t(c.kind === KIND.room ? 'room.total' : 'group.total', { n }) : t('group');
+  const group = people.isFormer(c) ? undefined : people.group(c.key);
+  return group?.total ? totalText(c.kind, group) : t('group');
+}
+
+/** The number of members. @param {number} kind @param {import('../model/types.js').Group} group */
+export function totalText(kind, { total, capped }) {
+  return t(kind === KIND.room ? 'room.total' : capped ? 'group.total.capped' : 'group.total', { n: total });
 }
 
 /** Explains why the user cannot write, or that he has blocked the other user. @param {Store} store @param {Conversation} c @param {HeaderActions} actions */

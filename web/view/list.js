@@ -6,6 +6,7 @@ import { countText, distinctId, fullTime, listTime } from '../format.js';
 import { t, texts } from '../language.js';
 import { isNotice, preview } from '../model/content.js';
 import { hasMembers, KIND, progress } from '../model/conversation.js';
+import { MAX_UNREAD } from '../model/store.js';
 import { avatar, fill, h, icon, iconButton } from './dom.js';
 import { openMenu, pressed } from './menu.js';
 import { progressIcon } from './message.js';
@@ -20,6 +21,8 @@ import { progressIcon } from './message.js';
  * @property {(key: string) => import('./menu.js').Action[]} options
  * @property {() => void} create starts a new chat
  * @property {(text: string) => Promise<Person[]>} find finds users by name
+ * @property {() => boolean} incomplete whether the last search has left out users
+ * @property {() => void} more loads older conversations
  * @property {(user: string) => void} write opens the chat with a user
  */
 
@@ -31,6 +34,7 @@ import { progressIcon } from './message.js';
  * @property {boolean} current
  * @property {'text' | 'voice' | undefined} typing
  * @property {number} unread
+ * @property {boolean} partial
  * @property {boolean} dnd
  * @property {boolean} pinned
  * @property {boolean} mention
@@ -49,6 +53,8 @@ const TYPING = 200;
 export class ListView {
   /** @type {Map<string, {li: HTMLLIElement, sign: string}>} */
   #rows = new Map();
+  /** The row that loads older conversations. @type {HTMLLIElement | null} */
+  #more = null;
   #query = '';
   /** Users that match the query and are not in the list. @type {Person[]} */
   #found = [];
@@ -81,6 +87,7 @@ export class ListView {
   /** Renders everything again, in another language. */
   reset() {
     this.#rows.clear();
+    this.#more = null;
     this.list.replaceChildren();
     this.render();
   }
@@ -127,13 +134,18 @@ export class ListView {
     const focused = document.activeElement?.closest('[data-key]')?.getAttribute('data-key');
     const now = Date.now();
     const rows = shown.map((c) => this.#row(c, now));
+    if (this.store.nextConversations) rows.push(this.#moreRow());
     if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#person(p)));
+    if (found.length && this.actions.incomplete()) rows.push(h('li', { class: 'list-more hint' }, t('new.more')));
     if (!rows.length) rows.push(this.#empty());
-    for (const key of this.#rows.keys()) if (!shown.some((c) => c.key === key)) this.#rows.delete(key);
-    for (const li of [...this.list.children]) if (!rows.includes(/** @type {HTMLLIElement} */ (li))) li.remove();
-    rows.forEach((li, i) => {
-      if (this.list.children[i] !== li) this.list.insertBefore(li, this.list.children[i] ?? null);
-    });
+    const kept = new Set(/** @type {Element[]} */ (rows));
+    for (const [key, { li }] of this.#rows) if (!kept.has(li)) this.#rows.delete(key);
+    for (const li of [...this.list.children]) if (!kept.has(li)) li.remove();
+    let at = this.list.firstElementChild;
+    for (const li of rows) {
+      if (li === at) at = at.nextElementSibling;
+      else this.list.insertBefore(li, at);
+    }
     this.#rove();
     if (focused && !this.list.contains(document.activeElement)) this.focus(focused);
   }
@@ -141,6 +153,10 @@ export class ListView {
   /** @param {Conversation} c */
   #name(c) {
     return this.store.people.peer(c).name;
+  }
+
+  #moreRow() {
+    return (this.#more ??= h('li', { class: 'list-more' }, h('button', { type: 'button', class: 'link', onclick: () => this.actions.more() }, t('more'))));
   }
 
   #empty() {
@@ -184,7 +200,7 @@ export class ListView {
     const time = message?.time ?? c.touched;
     const current = c.key === this.store.open;
     return {
-      person: people.peer(c), current, typing: this.store.typing.get(c.key), unread: c.unread, dnd: c.dnd, pinned: c.pinned,
+      person: people.peer(c), current, typing: this.store.typing.get(c.key), unread: c.unread, partial: c.partial, dnd: c.dnd, pinned: c.pinned,
       mention: c.mention !== '' && c.unread > 0,
       online: c.kind === KIND.private && people.isOnline(c.target),
       blocked: c.kind === KIND.private && people.blocked.has(c.target),
@@ -225,7 +241,7 @@ export class ListView {
         m.mention && h('span', { class: 'badge', title: t('list.mention') },
           h('span', { 'aria-hidden': 'true' }, '@'), h('span', { class: 'sr-only' }, `, ${t('list.mention')}`)),
         m.unread > 0 && h('span', { class: m.dnd ? 'badge quiet' : 'badge' },
-          h('span', { 'aria-hidden': 'true' }, countText(m.unread)),
+          h('span', { 'aria-hidden': 'true' }, m.partial && m.unread < MAX_UNREAD ? `${m.unread}+` : countText(m.unread)),
           h('span', { class: 'sr-only' }, `, ${t('unread', { n: countText(m.unread) })}`)))));
     const options = iconButton('more', t('list.options', { name }), (e) => this.#menu(key, /** @type {Element} */ (e.currentTarget)),
       { tabindex: -1, class: 'icon-button chat-more', 'aria-haspopup': 'menu' });

@@ -23,8 +23,9 @@ export class MentionList {
    * @param {HTMLTextAreaElement} input
    * @param {HTMLElement} place
    * @param {() => Person[]} members whom the user can mention
+   * @param {() => Promise<unknown>} loadMembers loads those that are missing
    */
-  constructor(input, place, members) {
+  constructor(input, place, members, loadMembers) {
     this.input = input;
     this.members = members;
     this.list = h('ul', { id: 'mentions', class: 'mentions', role: 'listbox', 'aria-label': t('mention.title'), hidden: true });
@@ -32,6 +33,12 @@ export class MentionList {
     input.setAttribute('aria-autocomplete', 'list');
     input.setAttribute('aria-controls', 'mentions');
     for (const name of ['input', 'click']) input.addEventListener(name, () => this.update());
+    input.addEventListener('input', async () => {
+      if (!this.#query()) return;
+      const known = members().length;
+      await loadMembers();
+      if (members().length !== known && document.activeElement === input) this.update();
+    });
     input.addEventListener('blur', () => this.#show([]));
   }
 

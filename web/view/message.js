@@ -110,7 +110,7 @@ export function actionsOf(row, actions) {
   /** @type {import('./menu.js').Action[]} */
   const list = [];
   if (what.as === 'text') {
-    list.push({ label: t('message.copy'), icon: 'copy', run: () => navigator.clipboard?.writeText(what.text).then(() => toast(t('message.copied')), () => {}) });
+    list.push({ label: t('message.copy'), icon: 'copy', run: () => navigator.clipboard?.writeText(what.text + (what.rest ?? '')).then(() => toast(t('message.copied')), () => {}) });
   }
   if (row.progress === 'failed') {
     list.push({ label: t('retry'), icon: 'retry', run: () => actions.retry(item) });

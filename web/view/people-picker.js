@@ -14,6 +14,7 @@ import { avatar, fill, h, icon } from './dom.js';
  * @property {(text: string) => Promise<Person[]>} find
  * @property {() => string} hint shown if there are no suggestions
  * @property {() => boolean} idsOnly whether the server finds users only by their full id
+ * @property {() => boolean} incomplete whether the last search has left out users
  * @property {(e: unknown) => string} explain
  *
  * @typedef {object} PickerOptions
@@ -77,6 +78,7 @@ export class PeoplePicker {
       if (query !== this.#query) return;
       this.#people = people.filter((p) => !exclude?.has(p.id));
       if (!this.#people.length) note = query ? this.#unknown(query) : source.hint();
+      else if (query && source.incomplete()) note = t('new.more');
     } catch (e) {
       if (query !== this.#query) return;
       this.#people = [];

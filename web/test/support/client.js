@@ -26,7 +26,7 @@ export class FakeClient extends EventTarget {
   constructor() {
     super();
     const methods = ['connect', 'disconnect', 'conversations', 'conversation', 'removeConversation', 'setConversation', 'blocks', 'block', 'unblock', 'users',
-      'findUsers', 'watch', 'groups', 'createGroup', 'addMembers', 'removeMembers', 'leaveGroup', 'setGroup', 'members', 'readers', 'read', 'recall', 'history',
+      'searchUsers', 'watch', 'groups', 'createGroup', 'addMembers', 'removeMembers', 'leaveGroup', 'setGroup', 'members', 'readers', 'read', 'recall', 'history',
       'send', 'joinRoom', 'leaveRoom', 'roomInfo'];
     for (const name of methods) {
       this[name] = async (...args) => {
