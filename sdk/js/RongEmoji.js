@@ -3,7 +3,7 @@
  * Supports both versions of the original API: 2.0 to 2.2.5, and 2.2.6 to 2.2.8. An emoji is displayed as the
  * character itself in a span, so no image has to be loaded.
  *
- * A classic script. Pages can load it before or after RongIMLib.js.
+ * A classic script, also for AMD, CMD and CommonJS. Pages can load it before or after RongIMLib.js.
  *
  * **Escape user input first.** Like the original, `emojiToHTML` and `symbolToHTML` do not escape the text
  * around the emoji:
@@ -12,7 +12,8 @@
  *
  * The HTML that this script adds is escaped, including the values of a custom table.
  */
-(function define() {
+/* global define */
+(function () {
   'use strict';
 
   /** @type {any} */
@@ -25,7 +26,7 @@
    * @property {string} zh label, without brackets
    * @property {string} en label, without brackets
    *
-   * @typedef {(found: string, emoji: Emoji) => string} Replace returns the replacement of `found`
+   * @typedef {(text: string, emoji: Emoji) => string} Replace receives the character or the label, and returns the replacement
    */
 
   /** Code point, Chinese label of 2.0.6, English label. */
@@ -54,6 +55,34 @@
     '261D 第一 point up|263A 轻松 relaxed|1F44A 拳 fist bump|270B 手 raised hand|270C v victory|270F 笔 pencil|' +
     '2600 晴朗 sunny|2601 云 cloud|2614 伞 umbrella|2615 咖啡 coffee|2744 雪花 snowflake';
 
+  /** The same for 2.2.6 and later, which renamed half of the emoji. Apps have stored texts with these labels. */
+  const LATER_TABLE =
+    '1F603 笑脸 Smiley Face|1F600 笑嘻嘻 Grinning Face|1F60A 微笑 Smiley|263A 萌萌哒 Cute|1F609 眨眼 Winking Face|' +
+    '1F60D 色迷迷 Heart Eyes|1F618 飞吻 Blowing Kiss|1F61A 么么哒 Kiss Face|1F61C 调皮 Crazy Face|1F61D 吐舌头 Tongue Out|' +
+    '1F633 脸红 Flushed Face|1F601 露齿而笑 Grinning With Smiling|1F614 沉思 Pensive|1F60C 满意 Pleased|1F612 不满 Dissatisfied|' +
+    '1F61F 苦瓜脸 Worried Face|1F61E 失望 Disappointed Face|1F623 无助 Helpless Face|1F62D 伤心 Crying|' +
+    '1F602 喜极而泣 Laughing Tears|1F622 哭泣 Sobbing|1F62A 困 Sleepy Face|1F630 冷汗 Cold Sweat|1F605 尴尬 Happy Sweat|' +
+    '1F613 汗 Sweat|1F62B 抓狂 Tired Face|1F629 疲惫 Weary Face|1F628 可怕 Fearful Face|1F631 尖叫 Scream|1F621 生气 Angry Face|' +
+    '1F624 怒气冲冲 Mad Face|1F616 蒙羞 Confounded Face|1F606 大笑 Big Grin|1F60B 馋 Hungry|1F637 口罩 Mask Face|' +
+    '1F60E 墨镜 Sunglasses|1F634 睡眠 Sleeping|1F635 头晕眼花 Dizzy Face|1F632 震惊 Shocked Face|1F608 小恶魔 Purple Devil|' +
+    '1F47F 恶魔 Devil|1F62F 惊呆 Surprised Face|1F62C 扮鬼脸 Grimacing Face|1F615 困惑 Confused|1F636 无口 Mouthless|' +
+    '1F607 天使光环 Halo|1F60F 傻笑 Smirking Face|1F611 面无表情 Expressionless Face|1F648 不看 See No Monkey|' +
+    '1F649 不听 Hear No Monkey|1F64A 闭嘴 No Speaking|1F47D 外星人 Alien|1F4A9 便便 Pile Of Poo|1F494 心碎 Broken Heart|' +
+    '1F525 火 Fire|1F4A2 愤怒 Anger|1F4A4 ZZZ Zzz|1F6AB 禁止 Prohibited|2B50 星星 Star|26A1 闪电 Lightning Bolt|' +
+    '1F319 弯月 Drescent Moon|2600 晴朗 Sunny|26C5 多云 Cloudy|2601 云彩 Cloud|2744 雪花 Snowflake|2614 雨伞 Umbrella|' +
+    '26C4 雪人 Snowman|1F44D 赞 Thumbs Up|1F44E 喝倒彩 Thumbs Down|1F91D 握手 Handshake|1F44C 没问题 Ok Hand|' +
+    '1F44A 举起拳头 Raised Fist|270A 击拳 Oncoming Fist|270C 耶 Victory Hand|270B 举手 Raised Hand|1F64F 祈祷 Folded Hands|' +
+    '261D 第一 Pointing Up|1F44F 鼓掌 Clapping Hands|1F4AA 肌肉 Flexed Biceps|1F46A 家庭 Family|1F46B 情侣 Couple|' +
+    '1F47C 宝贝天使 Baby Angel|1F434 马 Horse|1F436 狗 Dog|1F437 猪 Pig|1F47B 鬼 Ghost|1F339 玫瑰 Rose|1F33B 向日葵 Sunflower|' +
+    '1F332 松树 Pine Tree|1F384 圣诞树 Christmas Tree|1F381 礼物 Wrapped Gift|1F389 聚会礼花 Party Popper|1F4B0 钱袋 Money Bag|' +
+    '1F382 生日蛋糕 Birthday Cake|1F356 BBQ Barbecue|1F35A 米饭 Cooked Rice|1F366 冰淇淋 Ice Cream|1F36B 巧克力 Chocolate Bar|' +
+    '1F349 西瓜 Watermelon|1F377 红酒 Wine Glass|1F37B 干杯 Cheers|2615 咖啡 Coffee|1F3C0 篮球 Basketball|26BD 足球 Soccer Ball|' +
+    '1F3C2 单板滑雪 Snowboarder|1F3A4 麦克风 Microphone|1F3B5 音乐 Musical Note|1F3B2 骰子 Game Die|1F004 麻将 Mahjong Red Dragon|' +
+    '1F451 王冠 Crown|1F484 口红 Lipstick|1F48B 吻 Kiss|1F48D 戒指 Ring|1F4DA 书籍 Books|1F393 毕业帽 Graduation Cap|' +
+    '270F 铅笔 Pencil|1F3E1 房子 House With Garden|1F6BF 淋浴 Shower|1F4A1 灯泡 Light Bulb|1F4DE 电话听筒 Telephone Receiver|' +
+    '1F4E2 扩音器 Loudspeaker|1F556 表 Clock|23F0 闹钟 Alarm Clock|23F3 沙漏 Hourglass|1F4A3 炸弹 Bomb|1F52B 手枪 Pistol|' +
+    '1F48A 药 Capsule|1F680 火箭 Rocket|1F30F 地球 Globe';
+
   const CLASS = 'RC_Expression';
   const JOINER = '\u200d'; // combines several emoji into one
   const VARIATION = '\ufe0f'; // selects the emoji form of the character before it
@@ -70,10 +99,12 @@
   let language = 'zh';
   let size = 0; // px; 0: the size of the surrounding text
   let ready = false;
+  /** @type {{onChange: ((list: any[]) => void)[], list: {emoji: string, count: number}[]}} the converted emoji, most frequent first */
+  const recent = { onChange: [], list: [] };
 
-  /** @returns {Emoji[]} */
-  function builtIn() {
-    return TABLE.split('|').map((row) => {
+  /** @param {string} rows @returns {Emoji[]} */
+  function builtIn(rows) {
+    return rows.split('|').map((row) => {
       const [, code, zh, en] = /** @type {RegExpExecArray} */ (/^(\S+) (\S+) (.+)$/.exec(row));
       return { unicode: `u${code}`, emoji: String.fromCodePoint(parseInt(code, 16)), zh, en };
     });
@@ -122,17 +153,17 @@
     return text.replace(/[&<>"']/g, (character) => `&#${character.charCodeAt(0)};`);
   }
 
-  /** @param {Emoji[]} emoji */
-  function setTable(emoji) {
+  /** @param {Emoji[]} emoji @param {Emoji[]} others also recognised, unless `emoji` has their label or character */
+  function setTable(emoji, others) {
     table = emoji;
     byCharacter = new Map();
     bySymbol = new Map();
-    for (const one of table) {
+    for (const one of [...others, ...table]) {
       const short = truncated(one.emoji);
-      if (short && !byCharacter.has(short)) byCharacter.set(short, one);
+      if (short) byCharacter.set(short, one);
       byCharacter.set(one.emoji, one);
     }
-    for (const one of [...table].reverse()) { // reversed: the first emoji with a label wins
+    for (const one of [...table, ...others].reverse()) { // reversed: the first emoji with a label wins
       bySymbol.set(`[${one.en}]`, one);
       bySymbol.set(`[${one.zh}]`, one);
     }
@@ -142,17 +173,42 @@
 
   /**
    * @param {string} text
-   * @param {RegExp | null | undefined} pattern default: all emoji of the table
    * @param {(found: string, emoji: Emoji) => string} replace
    */
-  function replaceCharacters(text, pattern, replace) {
-    return String(text).replace(pattern ?? characters, (found, ...rest) => {
+  function replaceCharacters(text, replace) {
+    return String(text).replace(characters, (found, ...rest) => {
       const one = byCharacter.get(found) ?? byCharacter.get(found.replace(VARIATION, ''));
       const at = /** @type {number} */ (rest.find((value) => typeof value === 'number'));
       const whole = String(text);
       const partOfSequence = whole[at - 1] === JOINER || whole[at + found.length] === JOINER;
       return one && !partOfSequence ? replace(found, one) : found;
     });
+  }
+
+  /** Like `replaceCharacters`, and counts the emoji for `recentList`. @param {string} text @param {(found: string, emoji: Emoji) => string} replace */
+  function convert(text, replace) {
+    let hasEmoji = false;
+    const result = replaceCharacters(text, (found, one) => {
+      hasEmoji = true;
+      addRecent(one.emoji, 1);
+      return replace(found, one);
+    });
+    if (hasEmoji) for (const listener of recent.onChange) listener(recent.list);
+    return result;
+  }
+
+  /** @param {string} emoji @param {number} count */
+  function addRecent(emoji, count) {
+    const known = recent.list.find((one) => one.emoji === emoji);
+    if (known) known.count += count;
+    else recent.list.push({ emoji, count });
+    recent.list.sort((a, b) => b.count - a.count);
+  }
+
+  /** Replaces labels and truncated characters by characters. @param {string} text */
+  function expand(text) {
+    const whole = replaceCharacters(text, (found, one) => (found[0] === truncated(one.emoji) ? one.emoji : found));
+    return whole.replace(/\[[^[\]]+\]/g, (found) => bySymbol.get(found)?.emoji ?? found);
   }
 
   /** @param {Emoji} one @param {number} [px] */
@@ -173,6 +229,18 @@
     if (size > 0) inner.style.fontSize = `${size}px`;
     outer.appendChild(inner);
     return outer;
+  }
+
+  /** @param {Emoji} one @returns {any} as in 2.2.6 and later, the outer span has the class and the name */
+  function toListNode(one) {
+    const node = toNode(one);
+    node?.setAttribute('name', symbolOf(one));
+    return node && Object.assign(node, { className: 'rong-emoji-content' });
+  }
+
+  /** Pages keep the lists before they call `init`. @param {any[]} list @param {any[]} items */
+  function refill(list, items) {
+    list.splice(0, list.length, ...items);
   }
 
   /** Selects emoji fonts first, because text fonts also contain some of the characters, such as ☺. */
@@ -203,23 +271,35 @@
     /** @type {Record<string, {zh: string, en: string, tag: string}>} */
     data: {},
 
+    /** `{emoji, count}` for each converted emoji, most frequent first (since 2.2.8) */
+    recentList: recent.list,
+
+    /** @param {string} event `recent-change` @param {(recentList: any[]) => void} listener */
+    on(event, listener) {
+      if (event === 'recent-change' && typeof listener === 'function') recent.onChange.push(listener);
+    },
+
     /**
      * Sets the options. Can be called again. If the page does not call it, the first conversion does.
      *
      * @param {any} [option] `dataSource`: a table that replaces the built-in one; `extension.dataSource`: additional emoji;
-     *   `lang`: 'zh' or 'en'; `size`: px. `url` and `bp` have no effect, because there are no images.
+     *   `lang`: 'zh' or 'en'; `size`: px; `labels`: '2.2.7' prefers the labels and the order of that version; `recentList`: of an
+     *   earlier page. `url` and `bp` have no effect, because there are no images.
      */
     init(option) {
       if (!ready) addStyle();
       ready = true;
       language = option?.lang === 'en' ? 'en' : 'zh';
       size = Number(option?.size) || 0;
-      setTable([...(option?.dataSource ? fromDataSource(option.dataSource) : builtIn()), ...fromDataSource(option?.extension?.dataSource)]);
-      this.list = table.map((one) => ({ unicode: one.unicode, symbol: symbolOf(one), emoji: one.emoji, node: toNode(one) }));
-      this.emojis = table.map(toNode).filter((one) => one !== null);
-      this.names = table.map(({ unicode, zh, en }) => ({ unicode, zh: `[${zh}]`, en: `[${en}]` }));
-      this.name = this.names;
-      this.data = Object.fromEntries(table.map(({ unicode, zh, en, emoji }) => [unicode, { zh: `[${zh}]`, en: `[${en}]`, tag: emoji }]));
+      const [preferred, others] = (option?.labels === '2.2.7' ? [LATER_TABLE, TABLE] : [TABLE, LATER_TABLE]).map(builtIn);
+      const own = option?.dataSource && fromDataSource(option.dataSource);
+      setTable([...(own || preferred), ...fromDataSource(option?.extension?.dataSource)], own ? [] : others);
+      for (const { emoji, count } of option?.recentList ?? []) addRecent(emoji, count || 1);
+      refill(RongIMEmoji.list, table.map((one) => ({ unicode: one.unicode, symbol: symbolOf(one), emoji: one.emoji, node: toListNode(one) })));
+      refill(RongIMEmoji.emojis, table.map(toNode).filter((one) => one !== null));
+      refill(RongIMEmoji.names, table.map(({ unicode, zh, en }) => ({ unicode, zh: `[${zh}]`, en: `[${en}]` })));
+      RongIMEmoji.name = RongIMEmoji.names;
+      RongIMEmoji.data = Object.fromEntries(table.map(({ unicode, zh, en, emoji }) => [unicode, { zh: `[${zh}]`, en: `[${en}]`, tag: emoji }]));
     },
 
     /** All browsers can display emoji characters. */
@@ -228,30 +308,26 @@
     },
 
     /**
-     * `[微笑]` → 😃, for labels in both languages. Other text in brackets does not change.
+     * `[微笑]` → 😃, for the labels of both languages and all versions. Other text in brackets does not change.
      *
      * @param {string} text
      * @param {Replace} [replace]
      */
     symbolToEmoji(text, replace) {
       ensureInit();
-      return String(text).replace(/\[[^[\]]+\]/g, (found) => {
-        const one = bySymbol.get(found);
-        if (!one) return found;
-        return typeof replace === 'function' ? String(replace(found, one)) : one.emoji;
-      });
+      return convert(expand(text), (found, one) => (typeof replace === 'function' ? String(replace(found, one)) : found));
     },
 
     /**
      * 😃 → `[微笑]`, in the language of `init`. Also converts truncated characters.
      *
      * @param {string} text
-     * @param {RegExp | null} [pattern]
+     * @param {RegExp | null} [_truncated] has no effect: truncated characters are always recognised
      * @param {Replace} [replace]
      */
-    emojiToSymbol(text, pattern, replace) {
+    emojiToSymbol(text, _truncated, replace) {
       ensureInit();
-      return replaceCharacters(text, pattern, (found, one) => (typeof replace === 'function' ? String(replace(found, one)) : symbolOf(one)));
+      return convert(text, (_, one) => (typeof replace === 'function' ? String(replace(symbolOf(one), one)) : symbolOf(one)));
     },
 
     /**
@@ -259,12 +335,12 @@
      *
      * @param {string} text
      * @param {number} [px]
-     * @param {RegExp | null} [pattern]
+     * @param {RegExp | null} [_truncated] has no effect: truncated characters are always recognised
      * @param {Replace} [replace] returns HTML, which is not escaped
      */
-    emojiToHTML(text, px, pattern, replace) {
+    emojiToHTML(text, px, _truncated, replace) {
       ensureInit();
-      return replaceCharacters(text, pattern, (found, one) => (typeof replace === 'function' ? String(replace(found, one)) : toHtml(one, px)));
+      return convert(text, (found, one) => (typeof replace === 'function' ? String(replace(found, one)) : toHtml(one, px)));
     },
 
     /**
@@ -272,13 +348,22 @@
      *
      * @param {string} text
      * @param {number} [px]
-     * @param {RegExp | null} [pattern]
+     * @param {RegExp | null} [_truncated] has no effect: truncated characters are always recognised
      * @param {Replace} [replace]
      */
-    symbolToHTML(text, px, pattern, replace) {
-      return this.emojiToHTML(this.symbolToEmoji(text), px, pattern, replace);
+    symbolToHTML(text, px, _truncated, replace) {
+      ensureInit();
+      return RongIMEmoji.emojiToHTML(expand(text), px, null, replace);
     },
   };
 
   root.RongIMLib = Object.assign(root.RongIMLib ?? {}, { RongIMEmoji });
+
+  // RequireJS throws if a script that it has not loaded calls `define`. In a bundle, its optimizer has given the call a name.
+  const script = /** @type {any} */ (typeof document === 'undefined' ? null : document.currentScript);
+  const besideRequireJs = typeof root.requirejs === 'function' && /rong[^/]*$/i.test(script?.src ?? '') && !script.hasAttribute('data-requiremodule');
+  // @ts-ignore: the loader declares `module`
+  if (typeof module === 'object' && module && module.exports) module.exports = RongIMEmoji;
+  // @ts-ignore: the loader declares `define`
+  else if (typeof define === 'function' && (define.amd || define.cmd) && !besideRequireJs) define(function () { return RongIMEmoji; });
 })();

@@ -99,6 +99,42 @@ describe('RongIMEmoji', () => {
     assert.equal(page.run('emoji.list[3].node.tagName'), 'SPAN');
   });
 
+  test('accepts the labels of 2.2.7, and prefers them with the option `labels`', () => {
+    const { toEmoji, toSymbol } = load();
+    assert.equal(toEmoji('[笑嘻嘻][赞][握手][Thumbs Up][微笑]'), '😀👍🤝👍😃');
+    assert.equal(toSymbol('😀🤝'), '[狞笑][握手]');
+    const later = load({ labels: '2.2.7' });
+    assert.equal(later.toEmoji('[微笑][狞笑]'), '😊😀');
+    const list = plain(later.page.run('emoji.list.map(function (one) { return [one.symbol, one.emoji]; })'));
+    assert.equal(list.length, 129);
+    for (const [symbol, emoji] of list) assert.deepEqual([later.toEmoji(symbol), later.toSymbol(emoji)], [emoji, symbol]);
+    const different = list.filter(([symbol, emoji]) => toEmoji(symbol) !== emoji).map(([symbol]) => symbol).join('');
+    assert.equal(different, '[微笑][脸红][满意][伤心][哭泣][生气][愤怒]', 'these have another meaning in 2.0.6');
+  });
+
+  test('callbacks receive the converted text, and a pattern excludes no emoji', () => {
+    const { toEmoji, toSymbol, toHtml } = load();
+    assert.equal(toEmoji('[赞] 😂', (emoji) => `<i>${emoji}</i>`), '<i>👍</i> <i>😂</i>');
+    assert.equal(toSymbol('😂', null, (symbol) => `<i>${symbol}</i>`), '<i>[欢乐]</i>');
+    assert.match(toHtml('😂', 20, /[\uf000-\uf700]/g), /^<span/);
+    assert.equal(toEmoji('\uf602'), '😂');
+  });
+
+  test('lists and functions can be taken from the object before init', () => {
+    const page = new FakePage().load('RongEmoji.js');
+    page.run('var { list, init, symbolToHTML } = RongIMLib.RongIMEmoji; init();');
+    assert.equal(page.run("list[0].node.getAttribute('name')"), '[狞笑]');
+    assert.match(page.run("symbolToHTML('[赞]')"), />👍</);
+  });
+
+  test('counts the converted emoji, as in 2.2.8', () => {
+    const { page, toEmoji } = load({ recentList: [{ emoji: '😂', count: 1 }] });
+    page.run("var changes = []; emoji.on('recent-change', function (list) { changes.push(JSON.stringify(list)); });");
+    toEmoji('no emoji');
+    toEmoji('[赞][赞]');
+    assert.deepEqual(plain(page.window.changes), ['[{"emoji":"👍","count":2},{"emoji":"😂","count":1}]']);
+  });
+
   test('works without init, and before or after RongIMLib', () => {
     const first = new FakePage().load('RongEmoji.js').load('RongIMLib.js');
     const second = new FakePage().load('RongIMLib.js').load('RongEmoji.js');
