@@ -1,10 +1,12 @@
 //! Embeds the files of the chat page (`web/`) and the browser SDK (`sdk/js/`) into the binary.
 //!
-//! Writes `assets.rs`, a list of URL paths and file contents, to `OUT_DIR`. Joins the modules of RongIMLib into one
-//! script, because pages use its globals as soon as the script has loaded.
+//! Writes `assets.rs`, a list of URL paths and file contents, to `OUT_DIR`. Joins the modules of RongIMLib and the SDK
+//! into one script, because pages use it as soon as it has loaded, and copy it to their own sites.
+
+#[path = "sdk/js/tools/join.rs"]
+mod join;
 
 use std::{
-    collections::HashSet,
     env,
     fmt::Write as _,
     fs,
@@ -13,9 +15,9 @@ use std::{
 
 /// Extensions of the embedded files.
 const EXTENSIONS: &[&str] = &["html", "css", "js", "svg", "png", "ico", "json", "webmanifest"];
-/// Files and directories that browsers do not need.
+/// Files and directories that browsers do not need, and the script that npm generates.
 const EXCLUDED: &[&str] =
-    &["test", "node_modules", "package.json", "package-lock.json", "tsconfig.json", "rongimlib"];
+    &["test", "node_modules", "package.json", "package-lock.json", "tsconfig.json", "tools", "RongIMLib.js"];
 
 fn main() {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
@@ -37,33 +39,21 @@ fn main() {
         }
     }
     let script = out.join("RongIMLib.js");
-    let modules = join(&root.join("sdk/js/rongimlib/index.js"), &mut HashSet::new());
-    // In a block, two modules that declare the same name are a syntax error.
-    fs::write(&script, format!("(function () {{\n'use strict';\n{{\n{modules}}}\n}})();\n"))
-        .expect("OUT_DIR is writable");
+    let code = rong_im_lib(&root.join("sdk/js"))
+        .unwrap_or_else(|error| panic!("cannot create RongIMLib.js: sdk/js/{error}"));
+    fs::write(&script, code).expect("OUT_DIR is writable");
     writeln!(table, "    (\"/sdk/RongIMLib.js\", include_bytes!({script:?})),\n]")
         .expect("writing to a string cannot fail");
     fs::write(out.join("assets.rs"), table).expect("OUT_DIR is writable");
 }
 
-/// Returns the code of a JavaScript module with each import replaced by the imported module, once.
-fn join(module: &Path, joined: &mut HashSet<PathBuf>) -> String {
-    let module = module.canonicalize().unwrap_or_else(|error| panic!("{}: {error}", module.display()));
-    if !joined.insert(module.clone()) {
-        return String::new();
-    }
-    let code = fs::read_to_string(&module).expect("modules are UTF-8");
-    let mut script = String::new();
-    for line in code.lines() {
-        if line.starts_with("import ") {
-            let path = line.split('\'').nth(1).expect("an import is one line with a path in single quotes");
-            script += &join(&module.with_file_name(path), joined);
-        } else {
-            script += line.strip_prefix("export ").unwrap_or(line);
-            script.push('\n');
-        }
-    }
-    script
+/// The text of `RongIMLib.js`.
+fn rong_im_lib(sdk: &Path) -> Result<String, String> {
+    let read = |name: &str| match fs::read_to_string(sdk.join(name)) {
+        Ok(code) => Ok(code.replace("\r\n", "\n")),
+        Err(error) => Err(format!("{name}: {error}")),
+    };
+    Ok(read("tools/wrapper.js")?.replacen("// MODULES\n", &join::join("rongimlib/index.js", &read)?, 1))
 }
 
 /// Adds all files to embed in `directory` and its subdirectories.

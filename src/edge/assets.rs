@@ -68,3 +68,30 @@ pub async fn serve(uri: Uri, headers: HeaderMap) -> Response {
     }
     response
 }
+
+#[cfg(test)]
+#[path = "../../sdk/js/tools/join.rs"]
+mod join;
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    /// The tests of `join.js` run the expected scripts.
+    #[test]
+    fn modules_are_joined_or_refused_with_file_and_line() {
+        let cases: Vec<Value> =
+            serde_json::from_str(include_str!("../../sdk/js/test/rongimlib-join-cases.json")).unwrap();
+        let text = |lines: &Value| -> String {
+            lines.as_array().unwrap().iter().flat_map(|line| [line.as_str().unwrap(), "\n"]).collect()
+        };
+        for case in cases {
+            let expected = match case["error"].as_str() {
+                Some(error) => Err(error.to_owned()),
+                None => Ok(text(&case["script"])),
+            };
+            let joined = super::join::join("main.js", &|name| Ok(text(&case["modules"][name])));
+            assert_eq!(joined, expected, "{}", case["name"]);
+        }
+    }
+}

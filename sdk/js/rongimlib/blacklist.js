@@ -1,5 +1,6 @@
 /** The blacklist of the user. */
 
+import { toId } from './arguments.js';
 import { call } from './callbacks.js';
 import { connection } from './connection.js';
 
@@ -11,12 +12,12 @@ const NOT_IN_BLACKLIST = 101;
 export const blacklistMethods = {
   /** @param {string} userId @param {Callbacks} [callbacks] */
   addToBlacklist(userId, callbacks) {
-    connection.run(callbacks, (engine) => engine.block(userId));
+    connection.run(callbacks, (engine) => engine.block(toId(userId)));
   },
 
   /** @param {string} userId @param {Callbacks} [callbacks] */
   removeFromBlacklist(userId, callbacks) {
-    connection.run(callbacks, (engine) => engine.unblock(userId));
+    connection.run(callbacks, (engine) => engine.unblock(toId(userId)));
   },
 
   /** @param {Callbacks} callbacks `onSuccess(ids)` */
@@ -32,6 +33,6 @@ export const blacklistMethods = {
         else call(callbacks, 'onError', NOT_IN_BLACKLIST);
       },
       onError: (/** @type {number} */ code) => call(callbacks, 'onError', code),
-    }, (engine) => engine.isBlocked(userId));
+    }, (engine) => engine.isBlocked(toId(userId)));
   },
 };

@@ -26,8 +26,12 @@ export function isCallbacks(value) {
   return typeof value?.onSuccess === 'function' || typeof value?.onError === 'function';
 }
 
-/** The listeners of the page. `watchers` contains those of `statusWatch` and `messageWatch`. @type {{onChanged: any, onReceived: any, watchers: any[]}} */
-export const listeners = { onChanged: null, onReceived: null, watchers: [] };
+/**
+ * The listeners of the page. `watchers` contains those of `statusWatch` and `messageWatch`.
+ *
+ * @type {{onChanged: any, onReceived: any, onConversationStatus: any, onTyping: any, watchers: any[]}}
+ */
+export const listeners = { onChanged: null, onReceived: null, onConversationStatus: null, onTyping: null, watchers: [] };
 
 /** @param {'onChanged' | 'onReceived'} name @param {...any} values */
 export function notify(name, ...values) {

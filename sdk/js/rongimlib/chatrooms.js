@@ -1,5 +1,6 @@
 /** Chatrooms and their attributes. */
 
+import { toCount, toId, toText, toTime } from './arguments.js';
 import { call } from './callbacks.js';
 import { connection } from './connection.js';
 import { ConversationType, enumerations } from './enumerations.js';
@@ -9,8 +10,11 @@ import { joining, received } from './receiving.js';
 
 /** @typedef {import('./callbacks.js').Callbacks} Callbacks */
 
-/** Maximum number of messages that `joinChatRoom` returns. */
-const MAX_ROOM_MESSAGES = 50;
+/** Messages that the server returns when a room is joined. Further ones come from the history. */
+const JOIN_PAGE = 50;
+
+/** Members that the server lists. `userTotalNums` counts all. */
+const MAX_LISTED_MEMBERS = 500;
 
 /** Error codes that differ for attributes. */
 const ENTRY_CODES = {
@@ -25,7 +29,7 @@ const roomTimes = connection.userMap();
 export const chatroomMethods = {
   /** @param {string} chatRoomId @param {number} count number of earlier messages, which the message listener receives after `onSuccess` @param {Callbacks} [callbacks] */
   joinChatRoom(chatRoomId, count, callbacks) {
-    const target = String(chatRoomId ?? '');
+    const target = toId(chatRoomId);
     if (target === '') {
       queueMicrotask(() => call(callbacks, 'onError', ErrorCode.CHATROOM_ID_ISNULL));
       return;
@@ -46,26 +50,27 @@ export const chatroomMethods = {
         call(callbacks, 'onError', code);
         finish([]);
       },
-    }, async (engine) => [(await engine.joinRoom(target, { count: Math.min(MAX_ROOM_MESSAGES, Math.max(0, Number(count) || 0)) })).messages], ConversationType.CHATROOM);
+    }, async (engine) => [await join(engine, target, toCount(count))], ConversationType.CHATROOM);
   },
 
   /** @param {string} chatRoomId @param {Callbacks} [callbacks] */
   quitChatRoom(chatRoomId, callbacks) {
-    connection.run(callbacks, (engine) => engine.leaveRoom(String(chatRoomId)), ConversationType.CHATROOM);
+    connection.run(callbacks, (engine) => engine.leaveRoom(toId(chatRoomId)), ConversationType.CHATROOM);
   },
 
   /** @param {string} chatRoomId @param {number} count of members @param {number} order a GetChatRoomType @param {Callbacks} callbacks `onSuccess({userTotalNums, userInfos: [{id, time}]})` */
   getChatRoomInfo(chatRoomId, count, order, callbacks) {
     const { NONE, REVERSE } = enumerations.GetChatRoomType;
     connection.run(callbacks, async (engine) => {
-      const { total, members } = await engine.roomInfo(String(chatRoomId), { limit: order === NONE ? 0 : count, newest: order === REVERSE });
+      const limit = Number(order ?? NaN) === NONE ? 0 : Math.min(MAX_LISTED_MEMBERS, toCount(count ?? 20));
+      const { total, members } = await engine.roomInfo(toId(chatRoomId), { limit, newest: Number(order) === REVERSE });
       return { userTotalNums: total, userInfos: members.map((/** @type {any} */ { user, at }) => ({ id: user, time: at })) };
     }, ConversationType.CHATROOM);
   },
 
   /** Sets where the next page of `getChatRoomHistoryMessages` begins. @param {string} chatRoomId @param {number} timestamp ms; 0: the newest messages */
   setChatroomHisMessageTimestamp(chatRoomId, timestamp) {
-    roomTimes.set(String(chatRoomId), timestamp);
+    roomTimes.set(toId(chatRoomId), timestamp);
   },
 
   /**
@@ -76,11 +81,11 @@ export const chatroomMethods = {
    * @param {number} [timestamp] default: continue after the last page, and begin with the newest messages after joining
    */
   getChatRoomHistoryMessages(chatRoomId, count, order, callbacks, timestamp) {
-    const target = String(chatRoomId);
+    const target = toId(chatRoomId);
     connection.run(callbacks, async (engine) => {
-      const from = timestamp ?? roomTimes.get(target) ?? 0;
+      const from = toTime(timestamp) ?? roomTimes.get(target) ?? 0;
       const [messages, more] = await loadHistory(engine, ConversationType.CHATROOM, target, from, count, undefined, order);
-      const edge = messages.at(order === 1 ? -1 : 0);
+      const edge = messages.at(Number(order) === 1 ? -1 : 0);
       if (edge) roomTimes.set(target, edge.sentTime);
       return [messages, more];
     }, ConversationType.CHATROOM);
@@ -110,8 +115,8 @@ export const chatroomMethods = {
   getChatroomEntry(chatRoomId, key, callbacks) {
     connection.run(callbacks, async (engine) => {
       const entries = await roomEntries(engine, chatRoomId);
-      if (!entries.has(key)) throw { code: 'not_found' };
-      return entries.get(key);
+      if (!entries.has(toId(key))) throw { code: 'not_found' };
+      return entries.get(toId(key));
     }, ConversationType.CHATROOM, ENTRY_CODES);
   },
 
@@ -121,13 +126,26 @@ export const chatroomMethods = {
   },
 };
 
+/** @param {any} engine @param {string} target @param {number} count @returns {Promise<any[]>} the newest messages, oldest first */
+async function join(engine, target, count) {
+  let { messages } = await engine.joinRoom(target, { count: Math.min(JOIN_PAGE, count) });
+  for (let more = count > JOIN_PAGE && messages.length > 0; more && messages.length < count;) {
+    const page = await engine.history(ConversationType.CHATROOM, target, { before: messages[0].id, limit: Math.min(JOIN_PAGE, count - messages.length) });
+    messages = [...page.messages, ...messages];
+    more = page.more;
+  }
+  return messages;
+}
+
 /** @param {string} chatRoomId @param {any} entry @param {Callbacks} callbacks @param {number} type a ChatroomEntityOpt @param {boolean} force */
-function changeEntry(chatRoomId, { key, value, isAutoDelete, isSendNotification, notificationExtra: extra }, callbacks, type, force) {
-  const target = String(chatRoomId);
+function changeEntry(chatRoomId, entry, callbacks, type, force) {
+  const { isAutoDelete, isSendNotification, notificationExtra: extra } = entry ?? {};
+  const [key, value] = [toId(entry?.key), toText(entry?.value)];
+  const target = toId(chatRoomId);
   const kind = ConversationType.CHATROOM;
   connection.run(callbacks, async (engine) => {
     if (type === enumerations.ChatroomEntityOpt.DELETE) await engine.removeRoomAttribute(target, key, { force });
-    else await engine.setRoomAttribute(target, key, value, { force, autoDelete: isAutoDelete === true });
+    else await engine.setRoomAttribute(target, key, value, { force, autoDelete: Boolean(isAutoDelete) });
     // The entry has changed, even if the server discards the notification.
     if (isSendNotification) engine.send({ kind, target, type: 'RC:chrmKVNotiMsg', content: { key, value, type, extra } }).catch(() => {});
   }, kind, ENTRY_CODES);
@@ -135,6 +153,6 @@ function changeEntry(chatRoomId, { key, value, isAutoDelete, isSendNotification,
 
 /** @param {any} engine @param {string} chatRoomId @returns {Promise<Map<string, string>>} key → value */
 async function roomEntries(engine, chatRoomId) {
-  const { attributes } = await engine.roomInfo(String(chatRoomId), { limit: 0 });
+  const { attributes } = await engine.roomInfo(toId(chatRoomId), { limit: 0 });
   return new Map(attributes.map((/** @type {any} */ { key, value }) => [key, value]));
 }

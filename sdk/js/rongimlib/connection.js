@@ -1,19 +1,24 @@
 /** The connection of the page: selects the node, reports the connection status, and runs operations of the engine. */
 
-import { loadEngine } from '../load-engine.js';
-import { call, notify } from './callbacks.js';
+import { Hongyan } from '../hongyan.js';
+import { memoryStorage } from '../storage.js';
+import { homeUrl, nodeUrls, originInstead } from './addresses.js';
+import { call, listeners, notify } from './callbacks.js';
 import { ConnectionState, ConnectionStatus } from './enumerations.js';
 import { ErrorCode, errorNumber } from './error-codes.js';
+import { RESPONSE_TIMEOUT, paced, withTimeout } from './requests.js';
 
 /** @typedef {import('./callbacks.js').Callbacks} Callbacks */
 /** @typedef {import('./error-codes.js').Codes} Codes */
 
-/** Timeout of a call, as in 2.x, ms. `onError` then receives TIMEOUT. */
-const RESPONSE_TIMEOUT = 30_000;
+/** `connect` waits at most this long for `prepare`, ms. */
+const PREPARE_TIMEOUT = 2000;
 
 /** Before the n-th new round through a list of nodes, the client waits a random time of up to `RETRY_DELAY` · 2ⁿ⁻¹, ms. */
 const RETRY_DELAY = 500;
 const MAX_RETRY_DELAY = 20_000;
+
+const NAVI_HINT = "no node responds. Unless the script is loaded from a node, name one: RongIMClient.init(appKey, null, { navi: 'https://im.example.com' })";
 
 /** Codes of the engine after which `onTokenIncorrect` is called. */
 const TOKEN_CODES = new Set(['bad_token', 'token_expired']);
@@ -24,10 +29,13 @@ class Connection {
   /** The page has received all messages that it had missed. */
   live = false;
 
-  /** Event of the engine → handler. Other modules add theirs. @type {Record<string, (detail: any) => void>} */
-  handlers = {
-    state: (detail) => this.#stateChanged(detail),
-    live: () => (this.live = true),
+  /** Loads what the page can read as soon as `connect` has succeeded. @type {() => Promise<void>} */
+  prepare = async () => {};
+
+  /** Event → handlers. @type {Record<string, ((detail: any) => void)[]>} */
+  #handlers = {
+    state: [(detail) => this.#stateChanged(detail)],
+    live: [() => (this.live = true)],
   };
 
   /** @type {any} */
@@ -44,28 +52,48 @@ class Connection {
   /** @type {Promise<any> | null} resolves when the session of `#opening` has begun for the first time */
   #begun = null;
   #token = '';
-  /** @type {Callbacks} of the last `connect`. `onTokenIncorrect` is also called later in the session */
+  /** @type {Callbacks} the last ones with `onTokenIncorrect`, which is also called later in the session */
   #callbacks = null;
   /** @type {Callbacks[]} of all calls of `connect` that wait for `onSuccess` */
   #waiting = [];
   #everConnected = false;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #connectTimer;
-  /** @type {Map<any, any>[]} */
-  #userMaps = [];
+  /** @type {object | null} identifies the running call of `prepare` */
+  #preparing = null;
+  /** The user to whom the data of other modules belongs. */
+  #owner = '';
+  /** @type {Set<Promise<any>>} running calls of `change` */
+  #changes = new Set();
 
-  /** @param {any} options of `RongIMClient.init` */
+  /** Pages call `init` again without options, and the original keeps the first ones. @param {any} options of `RongIMClient.init` */
   configure(options) {
-    this.#options = options;
-    this.#nodes = nodeUrls(options.navi);
+    this.#options = { ...this.#options, ...options };
+    const nodes = nodeUrls(options);
+    if (nodes.length === 0) return;
+    this.#nodes = nodes;
     this.#node = 0;
-    void loadEngine(options.engine).catch(() => {}); // `connect` reports the error
   }
 
-  /** Creates a map that is cleared when another user connects. @returns {Map<any, any>} */
+  /** @param {string} name of an event of the engine, or `prepared`: `connect` has succeeded @param {(detail: any) => any} handler */
+  on(name, handler) {
+    (this.#handlers[name] ??= []).push(handler);
+  }
+
+  /** @param {string} name @param {any} [detail] */
+  #emit(name, detail) {
+    for (const handle of this.#handlers[name] ?? []) handle(detail);
+  }
+
+  /** @param {() => any} handler is called after `logout`, and when another user connects */
+  onUserChange(handler) {
+    this.on('user', handler);
+  }
+
+  /** Creates a map that is cleared when the user changes. @returns {Map<any, any>} */
   userMap() {
     const map = new Map();
-    this.#userMaps.push(map);
+    this.onUserChange(() => map.clear());
     return map;
   }
 
@@ -75,54 +103,72 @@ class Connection {
       queueMicrotask(() => call(callbacks, 'onTokenIncorrect'));
       return;
     }
-    if (this.#opening && token !== this.#token) this.disconnect();
-    this.#callbacks = callbacks;
+    if (token !== this.#token) {
+      this.#token = token; // first, because listeners call `reconnect` when they are disconnected
+      if (this.#opening) this.disconnect();
+      this.userId = '';
+      this.#callbacks = null;
+    }
+    if (callbacks?.onTokenIncorrect) this.#callbacks = callbacks;
     this.#waiting.push(callbacks);
     if (this.#opening) {
-      if (this.status === ConnectionStatus.CONNECTED) queueMicrotask(() => this.#connected());
+      if (this.status === ConnectionStatus.CONNECTED) queueMicrotask(() => this.status === ConnectionStatus.CONNECTED && this.#connected());
       return; // connecting: the engine retries until it succeeds
     }
-    this.#token = token;
     this.#everConnected = false;
     this.#failures = 0;
     clearTimeout(this.#connectTimer);
-    this.#connectTimer = setTimeout(() => call(this.#callbacks, 'onError', ErrorCode.TIMEOUT), RESPONSE_TIMEOUT);
+    this.#connectTimer = setTimeout(() => {
+      for (const waiting of [...this.#waiting]) call(waiting, 'onError', ErrorCode.TIMEOUT);
+    }, RESPONSE_TIMEOUT);
     this.#open();
   }
 
   /** Connects to the current node. @param {number} [delay] ms */
   #open(delay = 0) {
-    const waiting = delay > 0 ? new Promise((resolve) => void setTimeout(resolve, delay)) : null;
-    const opening = Promise.all([loadEngine(this.#options.engine), waiting]).then(([module]) => {
+    const waiting = delay > 0 ? new Promise((resolve) => void setTimeout(resolve, delay)) : Promise.resolve();
+    const opening = waiting.then(() => {
       if (this.#opening !== opening) throw { code: 'closed' };
-      const engine = this.#prepare(module.Hongyan);
+      const engine = this.#currentEngine();
       this.#begun = engine.connect(this.#token);
       this.#begun?.catch(() => {}); // `state` events report the error
       return engine;
     });
     this.#opening = opening;
-    this.#setStatus(ConnectionStatus.CONNECTING);
+    this.live = false;
+    // Later, so that a listener which the page sets after `connect` receives it.
+    if (listeners.onChanged) this.#setStatus(ConnectionStatus.CONNECTING);
+    else {
+      this.status = ConnectionStatus.CONNECTING;
+      queueMicrotask(() => this.#opening === opening && notify('onChanged', ConnectionStatus.CONNECTING));
+    }
     opening.catch((error) => {
       if (this.#opening !== opening || error?.code === 'closed') return;
       this.#opening = null;
+      console.warn(`RongIMLib: ${NAVI_HINT} (${error?.message})`);
       this.#fail(ConnectionStatus.NETWORK_UNAVAILABLE, ErrorCode.RC_NET_UNAVAILABLE);
     });
   }
 
-  /** Creates the engine for the current node and options, unless it exists. @param {any} Hongyan @returns {any} */
-  #prepare(Hongyan) {
+  /** The options of an engine for the current node. */
+  #engineOptions() {
     const { isPolling, connectionType } = this.#options;
-    const polling = /** @type {any} */ (globalThis).WEB_XHR_POLLING === true || isPolling === true || connectionType === 'comet';
-    const url = this.#nodes[this.#node];
-    const key = `${url} ${polling}`;
+    const polling = Boolean(/** @type {any} */ (globalThis).WEB_XHR_POLLING || isPolling) || connectionType === 'comet';
+    return { url: this.#nodes[this.#node] ?? homeUrl, transports: polling ? ['poll'] : ['ws', 'poll'], sendTimeout: RESPONSE_TIMEOUT };
+  }
+
+  /** Creates the engine for the current node and options, unless it exists. @returns {any} */
+  #currentEngine() {
+    const options = this.#engineOptions();
+    const key = JSON.stringify(options);
     if (this.#engine && key === this.#engineKey) return this.#engine;
     this.#engine?.disconnect();
-    const engine = new Hongyan({ url, transports: polling ? ['poll'] : ['ws', 'poll'], sendTimeout: RESPONSE_TIMEOUT });
+    const engine = new Hongyan(options);
     this.#engine = engine;
     this.#engineKey = key;
-    for (const [name, handle] of Object.entries(this.handlers)) {
+    for (const name of Object.keys(this.#handlers)) {
       engine.addEventListener(name, (/** @type {any} */ event) => {
-        if (this.#engine === engine) handle(event.detail);
+        if (this.#engine === engine) this.#emit(name, event.detail);
       });
     }
     return engine;
@@ -130,20 +176,53 @@ class Connection {
 
   /** @param {{state: string, error?: any}} detail */
   #stateChanged({ state, error }) {
-    if (state === 'connecting') this.#setStatus(ConnectionStatus.CONNECTING);
+    this.#prepared();
+    if (state === 'connecting' && this.#opening) this.#setStatus(ConnectionStatus.CONNECTING);
     if (state === 'connected') {
       this.live = false;
-      this.#everConnected = true;
       this.#setUser(this.#engine.user);
       clearTimeout(this.#connectTimer);
-      this.#setStatus(ConnectionStatus.CONNECTED);
-      this.#connected();
+      if (this.#everConnected) return this.#connected();
+      this.#everConnected = true;
+      void this.#prepare();
     }
-    if (state === 'waiting') {
+    if (state === 'waiting' && this.#opening) {
       if (!this.#everConnected && this.#nodes.length > 1) return this.#nextNode();
+      if (!this.#everConnected && this.#failures++ === 0) void this.#checkAddress();
       this.#setStatus(ConnectionStatus.NETWORK_UNAVAILABLE);
     }
     if (state === 'closed' && error) this.#ended(error);
+  }
+
+  /** The session has begun, but the page has not been told. Messages wait meanwhile. */
+  get isPreparing() {
+    return this.#preparing !== null;
+  }
+
+  async #prepare() {
+    const preparing = (this.#preparing = {});
+    // The engine does not repeat the waiting messages for the next page.
+    globalThis.addEventListener?.('pagehide', this.#prepared);
+    await withTimeout(this.prepare(), PREPARE_TIMEOUT).catch(() => {}); // calls then ask the server
+    if (this.#preparing === preparing) this.#prepared();
+  }
+
+  #prepared = () => {
+    if (!this.#preparing) return;
+    this.#preparing = null;
+    globalThis.removeEventListener?.('pagehide', this.#prepared);
+    if (this.#opening) this.#connected();
+    this.#emit('prepared');
+  };
+
+  /** The only node has not responded. */
+  async #checkAddress() {
+    if (this.#nodes.length === 0) console.warn(`RongIMLib: ${NAVI_HINT}`);
+    const opening = this.#opening;
+    const origin = await originInstead(this.#nodes[0] ?? homeUrl);
+    if (!origin || this.#opening !== opening || this.#everConnected) return;
+    this.#nodes = [origin];
+    this.#open();
   }
 
   /** Connects to the next node of the list, because the current one has not responded. Waits after each round through the list. */
@@ -157,11 +236,13 @@ class Connection {
 
   /** @param {string} userId */
   #setUser(userId) {
-    if (this.userId !== '' && this.userId !== userId) for (const map of this.#userMaps) map.clear();
-    this.userId = userId;
+    if (this.#owner !== '' && this.#owner !== userId) this.#emit('user');
+    this.userId = this.#owner = userId;
   }
 
   #connected() {
+    this.#setStatus(ConnectionStatus.CONNECTED);
+    if (this.status !== ConnectionStatus.CONNECTED) return; // a listener has disconnected
     for (const callbacks of this.#waiting.splice(0)) call(callbacks, 'onSuccess', this.userId);
   }
 
@@ -170,11 +251,11 @@ class Connection {
     this.#opening = null;
     if (TOKEN_CODES.has(error.code)) {
       // If the first attempt fails, listeners are not called: pages that reconnect on DISCONNECTED would never stop.
+      const notified = new Set([...this.#waiting.splice(0), this.#callbacks]);
+      clearTimeout(this.#connectTimer);
       if (this.#everConnected) this.#setStatus(ConnectionStatus.DISCONNECTED);
       else this.status = ConnectionStatus.DISCONNECTED;
-      clearTimeout(this.#connectTimer);
-      this.#waiting = [];
-      call(this.#callbacks, 'onTokenIncorrect');
+      for (const callbacks of notified) call(callbacks, 'onTokenIncorrect');
       return;
     }
     if (error.code === 'banned') return this.#fail(ConnectionStatus.BLOCKED, ConnectionState.BLOCK);
@@ -186,8 +267,9 @@ class Connection {
   /** @param {number} status @param {number} code for `onError` of all waiting calls */
   #fail(status, code) {
     clearTimeout(this.#connectTimer);
+    const waiting = this.#waiting.splice(0); // first, because a listener can connect again
     this.#setStatus(status);
-    for (const callbacks of this.#waiting.splice(0)) call(callbacks, 'onError', code);
+    for (const callbacks of waiting) call(callbacks, 'onError', code);
   }
 
   /** @param {number} status */
@@ -202,11 +284,14 @@ class Connection {
     this.connect(this.#token, callbacks);
   }
 
-  disconnect() {
+  /** @param {{forgetUser?: boolean}} [options] */
+  disconnect({ forgetUser = false } = {}) {
     this.#opening = null;
     this.#waiting = [];
     clearTimeout(this.#connectTimer);
+    this.#prepared();
     this.#engine?.disconnect();
+    if (forgetUser) this.#setUser('');
     this.#setStatus(ConnectionStatus.DISCONNECTED);
   }
 
@@ -230,6 +315,16 @@ class Connection {
     return this.#opening ?? Promise.reject({ code: 'closed' });
   }
 
+  /** Before the session has begun, the user maps can be those of the previous user. @returns {Promise<any>} the engine, for requests */
+  session() {
+    const opening = this.engine();
+    const isCurrent = () => this.#opening === opening;
+    return withTimeout(opening.then(async (engine) => {
+      await this.#begun;
+      return paced(engine, isCurrent);
+    }));
+  }
+
   /**
    * Runs an operation of the engine and calls `onSuccess` or `onError`.
    *
@@ -239,40 +334,54 @@ class Connection {
    * @param {Codes} [codes] error codes that differ for this operation
    */
   run(callbacks, operation, kind, codes) {
-    // Before the session has begun, the user is not known, and the user maps can be those of the previous one.
-    const result = this.engine().then((engine) => this.#begun?.then(() => operation(engine)));
-    withTimeout(result).then(
-      (value) => call(callbacks, 'onSuccess', ...(Array.isArray(value) ? value : [value])),
-      (error) => call(callbacks, 'onError', errorNumber(error, kind, codes)),
-    );
+    return report(this.session().then(operation), callbacks, kind, codes);
+  }
+
+  /**
+   * Like `run`, for a change of conversations. The original makes these in memory, so pages read the result without waiting.
+   *
+   * @param {Callbacks} callbacks
+   * @param {(engine: any) => Promise<any>} operation
+   * @param {number} [kind]
+   */
+  change(callbacks, operation, kind) {
+    const result = this.run(callbacks, operation, kind);
+    /** @type {Promise<any>} */
+    const done = result.catch(() => {}).then(() => this.#changes.delete(done));
+    this.#changes.add(done);
+    return result;
+  }
+
+  /** Waits for the earlier calls of `change`. */
+  changesDone() {
+    return Promise.all(this.#changes);
+  }
+
+  /**
+   * Like `run`. If the page is not connected, the operation gets a short session of its own.
+   *
+   * @param {string} token
+   * @param {Callbacks} callbacks
+   * @param {(engine: any) => Promise<any>} operation
+   */
+  runAs(token, callbacks, operation) {
+    if (this.#opening) return this.run(callbacks, operation);
+    const visit = async () => {
+      const engine = new Hongyan({ ...this.#engineOptions(), node: 'home', storage: memoryStorage(), window: 1, reconnect: false });
+      return withTimeout(engine.connect(token).then(() => operation(engine))).finally(() => engine.disconnect());
+    };
+    return report(visit(), callbacks);
   }
 }
 
 /** There is one connection per page. */
 export const connection = new Connection();
 
-/**
- * @template T
- * @param {Promise<T>} promise
- * @returns {Promise<T>} rejects with `timeout` after `RESPONSE_TIMEOUT`
- */
-function withTimeout(promise) {
-  return new Promise((resolve, reject) => {
-    const timer = setTimeout(() => reject({ code: 'timeout' }), RESPONSE_TIMEOUT);
-    promise.then(resolve, reject).finally(() => clearTimeout(timer));
-  });
-}
-
-/**
- * Converts the addresses in the options of `init` to origins.
- *
- * @param {any} navi an address or a list of addresses, with or without a scheme
- * @returns {string[]} empty: the engine uses the host that has served it
- */
-function nodeUrls(navi) {
-  const scheme = typeof location !== 'undefined' && location.protocol === 'https:' ? 'https:' : 'http:';
-  return [navi].flat().filter((one) => typeof one === 'string' && one !== '').map((one) => {
-    if (/^https?:\/\//.test(one)) return new URL(one).origin;
-    return new URL(`${scheme}//${one.replace(/^\/\//, '')}`).origin;
-  });
+/** Calls `onSuccess` or `onError`. @param {Promise<any>} result @param {Callbacks} callbacks @param {number} [kind] @param {Codes} [codes] */
+function report(result, callbacks, kind, codes) {
+  result.then(
+    (value) => call(callbacks, 'onSuccess', ...(Array.isArray(value) ? value : [value])),
+    (error) => call(callbacks, 'onError', errorNumber(error, kind, codes)),
+  );
+  return result;
 }

@@ -1,31 +1,22 @@
-/** The conversation list, unread counts, settings and drafts of conversations. */
+/** The conversation list, and the settings and drafts of conversations. */
 
+import { toAddress, toText, typeFilter } from './arguments.js';
 import { call, isCallbacks } from './callbacks.js';
 import { connection } from './connection.js';
-import { ConversationType, ReceivedStatus, enumerations, isGroup } from './enumerations.js';
+import { listChanged } from './conversation-events.js';
+import { created, forgetNames, listConversations, notificationStatus, toConversations, updated } from './conversation-list.js';
+import { enumerations } from './enumerations.js';
 import { getLocal, localKey, setLocal } from './local-values.js';
-import { findMessage, sentTimeOf, toMessage } from './messages.js';
 import { Conversation } from './objects.js';
+import { markAllAsRead, markAsRead } from './unread.js';
 
 /** @typedef {import('./callbacks.js').Callbacks} Callbacks */
-
-/** Conversations per request. */
-const CONVERSATION_PAGE = 200;
-
-/** Length of the conversation list if the page does not set `count`. */
-const MAX_CONVERSATIONS = 1000;
-
-/** Maximum number of users whose names are loaded for a conversation list: the limit of the server. */
-const MAX_USERS = 100;
-
-/** Results of `createConversation`. @type {Map<string, Conversation>} */
-const created = connection.userMap();
 
 export const conversationMethods = {
   /**
    * @param {Callbacks} callbacks `onSuccess(conversations)`: pinned conversations first, then the newest
-   * @param {number[] | null} [types] null: all
-   * @param {number} [count]
+   * @param {number[] | null} [types] default: all
+   * @param {number} [count] default: all
    */
   getConversationList(callbacks, types, count) {
     connection.run(callbacks, async (engine) => [await listConversations(engine, types, count)]);
@@ -33,38 +24,40 @@ export const conversationMethods = {
 
   /** @param {Callbacks} callbacks @param {number[] | null} [types] @param {number} [count] */
   getRemoteConversationList(callbacks, types, count) {
-    this.getConversationList(callbacks, types, count);
+    conversationMethods.getConversationList(callbacks, types, count);
   },
 
   /** @param {number} conversationType @param {string} targetId @param {Callbacks} callbacks `onSuccess(conversation)`; null: there is none */
   getConversation(conversationType, targetId, callbacks) {
-    const kind = Number(conversationType);
+    const { kind, target, key } = toAddress(conversationType, targetId);
     connection.run(callbacks, async (engine) => {
-      const one = await engine.conversation(kind, targetId);
-      if (!one) return created.get(`${kind}/${targetId}`) ?? null;
+      await connection.changesDone();
+      const one = await engine.conversation(kind, target);
+      if (!one) return created.get(key) ?? null;
       return (await toConversations(engine, [one]))[0];
     }, kind);
   },
 
-  /** @param {number} conversationType @param {string} targetId @param {Callbacks} [callbacks] */
-  removeConversation(conversationType, targetId, callbacks) {
-    const kind = Number(conversationType);
-    connection.run(callbacks, async (engine) => {
-      await engine.removeConversation(kind, targetId);
-      created.delete(`${kind}/${targetId}`);
-      return true;
-    }, kind);
+  /** Sorts the list in place: pinned conversations first, then the newest. @param {Conversation[]} list */
+  sortConversationList(list) {
+    return list.sort((a, b) => Number(Boolean(b?.isTop)) - Number(Boolean(a?.isTop)) || (b?.sentTime ?? 0) - (a?.sentTime ?? 0));
   },
 
-  /** @param {number[] | null} types @param {Callbacks} [callbacks] */
-  clearConversations(types, callbacks) {
-    connection.run(callbacks, async (engine) => {
-      for (const { conversationType, targetId } of await listConversations(engine, types)) {
-        await engine.removeConversation(Number(conversationType), targetId);
-        created.delete(`${conversationType}/${targetId}`);
-      }
-      return true;
+  /** @param {number} conversationType @param {string} targetId @param {Callbacks} [callbacks] */
+  removeConversation(conversationType, targetId, callbacks) {
+    const address = toAddress(conversationType, targetId);
+    markAsRead(address, callbacks, async (engine) => {
+      await engine.removeConversation(address.kind, address.target);
+      for (const local of [created, updated]) local.delete(address.key);
     });
+  },
+
+  /** @param {...any} values the callbacks and the ConversationTypes, singly or as a list, in any order. Without types: all */
+  clearConversations(...values) {
+    const isType = (/** @type {any} */ value) => typeof value === 'number' || typeof value === 'string';
+    const fits = typeFilter(values.flat().filter(isType));
+    for (const local of [created, updated]) for (const key of local.keys()) if (fits(parseInt(key, 10))) local.delete(key);
+    markAllAsRead(fits, values.find(isCallbacks), (engine, { kind, target }) => engine.removeConversation(kind, target));
   },
 
   /**
@@ -72,12 +65,42 @@ export const conversationMethods = {
    *
    * @param {number} conversationType
    * @param {string} targetId
-   * @param {string} conversationTitle
+   * @param {string} [conversationTitle]
    */
-  createConversation(conversationType, targetId, conversationTitle) {
-    const conversation = new Conversation({ conversationType, targetId, conversationTitle });
-    created.set(`${conversationType}/${targetId}`, conversation);
+  createConversation(conversationType, targetId, conversationTitle = '') {
+    const { kind, target, key } = toAddress(conversationType, targetId);
+    const conversation = new Conversation({ conversationType: kind, targetId: target, conversationTitle });
+    created.set(key, conversation);
     return conversation;
+  },
+
+  /** Like `createConversation`, with an object of the page. @param {any} conversation @param {Callbacks} [callbacks] */
+  addConversation(conversation, callbacks) {
+    const { kind, target, key } = toAddress(conversation.conversationType, conversation.targetId);
+    created.set(key, new Conversation({ ...conversation, conversationType: kind, targetId: target }));
+    listChanged();
+    call(callbacks, 'onSuccess', true);
+  },
+
+  /**
+   * Changes the title and the sender's name and portrait in this page, and `latestMessage` and `sentStatus` until the next message.
+   *
+   * @param {any} conversation
+   */
+  updateConversation(conversation) {
+    const { key } = toAddress(conversation.conversationType, conversation.targetId);
+    const pick = (/** @type {string[]} */ ...names) => Object.fromEntries(names.filter((name) => conversation[name]).map((name) => [name, conversation[name]]));
+    const names = pick('conversationTitle', 'senderUserName', 'senderPortraitUri');
+    const latest = { time: conversation.latestMessage?.sentTime || connection.serverTime(), fields: pick('latestMessage', 'sentStatus') };
+    updated.set(key, { ...updated.get(key), ...names, latest });
+    Object.assign(created.get(key) ?? {}, names, latest.fields);
+    return conversation;
+  },
+
+  /** Discards what the page has created or updated, and the names. */
+  clearCache() {
+    for (const local of [created, updated]) local.clear();
+    forgetNames();
   },
 
   /**
@@ -85,12 +108,12 @@ export const conversationMethods = {
    *
    * @param {number} conversationType
    * @param {string} targetId
-   * @param {any} isTop false: unpin. In 2.0.6, this parameter contains the callbacks
+   * @param {any} isTop false or 0: unpin. In 2.0.6, this parameter contains the callbacks
    * @param {Callbacks} [callbacks]
    */
   setConversationToTop(conversationType, targetId, isTop, callbacks) {
     const given = isCallbacks(isTop) ? isTop : callbacks;
-    setConversation(conversationType, targetId, { pinned: isTop !== false }, true, given);
+    setConversation(conversationType, targetId, { pinned: Boolean(isTop ?? true) }, true, given);
   },
 
   /**
@@ -99,15 +122,19 @@ export const conversationMethods = {
    * @param {{isTop?: boolean, notificationStatus?: number}} status `notificationStatus`: a NotificationStatus
    * @param {Callbacks} [callbacks]
    */
-  setConversationStatus(conversationType, targetId, { isTop, notificationStatus: status }, callbacks) {
-    const dnd = status === undefined ? undefined : Number(status) === enumerations.NotificationStatus.OPEN;
-    setConversation(conversationType, targetId, { pinned: isTop, dnd }, undefined, callbacks);
+  setConversationStatus(conversationType, targetId, status, callbacks) {
+    const { isTop = null, notificationStatus: notify = null } = status ?? {};
+    const dnd = notify === null ? undefined : Number(notify) === enumerations.NotificationStatus.OPEN;
+    setConversation(conversationType, targetId, { pinned: isTop === null ? undefined : Boolean(isTop), dnd }, undefined, callbacks);
   },
 
   /** @param {number} conversationType @param {string} targetId @param {Callbacks} callbacks `onSuccess(status)`: a ConversationNotificationStatus */
   getConversationNotificationStatus(conversationType, targetId, callbacks) {
-    const kind = Number(conversationType);
-    connection.run(callbacks, async (engine) => notificationStatus(await engine.conversation(kind, targetId)), kind);
+    const { kind, target } = toAddress(conversationType, targetId);
+    connection.run(callbacks, async (engine) => {
+      await connection.changesDone();
+      return notificationStatus(await engine.conversation(kind, target));
+    }, kind);
   },
 
   /** @param {number} conversationType @param {string} targetId @param {number} status a ConversationNotificationStatus @param {Callbacks} [callbacks] */
@@ -116,33 +143,9 @@ export const conversationMethods = {
     setConversation(conversationType, targetId, { dnd }, status, callbacks);
   },
 
-  /** @param {number} conversationType @param {string} targetId @param {Callbacks} callbacks */
-  getUnreadCount(conversationType, targetId, callbacks) {
-    const kind = Number(conversationType);
-    connection.run(callbacks, async (engine) => (await engine.conversation(kind, targetId))?.unread ?? 0, kind);
-  },
-
-  /** @param {number} conversationType @param {string} targetId @param {Callbacks} [callbacks] */
-  clearUnreadCount(conversationType, targetId, callbacks) {
-    const kind = Number(conversationType);
-    connection.run(callbacks, async (engine) => {
-      await engine.read(kind, targetId);
-      return true;
-    }, kind);
-  },
-
-  /** @param {Callbacks} callbacks @param {number[] | null} [types] */
-  getTotalUnreadCount(callbacks, types) {
-    connection.run(callbacks, async (engine) => {
-      if (!types || types.length === 0) return engine.unread();
-      const list = await listConversations(engine, types);
-      return list.reduce((sum, one) => sum + one.unreadMessageCount, 0);
-    });
-  },
-
   /** @param {number} conversationType @param {string} targetId @param {string} value @param {Callbacks} [callbacks] */
   saveTextMessageDraft(conversationType, targetId, value, callbacks) {
-    setLocal(localKey('draft', conversationType, targetId), String(value));
+    setLocal(localKey('draft', conversationType, targetId), toText(value) || null);
     call(callbacks, 'onSuccess', true);
     return true;
   },
@@ -156,110 +159,25 @@ export const conversationMethods = {
 
   /** @param {number} conversationType @param {string} targetId @param {Callbacks} [callbacks] */
   clearTextMessageDraft(conversationType, targetId, callbacks) {
-    setLocal(localKey('draft', conversationType, targetId), null);
-    call(callbacks, 'onSuccess', true);
-    return true;
+    return conversationMethods.saveTextMessageDraft(conversationType, targetId, '', callbacks);
   },
 };
 
-/** @param {any} engine @param {number[] | null} [types] @param {number} [count] */
-async function listConversations(engine, types, count) {
-  const wanted = count && count > 0 ? count : MAX_CONVERSATIONS;
-  const fits = (/** @type {number} */ kind) => !types || types.length === 0 || types.includes(kind);
-  /** @type {any[]} */
-  const found = [];
-  /** @type {string | undefined} */
-  let before;
-  do {
-    /** @type {{conversations: any[], more: boolean}} */
-    const page = await engine.conversations({ limit: CONVERSATION_PAGE, before });
-    found.push(...page.conversations.filter((one) => fits(one.kind)));
-    before = page.more ? page.conversations.filter((one) => one.last).at(-1)?.last.id : undefined;
-  } while (before !== undefined && found.length < wanted);
-  const list = await toConversations(engine, found.slice(0, wanted));
-  const known = new Set(list.map((one) => `${one.conversationType}/${one.targetId}`));
-  for (const [key, one] of created) if (!known.has(key) && fits(one.conversationType)) list.push(one);
-  return [...list.filter((one) => one.isTop), ...list.filter((one) => !one.isTop)];
-}
-
-/**
- * Loads the names for titles and senders.
- *
- * @param {any} engine
- * @param {any[]} conversations
- * @returns {Promise<{users: Map<string, any>, groups: Map<string, string>}>} users by id, names of groups by conversation
- */
-async function loadNames(engine, conversations) {
-  const ids = new Set();
-  for (const { kind, target, last } of conversations) {
-    if (kind === ConversationType.PRIVATE || kind === ConversationType.SYSTEM) ids.add(target);
-    if (last) ids.add(last.from);
-  }
-  const hasGroups = conversations.some(({ kind }) => isGroup(kind));
-  // The list is useful without names, too.
-  const [users, groups] = await Promise.all([
-    ids.size > 0 ? engine.users([...ids].slice(0, MAX_USERS)).catch(() => new Map()) : new Map(),
-    hasGroups ? engine.groups().catch(() => []) : [],
-  ]);
-  return { users, groups: new Map(groups.map((/** @type {any} */ { kind, target, name }) => [`${kind}/${target}`, name])) };
-}
-
-/** @param {any} engine @param {any[]} conversations @returns {Promise<Conversation[]>} */
-async function toConversations(engine, conversations) {
-  const [names, mentions] = await Promise.all([
-    loadNames(engine, conversations),
-    Promise.all(conversations.map((one) => (one.mention ? findMention(engine, one) : null))),
-  ]);
-  return conversations.map((one, i) => toConversation(one, names, mentions[i]));
-}
-
-/** @param {any} one conversation of the engine @param {{users: Map<string, any>, groups: Map<string, string>}} names @param {any} mentionedMsg */
-function toConversation(one, { users, groups }, mentionedMsg) {
-  const latestMessage = one.last ? toMessage(one.last) : null;
-  const key = `${one.kind}/${one.target}`;
-  const sender = users.get(one.last?.from);
-  const name = isGroup(one.kind) ? groups.get(key) : users.get(one.target)?.name;
-  return new Conversation({
-    conversationType: one.kind,
-    targetId: one.target,
-    conversationTitle: created.get(key)?.conversationTitle || name || '',
-    latestMessage,
-    latestMessageId: latestMessage?.messageId ?? '',
-    objectName: latestMessage?.objectName ?? '',
-    unreadMessageCount: one.unread,
-    sentTime: latestMessage?.sentTime ?? 0,
-    receivedTime: latestMessage?.receivedTime ?? 0,
-    sentStatus: latestMessage?.sentStatus ?? 0,
-    receivedStatus: one.unread > 0 ? ReceivedStatus.UNREAD : ReceivedStatus.READ,
-    senderUserId: one.last?.from ?? '',
-    senderUserName: sender?.name ?? '',
-    senderPortraitUri: sender?.portrait ?? '',
-    isTop: one.pinned === true,
-    draft: getLocal(localKey('draft', one.kind, one.target)) ?? '',
-    notificationStatus: notificationStatus(one),
-    mentionedMsg,
-  });
-}
+Object.assign(Conversation.prototype, {
+  /** As in the original, this adds the conversation to the list of the page, and does not pin it. */
+  setTop() {
+    conversationMethods.addConversation(this);
+  },
+});
+Object.defineProperty(Conversation.prototype, 'setTop', { enumerable: false });
 
 /** @param {number} conversationType @param {string} targetId @param {{dnd?: boolean, pinned?: boolean}} settings @param {any} result for `onSuccess` @param {Callbacks} callbacks */
 function setConversation(conversationType, targetId, settings, result, callbacks) {
-  const kind = Number(conversationType);
-  connection.run(callbacks, async (engine) => {
-    await engine.setConversation(kind, targetId, settings);
-    const local = created.get(`${kind}/${targetId}`);
+  const { kind, target, key } = toAddress(conversationType, targetId);
+  connection.change(callbacks, async (engine) => {
+    await engine.setConversation(kind, target, settings);
+    const local = created.get(key);
     if (local && settings.pinned !== undefined) local.isTop = settings.pinned;
     return result;
   }, kind);
-}
-
-/** @param {any} conversation of the engine; null: there is none @returns {number} a ConversationNotificationStatus */
-function notificationStatus(conversation) {
-  const { DO_NOT_DISTURB, NOTIFY } = enumerations.ConversationNotificationStatus;
-  return conversation?.dnd ? DO_NOT_DISTURB : NOTIFY;
-}
-
-/** @param {any} engine @param {any} conversation of the engine, with `mention` @returns {Promise<any>} the `mentionedMsg` of a Conversation */
-async function findMention(engine, { kind, target, last, mention }) {
-  const m = last?.id === mention ? last : await findMessage(engine, kind, target, mention).catch(() => undefined);
-  return { uid: mention, time: sentTimeOf({ id: mention }), mentionedInfo: m?.content.mentionedInfo };
 }

@@ -35,6 +35,7 @@ export const enumerations = {
   }),
   SentStatus: enumeration({ SENDING: 10, FAILED: 20, SENT: 30, RECEIVED: 40, READ: 50, DESTROYED: 60 }),
   ReceivedStatus: enumeration({ UNREAD: 0, READ: 1, LISTENED: 2, DOWNLOADED: 4, RETRIEVED: 8 }),
+  ReadStatus: enumeration({ UNREAD: 0, READ: 1, LISTENED: 2, DOWNLOADED: 4, RETRIEVED: 8 }),
   MessageDirection: enumeration({ SEND: 1, RECEIVE: 2 }),
   ConnectionChannel: enumeration({ XHR_POLLING: 0, WEBSOCKET: 1, HTTP: 0, HTTPS: 1 }),
   MentionedType: enumeration({ ALL: 1, PART: 2 }),
@@ -50,6 +51,17 @@ export const enumerations = {
   CustomerType: enumeration({ ONLY_ROBOT: 1, ONLY_HUMAN: 2, ROBOT_FIRST: 3, HUMAN_FIRST: 4 }),
   SearchType: enumeration({ EXACT: 0, FUZZY: 1 }),
   VoIPMediaType: enumeration({ MEDIA_AUDIO: 1, MEDIA_VEDIO: 2, MEDIA_VIDEO: 2 }),
+  RTCAPIType: enumeration({ ROOM: 1, PERSON: 2 }),
+  RealTimeLocationStatus: enumeration({
+    RC_REAL_TIME_LOCATION_STATUS_IDLE: 0, RC_REAL_TIME_LOCATION_STATUS_INCOMING: 1, RC_REAL_TIME_LOCATION_STATUS_OUTGOING: 2,
+    RC_REAL_TIME_LOCATION_STATUS_CONNECTED: 3,
+  }),
+  RealTimeLocationErrorCode: enumeration({
+    RC_REAL_TIME_LOCATION_NOT_INIT: -1, RC_REAL_TIME_LOCATION_SUCCESS: 0, RC_REAL_TIME_LOCATION_GPS_DISABLED: 1,
+    RC_REAL_TIME_LOCATION_CONVERSATION_NOT_SUPPORT: 2, RC_REAL_TIME_LOCATION_IS_ON_GOING: 3, RC_REAL_TIME_LOCATION_EXCEED_MAX_PARTICIPANT: 4,
+    RC_REAL_TIME_LOCATION_JOIN_FAILURE: 5, RC_REAL_TIME_LOCATION_START_FAILURE: 6, RC_REAL_TIME_LOCATION_NETWORK_UNAVAILABLE: 7,
+  }),
+  ChatroomEntityLimit: { KEY: 128, VALUE: 4096 },
 };
 
 export const { ConversationType, ConnectionStatus, ConnectionState, SentStatus, ReceivedStatus, MessageDirection } = enumerations;

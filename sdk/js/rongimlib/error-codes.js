@@ -81,6 +81,8 @@ const TYPE_CODES = {
 };
 
 /**
+ * Pages receive only the number, so this also writes the cause to the console.
+ *
  * @param {any} error from the engine
  * @param {number} [kind] conversation kind
  * @param {Codes} [codes] of the operation
@@ -88,5 +90,7 @@ const TYPE_CODES = {
  */
 export function errorNumber(error, kind = 0, codes = {}) {
   const code = error?.code;
-  return codes[code] ?? TYPE_CODES[kind]?.[code] ?? CODES.get(code) ?? ErrorCode.UNKNOWN;
+  const number = codes[code] ?? TYPE_CODES[kind]?.[code] ?? CODES.get(code) ?? ErrorCode.UNKNOWN;
+  if (error?.message && code !== 'closed') console.warn(`RongIMLib: error ${number}: ${error.message}`);
+  return number;
 }

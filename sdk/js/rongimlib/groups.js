@@ -1,5 +1,6 @@
 /** Discussions and groups. */
 
+import { toId, toIds, toText } from './arguments.js';
 import { connection } from './connection.js';
 import { ConversationType, enumerations } from './enumerations.js';
 import { ErrorCode } from './error-codes.js';
@@ -10,38 +11,43 @@ import { Discussion } from './objects.js';
 /** Members per request. */
 const MEMBER_PAGE = 1000;
 
+/** Characters in the name of a discussion that the page has not named. */
+const MAX_DEFAULT_NAME = 60;
+
 export const discussionMethods = {
   /** @param {string} name @param {string[]} userIds @param {Callbacks} callbacks `onSuccess(discussionId)` */
   createDiscussion(name, userIds, callbacks) {
-    const operation = async (/** @type {any} */ engine) => (await engine.createGroup(name, [...userIds])).target;
+    const users = toIds(userIds);
+    const title = toText(name)?.trim() ? toText(name) : [...users.join(', ')].slice(0, MAX_DEFAULT_NAME).join('');
+    const operation = async (/** @type {any} */ engine) => (await engine.createGroup(title, users)).target;
     connection.run(callbacks, operation, ConversationType.DISCUSSION, { not_allowed: ErrorCode.CREATE_DISCUSSION });
   },
 
   /** @param {string} discussionId @param {string[]} userIds @param {Callbacks} [callbacks] */
   addMemberToDiscussion(discussionId, userIds, callbacks) {
-    const operation = (/** @type {any} */ engine) => engine.addMembers(ConversationType.DISCUSSION, discussionId, [...userIds]);
+    const operation = (/** @type {any} */ engine) => engine.addMembers(ConversationType.DISCUSSION, toId(discussionId), toIds(userIds));
     connection.run(callbacks, operation, ConversationType.DISCUSSION, { not_allowed: ErrorCode.INVITE_DICUSSION });
   },
 
   /** @param {string} discussionId @param {string} userId @param {Callbacks} [callbacks] */
   removeMemberFromDiscussion(discussionId, userId, callbacks) {
-    connection.run(callbacks, (engine) => engine.removeMembers(ConversationType.DISCUSSION, discussionId, [userId]), ConversationType.DISCUSSION);
+    connection.run(callbacks, (engine) => engine.removeMembers(ConversationType.DISCUSSION, toId(discussionId), toIds(userId)), ConversationType.DISCUSSION);
   },
 
   /** @param {string} discussionId @param {Callbacks} [callbacks] */
   quitDiscussion(discussionId, callbacks) {
-    connection.run(callbacks, (engine) => engine.leaveGroup(ConversationType.DISCUSSION, discussionId), ConversationType.DISCUSSION);
+    connection.run(callbacks, (engine) => engine.leaveGroup(ConversationType.DISCUSSION, toId(discussionId)), ConversationType.DISCUSSION);
   },
 
   /** @param {string} discussionId @param {string} name @param {Callbacks} [callbacks] */
   setDiscussionName(discussionId, name, callbacks) {
-    connection.run(callbacks, (engine) => engine.setGroup(ConversationType.DISCUSSION, discussionId, { name }), ConversationType.DISCUSSION);
+    connection.run(callbacks, (engine) => engine.setGroup(ConversationType.DISCUSSION, toId(discussionId), { name: toText(name) }), ConversationType.DISCUSSION);
   },
 
   /** @param {string} discussionId @param {number} status a DiscussionInviteStatus @param {Callbacks} [callbacks] */
   setDiscussionInviteStatus(discussionId, status, callbacks) {
     const open = Number(status) === enumerations.DiscussionInviteStatus.OPENED;
-    connection.run(callbacks, (engine) => engine.setGroup(ConversationType.DISCUSSION, discussionId, { open }), ConversationType.DISCUSSION);
+    connection.run(callbacks, (engine) => engine.setGroup(ConversationType.DISCUSSION, toId(discussionId), { open }), ConversationType.DISCUSSION);
   },
 
   /** @param {string} discussionId @param {Callbacks} callbacks `onSuccess(discussion)` */
@@ -51,11 +57,11 @@ export const discussionMethods = {
       const members = [];
       let page;
       do {
-        page = await engine.members(ConversationType.DISCUSSION, discussionId, { after: members.at(-1), limit: MEMBER_PAGE });
+        page = await engine.members(ConversationType.DISCUSSION, toId(discussionId), { after: members.at(-1), limit: MEMBER_PAGE });
         members.push(...page.users);
       } while (page.more);
       const { OPENED, CLOSED } = enumerations.DiscussionInviteStatus;
-      return new Discussion(page.admin, discussionId, members, page.name, page.open ? OPENED : CLOSED);
+      return new Discussion(page.admin, toId(discussionId), members, page.name, page.open ? OPENED : CLOSED);
     }, ConversationType.DISCUSSION);
   },
 };
@@ -65,7 +71,7 @@ export const groupMethods = {
   /** @param {string} groupId @param {string} groupName @param {Callbacks} [callbacks] */
   joinGroup(groupId, groupName, callbacks) {
     connection.run(callbacks, async (engine) => {
-      if (!(await groupIds(engine)).has(groupId)) await engine.addMembers(ConversationType.GROUP, groupId, [engine.user], { name: groupName });
+      if (!(await groupIds(engine)).has(toId(groupId))) await join(engine, toId(groupId), groupName);
       return true;
     }, ConversationType.GROUP);
   },
@@ -73,7 +79,7 @@ export const groupMethods = {
   /** @param {string} groupId @param {Callbacks} [callbacks] */
   quitGroup(groupId, callbacks) {
     connection.run(callbacks, async (engine) => {
-      if ((await groupIds(engine)).has(groupId)) await engine.leaveGroup(ConversationType.GROUP, groupId);
+      if ((await groupIds(engine)).has(toId(groupId))) await leave(engine, toId(groupId));
       return true;
     }, ConversationType.GROUP);
   },
@@ -82,12 +88,28 @@ export const groupMethods = {
   syncGroup(groups, callbacks) {
     connection.run(callbacks, async (engine) => {
       const ids = await groupIds(engine);
-      for (const [id, name] of new Map(groups.map((group) => [group.id, group.name]))) if (!ids.delete(id)) await engine.addMembers(ConversationType.GROUP, id, [engine.user], { name });
-      for (const id of ids) await engine.leaveGroup(ConversationType.GROUP, id);
+      for (const [id, name] of new Map(groups.map((group) => [toId(group.id), group.name]))) if (!ids.delete(id)) await join(engine, id, name);
+      for (const id of ids) await leave(engine, id);
       return true;
     }, ConversationType.GROUP, { not_allowed: ErrorCode.GROUP_SYNC_ERROR });
   },
 };
+
+/** @param {any} engine @param {string} id @param {any} name for a group that does not exist yet */
+function join(engine, id, name) {
+  return engine.addMembers(ConversationType.GROUP, id, [engine.user], { name: toText(name) || undefined }).catch(nameSetting);
+}
+
+/** @param {any} engine @param {string} id */
+function leave(engine, id) {
+  return engine.leaveGroup(ConversationType.GROUP, id).catch(nameSetting);
+}
+
+/** Throws the error, with the setting that causes it. @param {any} error */
+function nameSetting(error) {
+  if (error?.code !== 'not_allowed' || error.message.includes('groups.client_join')) throw error;
+  throw { code: error.code, message: `${error.message}. Pages can join and leave groups if the server's setting groups.client_join is true` };
+}
 
 /** @param {any} engine @returns {Promise<Set<string>>} the groups of the user */
 async function groupIds(engine) {

@@ -1,6 +1,7 @@
 /** The message history. */
 
 import { smallestUlid, ulidTime } from '../ulid.js';
+import { toAddress, toCount, toTime } from './arguments.js';
 import { connection } from './connection.js';
 import { toMessage } from './messages.js';
 import { readers } from './receipts.js';
@@ -11,7 +12,7 @@ import { readers } from './receipts.js';
 /** Messages per request. */
 const HISTORY_PAGE = 100;
 
-/** Conversation → oldest message of the last page of its history. @type {Map<string, {id: string, time: number}>} */
+/** Conversation and direction → the message at which the last page of its history has ended. @type {Map<string, {id: string, time: number}>} */
 const pages = connection.userMap();
 
 /**
@@ -25,17 +26,18 @@ const pages = connection.userMap();
  * @returns {Promise<[Message[], boolean]>}
  */
 export async function loadHistory(engine, kind, target, timestamp, count, objectName, order) {
-  const forwards = order === 1;
-  const key = `${kind}/${target}`;
+  const forwards = Number(order) === 1;
+  const key = `${kind}/${target}/${forwards}`;
   const lastPage = pages.get(key);
-  // `timestamp` is the time of the oldest message that the page has. Other messages can have the same
+  const time = toTime(timestamp);
+  // `time` is that of the last message that the page has. Other messages can have the same
   // time, so the id of this message is used if it is known.
   /** @type {string | undefined} */
   let edge;
-  if (forwards) edge = smallestUlid(timestamp ? timestamp + 1 : 0);
-  else if (lastPage && (timestamp === null || timestamp === undefined || timestamp === lastPage.time)) edge = lastPage.id;
-  else if (timestamp) edge = smallestUlid(timestamp);
-  const wanted = Math.max(1, Math.floor(count) || 20);
+  if (lastPage && (time === null || time === lastPage.time)) edge = lastPage.id;
+  else if (forwards) edge = smallestUlid(time ? time + 1 : 0);
+  else if (time) edge = smallestUlid(time);
+  const wanted = toCount(count) || 20;
   /** @type {any[]} */
   let found = [];
   let more = true;
@@ -49,10 +51,10 @@ export async function loadHistory(engine, kind, target, timestamp, count, object
   }
   if (found.length > wanted) {
     found = forwards ? found.slice(0, wanted) : found.slice(-wanted);
-    edge = found[0].id;
+    edge = found.at(forwards ? -1 : 0).id;
     more = true;
   }
-  if (!forwards && edge !== undefined) pages.set(key, { id: edge, time: ulidTime(edge) });
+  if (edge !== undefined) pages.set(key, { id: edge, time: ulidTime(edge) });
   const messages = found.map((m) => {
     const message = toMessage(m);
     const users = readers.get(m.id);
@@ -73,8 +75,8 @@ export const historyMethods = {
    * @param {number} [order] 1: messages after `timestamp` instead of before
    */
   getHistoryMessages(conversationType, targetId, timestamp, count, callbacks, objectName, order) {
-    const operation = (/** @type {any} */ engine) => loadHistory(engine, Number(conversationType), targetId, timestamp, count, objectName, order);
-    connection.run(callbacks, operation, Number(conversationType));
+    const { kind, target } = toAddress(conversationType, targetId);
+    connection.run(callbacks, (engine) => loadHistory(engine, kind, target, timestamp, count, objectName, order), kind);
   },
 
   /**
@@ -83,14 +85,9 @@ export const historyMethods = {
    * @param {number | null | undefined} timestamp
    * @param {number} count
    * @param {Callbacks} callbacks
-   * @param {any} [config] `{order}`
+   * @param {any} [config] `{order, objectname}`
    */
   getRemoteHistoryMessages(conversationType, targetId, timestamp, count, callbacks, config) {
-    this.getHistoryMessages(conversationType, targetId, timestamp, count, callbacks, undefined, config?.order);
-  },
-
-  /** @param {string} _token @param {Callbacks} callbacks */
-  hasRemoteUnreadMessages(_token, callbacks) {
-    connection.run(callbacks, async (engine) => (await engine.unread()) > 0);
+    historyMethods.getHistoryMessages(conversationType, targetId, timestamp, count, callbacks, config?.objectname, config?.order);
   },
 };

@@ -1,32 +1,30 @@
 /**
- * Implements the API of RongIMLib 2.x with hongyan.js: the globals `RongIMLib` and `RongIMClient`. To use it, change the
- * address of the script in the page:
- *
- *     <script src="https://im.example/sdk/RongIMLib.js"></script>
- *
- * The next script of such a page uses the globals immediately, but modules would be loaded too late. `build.rs`
- * therefore joins this module and its imports into a single classic script, `RongIMLib.js`. `init` loads hongyan.js,
- * here called the engine, with a dynamic import.
+ * Implements the API of RongIMLib 2.x with hongyan.js, here called the engine. The next script of a page uses the globals `RongIMLib`
+ * and `RongIMClient` at once, so `tools/` joins this module and its imports into a single classic script, `RongIMLib.js`.
  *
  * The builds of 2.x differ. This API supports pages for all of them: values and callbacks are those of
  * 2.0.6, classes and methods those of all builds up to 2.9.2, and arguments are checked only where all builds do
- * so. README.md lists the differences from the original.
+ * so. docs/rongimlib.md lists the differences from the original.
  */
 
 import { RongIMClient } from './client.js';
+import { connection } from './connection.js';
 import { enumerations } from './enumerations.js';
 import { ErrorCode } from './error-codes.js';
-import { MessageTag, UnknownMessage, messageClasses } from './message-classes.js';
-import { Conversation, Discussion, Group, MentionedInfo, Message, UserInfo } from './objects.js';
+import { MessageTag, ModelUtil, UnknownMessage, baseClasses, messageClasses } from './message-classes.js';
+import { Conversation, Discussion, Group, MentionedInfo, Message, UserInfo, records } from './objects.js';
+import { MessageIdHandler } from './sending.js';
 
 /** @type {any} */
 const root = globalThis;
 
 // RongEmoji.js may have created `RongIMLib` already.
-root.RongIMLib = Object.assign(root.RongIMLib ?? {}, enumerations, messageClasses, {
+const RongIMLib = Object.assign(root.RongIMLib ?? {}, enumerations, messageClasses, baseClasses, records, {
   ErrorCode,
   UnknownMessage,
   MessageTag,
+  MessageIdHandler,
+  ModelUtil,
   Message,
   Conversation,
   Discussion,
@@ -34,5 +32,10 @@ root.RongIMLib = Object.assign(root.RongIMLib ?? {}, enumerations, messageClasse
   UserInfo,
   MentionedInfo,
   RongIMClient,
+  // Internal in the original, but pages read the user's id from it.
+  Bridge: { _client: { get userId() { return connection.userId; } } },
 });
+root.RongIMLib = RongIMLib;
 root.RongIMClient = RongIMClient;
+
+export default RongIMLib;

@@ -11,6 +11,11 @@ export class MessageTag {
   getMessageTag() {
     return (this.isPersited ? 1 : 0) + (this.isCounted ? 2 : 0);
   }
+
+  /** As in the original, only 2 differs from 3. @param {any} status a result of `getMessageTag` */
+  static getTagByStatus(status) {
+    return new MessageTag(true, Number(status) !== 2);
+  }
 }
 
 const STORED_COUNTED = new MessageTag(true, true);
@@ -91,23 +96,47 @@ export function contentFields(source) {
   return fields;
 }
 
+/** Pages use this in the `encode` of their own message classes. */
+export const ModelUtil = { modelClone: contentFields, modleCreate: (/** @type {any} */ _fields, /** @type {string} */ name) => messageClass(name) };
+
 /**
+ * @param {any} content an object of a message class, which can be the page's own
+ * @returns {any} what is sent
+ */
+export function encodeContent(content) {
+  const text = typeof content.encode === 'function' ? content.encode() : undefined;
+  if (typeof text !== 'string') return contentFields(content);
+  try {
+    const fields = JSON.parse(text);
+    return typeof fields === 'object' && fields !== null ? fields : text;
+  } catch {
+    return text;
+  }
+}
+
+/**
+ * Creates a function and not a class, because pages that were compiled to ES5 call it from their subclasses.
+ *
  * @param {string} name class name
  * @returns {any} a class whose objects have the fields of the content and `messageName`
  */
 function messageClass(name) {
-  return class {
-    /** @param {any} [fields] */
-    constructor(fields) {
-      Object.assign(this, contentFields(fields), { messageName: name });
-    }
-
-    /** The content as JSON, without `messageName`. */
-    encode() {
-      return JSON.stringify(contentFields(this));
-    }
-  };
+  /** @this {any} @param {any} [fields] */
+  function Class(fields) {
+    Object.assign(this, contentFields(fields), { messageName: name });
+  }
+  /** The content as JSON, without `messageName`. @this {any} */
+  function encode() {
+    return JSON.stringify(contentFields(this));
+  }
+  Object.defineProperty(Class.prototype, 'encode', { value: encode, writable: true, configurable: true });
+  return Object.assign(Class, { messageName: name });
 }
+
+/** Classes without an object name. */
+export const baseClasses = Object.fromEntries(
+  ['MessageContent', 'NotificationMessage', 'StatusMessage', 'CustomerStatusMessage', 'IsTypingStatusMessage'].map((name) => [name, messageClass(name)]),
+);
 
 /** @type {Record<string, any>} class name → class */
 export const messageClasses = {};

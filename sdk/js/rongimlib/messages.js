@@ -44,7 +44,7 @@ export function toMessage(m, offLineMessage = false) {
   const objectName = recalled ? 'RC:RcCmd' : m.type;
   const sentTime = sentTimeOf(m);
   rememberCid(m);
-  const raw = recalled ? { conversationType: m.kind, targetId: m.target, messageUId: m.id, sentTime } : m.content;
+  const raw = recalled ? { conversationType: m.kind, targetId: m.target, messageUId: m.id, sentTime, ...recallMarks(m) } : m.content;
   const { messageType, content } = decodeContent(objectName, raw);
   return new Message({
     content,
@@ -68,17 +68,27 @@ export function toMessage(m, offLineMessage = false) {
 /**
  * Creates the RecallCommandMessage for a recalled message.
  *
- * @param {{kind: number, target: string, id: string, by: string, extra?: string}} recall
+ * @param {{kind: number, target: string, id: string, by: string, extra?: string, admin?: boolean, delete?: boolean}} recall
  * @param {boolean} [offLineMessage]
  */
-export function toRecallMessage({ kind, target, id, by, extra }, offLineMessage) {
-  const content = { conversationType: kind, targetId: target, messageUId: id, sentTime: sentTimeOf({ id }), extra };
+export function toRecallMessage({ kind, target, id, by, extra, ...marks }, offLineMessage) {
+  const content = { conversationType: kind, targetId: target, messageUId: id, sentTime: sentTimeOf({ id }), extra, ...recallMarks(marks) };
   const mine = by === connection.userId;
   return toMessage({ id: '', kind, target, from: by, mine, type: 'RC:RcCmd', time: connection.serverTime(), content }, offLineMessage);
 }
 
+/** The marks that the back end has given a recall. @param {{admin?: boolean, delete?: boolean}} recall */
+function recallMarks(recall) {
+  return { ...(recall.admin && { isAdmin: true }), ...(recall.delete && { isDelete: true }) };
+}
+
 /** @param {any} engine @param {number} kind @param {string} target @param {string} id @returns {Promise<any>} message of the engine; undefined: there is none */
 export async function findMessage(engine, kind, target, id) {
-  const { messages } = await engine.history(kind, target, { after: smallestUlid(ulidTime(id) || 0) });
-  return messages.find((/** @type {any} */ m) => m.id === id);
+  // Any number of messages can have the time of `id`.
+  for (let after = smallestUlid(ulidTime(id) || 0); ;) {
+    const { messages, more } = await engine.history(kind, target, { after });
+    const found = messages.find((/** @type {any} */ m) => m.id >= id);
+    if (found || !more || !ulidTime(id)) return found?.id === id ? found : undefined;
+    after = messages.at(-1).id;
+  }
 }

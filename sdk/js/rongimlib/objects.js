@@ -93,3 +93,26 @@ export class MentionedInfo {
     this.mentionedContent = mentionedContent;
   }
 }
+
+/** Class name → the fields that its constructor takes. This API does not use these classes, but pages create objects of them. */
+const RECORDS = {
+  ChannelInfo: ['Id', 'Key'],
+  CustomServiceConfig: ['isBlack', 'companyName', 'companyUrl'],
+  CustomServiceSession: ['uid', 'cid', 'pid', 'isQuited', 'type', 'adminHelloWord', 'adminOfflineWord'],
+  DeleteMessage: ['msgId', 'msgDataTime', 'direct'],
+  PublicServiceMenuItem: ['id', 'name', 'type', 'sunMenuItems', 'url'],
+  PublicServiceProfile: ['conversationType', 'introduction', 'menu', 'name', 'portraitUri', 'publicServiceId', 'hasFollowed', 'isGlobal'],
+  Room: ['id', 'user', 'mode', 'broadcastType', 'type'],
+  User: ['id', 'token'],
+  UserStatus: ['platform', 'online', 'status'],
+  // For the second argument of `init`.
+  ServerDataProvider: [],
+  WebSQLDataProvider: [],
+};
+
+export const records = Object.fromEntries(Object.entries(RECORDS).map(([name, fields]) => [name, class {
+  /** @param {...any} values */
+  constructor(...values) {
+    Object.assign(this, Object.fromEntries(fields.map((field, i) => [field, values[i]])));
+  }
+}]));

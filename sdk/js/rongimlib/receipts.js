@@ -6,6 +6,7 @@
  */
 
 import { ulidTime } from '../ulid.js';
+import { toId, toIds } from './arguments.js';
 import { call } from './callbacks.js';
 import { connection } from './connection.js';
 import { ConversationType } from './enumerations.js';
@@ -13,15 +14,16 @@ import { ErrorCode } from './error-codes.js';
 import { getLocal, localKey, setLocal } from './local-values.js';
 import { messageClasses } from './message-classes.js';
 import { sendingMethods } from './sending.js';
+import { unreadCounts } from './unread-counts.js';
 
 /** @typedef {import('./callbacks.js').Callbacks} Callbacks */
 /** @typedef {import('./objects.js').Message} Message */
 
-/** Number of unanswered requests that are stored per conversation. */
-const MAX_RECEIPT_REQUESTS = 200;
+/** Number of unanswered requests that are stored per conversation. One message can answer that many. */
+const MAX_RECEIPT_REQUESTS = 1000;
 
 /** Number of own messages whose readers are counted. */
-const MAX_COUNTED_MESSAGES = 1000;
+const MAX_COUNTED_MESSAGES = 10_000;
 
 /** Message id → users who have sent a read receipt for it, oldest first. @type {Map<string, Set<string>>} */
 export const readers = connection.userMap();
@@ -30,7 +32,9 @@ export const readers = connection.userMap();
 export function addReceiptRequest({ kind, target, from, content }) {
   if (!ulidTime(content.messageUId)) return;
   const key = localKey('receipts', kind, target);
-  setLocal(key, JSON.stringify([...receiptRequests(key), [from, content.messageUId]].slice(-MAX_RECEIPT_REQUESTS)));
+  const requests = [...receiptRequests(key), [from, content.messageUId]];
+  if (requests.length > MAX_RECEIPT_REQUESTS) console.warn(`RongIMLib: sendReceiptResponse answers only the last ${MAX_RECEIPT_REQUESTS} requests in ${target}`);
+  setLocal(key, JSON.stringify(requests.slice(-MAX_RECEIPT_REQUESTS)));
 }
 
 /** @param {any} m message of the engine @returns {Record<string, number>} message id → number of users who have read it */
@@ -43,7 +47,10 @@ export function countReaders({ from, content }) {
     readers.set(id, users.add(from));
     counts[id] = users.size;
   }
-  for (const id of [...readers.keys()].slice(0, -MAX_COUNTED_MESSAGES)) readers.delete(id);
+  for (const id of readers.keys()) {
+    if (readers.size <= MAX_COUNTED_MESSAGES) break;
+    readers.delete(id);
+  }
   return counts;
 }
 
@@ -71,14 +78,15 @@ export const receiptMethods = {
 
   /** Marks the group as read. @param {string[]} messageUIds messages that the user has read @param {string} groupId @param {Callbacks} [callbacks] */
   sendReadReceiptMessage(messageUIds, groupId, callbacks) {
-    const newest = [...messageUIds].sort().at(-1);
-    connection.run(callbacks, (engine) => engine.read(ConversationType.GROUP, groupId, newest), ConversationType.GROUP);
+    const newest = toIds(messageUIds).sort().at(-1);
+    unreadCounts.forget(ConversationType.GROUP, toId(groupId));
+    connection.change(callbacks, (engine) => engine.read(ConversationType.GROUP, toId(groupId), newest), ConversationType.GROUP);
   },
 
   /** @param {string} messageUId @param {string} groupId @param {Callbacks} callbacks `onSuccess({totalMemberCount, list: [{userId, readTime}]})` */
   getMessageReader(messageUId, groupId, callbacks) {
     connection.run(callbacks, async (engine) => {
-      const { users, total } = await engine.readers(ConversationType.GROUP, groupId, messageUId);
+      const { users, total } = await engine.readers(ConversationType.GROUP, toId(groupId), messageUId);
       return { totalMemberCount: total, list: users.map((/** @type {string} */ userId) => ({ userId, readTime: 0 })) }; // the time is not known
     }, ConversationType.GROUP, { not_supported: ErrorCode.READ_RECEIPT_ERROR });
   },
@@ -86,5 +94,9 @@ export const receiptMethods = {
 
 /** @param {string} key of the local value @returns {[string, string][]} unanswered requests for read receipts: sender, message id */
 function receiptRequests(key) {
-  return JSON.parse(getLocal(key) ?? '[]');
+  try {
+    return JSON.parse(getLocal(key) ?? '[]').filter(Array.isArray);
+  } catch {
+    return []; // another script has overwritten it
+  }
 }

@@ -1,16 +1,27 @@
 /** Sends and recalls messages. */
 
+import { toAddress, toId, toIds, toText } from './arguments.js';
 import { call } from './callbacks.js';
 import { connection } from './connection.js';
+import { listChanged } from './conversation-events.js';
 import { ConversationType, SentStatus, isGroup } from './enumerations.js';
 import { ErrorCode, errorNumber } from './error-codes.js';
-import { MessageParams, RegisterMessage, contentFields, messageClasses } from './message-classes.js';
+import { MessageParams, RegisterMessage, contentFields, encodeContent, messageClasses } from './message-classes.js';
 import { cids, findMessage, rememberCid, sentTimeOf, toRecallMessage } from './messages.js';
 import { Message } from './objects.js';
 
 /** @typedef {import('./callbacks.js').Callbacks} Callbacks */
 
-let nextMessageId = 1;
+/** Numbers the sent messages. Pages compute the `messageId` of the next one from it. */
+export const MessageIdHandler = {
+  messageId: 0,
+  init() {},
+  messageIdPlus: () => (MessageIdHandler.messageId += 1),
+  getMessageId: () => MessageIdHandler.messageId,
+  clearMessageId() {
+    MessageIdHandler.messageId = 0;
+  },
+};
 
 export const sendingMethods = {
   /**
@@ -27,30 +38,32 @@ export const sendingMethods = {
   sendMessage(conversationType, targetId, content, callbacks, mentioned, pushText, appData, _methodType, options) {
     const name = content?.messageName;
     const parameters = MessageParams[name];
+    const { kind, target } = toAddress(conversationType, targetId);
     const message = new Message({
       content,
-      conversationType,
-      targetId,
+      conversationType: kind,
+      targetId: target,
       senderUserId: connection.userId,
       messageType: name ?? '',
       objectName: parameters?.objectName ?? '',
-      messageId: nextMessageId++,
+      messageId: MessageIdHandler.messageIdPlus(),
       sentTime: connection.serverTime(),
     });
-    if (name === 'RecallCommandMessage') return this.sendRecallMessage({ senderUserId: connection.userId, ...contentFields(content) }, callbacks);
+    if (name === 'RecallCommandMessage') return sendingMethods.sendRecallMessage({ senderUserId: connection.userId, ...contentFields(content) }, callbacks);
     call(callbacks, 'onBefore', message.messageId);
     const fail = (/** @type {number} */ code) => {
       message.sentStatus = SentStatus.FAILED;
       call(callbacks, 'onError', code, message);
     };
-    const kind = Number(conversationType);
-    const receivers = [options?.userIds ?? []].flat();
+    const receivers = toIds(options?.userIds);
     if (!parameters || (receivers.length > 0 && kind === ConversationType.CHATROOM)) {
       queueMicrotask(() => fail(parameters ? ErrorCode.NOT_SUPPORT : ErrorCode.BIZ_ERROR_INVALID_PARAMETER));
       return message;
     }
     /** @type {any} */
-    const send = { kind, target: String(targetId), type: parameters.objectName, content: contentFields(content) };
+    const send = { kind, target, type: parameters.objectName, content: encodeContent(content) };
+    const mentionedInfo = send.content.mentionedInfo;
+    if (mentioned && mentionedInfo?.type) send.content.mentionedInfo = toMentionedInfo(mentionedInfo);
     if (isGroup(kind)) {
       // Like 2.x, sends receipts only to the users who have requested them.
       const to = name === 'ReadReceiptResponseMessage' && receivers.length === 0 ? Object.keys(content.receiptMessageDic ?? {}) : receivers;
@@ -59,13 +72,18 @@ export const sendingMethods = {
     const { isCounted, isPersited } = parameters.msgTag;
     if (!isCounted || RegisterMessage[name]) send.counted = isCounted;
     if (!isPersited || RegisterMessage[name]) send.stored = isPersited;
-    if (name === 'TypingStatusMessage' || options?.isStatusMessage === true) send.status = true;
-    if (mentioned === true) send.mentioned = true;
-    if (pushText || appData) send.push = { text: pushText || undefined, data: appData || undefined };
+    if (name === 'TypingStatusMessage' || options?.isStatusMessage) send.status = true;
+    if (mentioned) send.mentioned = true;
+    if (pushText || appData) send.push = { text: toText(pushText || undefined), data: toText(appData || undefined) };
     connection.engine().then((engine) => engine.send(send)).then(
       (sent) => {
         rememberCid(sent);
         Object.assign(message, { messageUId: sent.id, sentTime: sentTimeOf(sent), senderUserId: sent.from, sentStatus: SentStatus.SENT });
+        if (sent.dropped) {
+          Object.assign(message, { dropped: true });
+          console.warn(`RongIMLib: nobody receives a message, because the chatroom ${target} is at its limit (groups.room_rate)`);
+        }
+        if (kind !== ConversationType.CHATROOM && isPersited) listChanged();
         call(callbacks, 'onSuccess', message);
       },
       (error) => fail(errorNumber(error, kind)),
@@ -73,9 +91,14 @@ export const sendingMethods = {
     return message;
   },
 
+  /** Sends a message again. @param {any} message @param {Callbacks} [callbacks] */
+  sendLocalMessage(message, callbacks) {
+    return sendingMethods.sendMessage(message?.conversationType, message?.targetId, message?.content, callbacks);
+  },
+
   /** @param {number} conversationType @param {string} targetId @param {string} text @param {Callbacks} [callbacks] */
   sendTextMessage(conversationType, targetId, text, callbacks) {
-    return this.sendMessage(conversationType, targetId, messageClasses.TextMessage.obtain(text), callbacks);
+    return sendingMethods.sendMessage(conversationType, targetId, messageClasses.TextMessage.obtain(text), callbacks);
   },
 
   /**
@@ -86,7 +109,7 @@ export const sendingMethods = {
    */
   sendTypingStatusMessage(conversationType, targetId, name, callbacks) {
     const typingContentType = MessageParams[name]?.objectName ?? name;
-    return this.sendMessage(conversationType, targetId, messageClasses.TypingStatusMessage.obtain(typingContentType, ''), callbacks);
+    return sendingMethods.sendMessage(conversationType, targetId, messageClasses.TypingStatusMessage.obtain(typingContentType, ''), callbacks);
   },
 
   /**
@@ -94,17 +117,19 @@ export const sendingMethods = {
    * @param {Callbacks} [callbacks] `onSuccess(message)` receives the `RecallCommandMessage`
    */
   sendRecallMessage(message, callbacks) {
-    const { conversationType, targetId, messageUId, senderUserId, extra } = message ?? {};
-    if (!messageUId || !targetId || (senderUserId !== undefined && senderUserId !== connection.userId)) {
+    const { messageUId, senderUserId } = message ?? {};
+    const { kind, target } = toAddress(message?.conversationType, message?.targetId);
+    const extra = toText(message?.extra);
+    if (!messageUId || !target || (toId(senderUserId) || connection.userId) !== connection.userId) {
       queueMicrotask(() => call(callbacks, 'onError', ErrorCode.RECALL_MESSAGE));
       return;
     }
-    const kind = Number(conversationType);
     const operation = async (/** @type {any} */ engine) => {
-      const cid = cids.get(messageUId) ?? (await findMessage(engine, kind, targetId, messageUId))?.cid;
+      const cid = cids.get(messageUId) ?? (await findMessage(engine, kind, target, messageUId))?.cid;
       if (!cid) throw { code: 'not_found' };
-      await engine.recall({ kind, target: targetId, cid }, { extra });
-      return toRecallMessage({ kind, target: targetId, id: messageUId, by: connection.userId, extra });
+      await engine.recall({ kind, target, cid }, { extra });
+      listChanged();
+      return toRecallMessage({ kind, target, id: messageUId, by: connection.userId, extra });
     };
     connection.run({
       onSuccess: (/** @type {any} */ sent) => call(callbacks, 'onSuccess', sent),
@@ -112,3 +137,8 @@ export const sendingMethods = {
     }, operation, kind, { not_allowed: ErrorCode.RECALL_MESSAGE, not_found: ErrorCode.RECALL_MESSAGE });
   },
 };
+
+/** The server needs the type as a number, and the ids as strings. @param {any} info the page's `mentionedInfo` */
+function toMentionedInfo(info) {
+  return { ...info, type: Number(info.type), ...(info.userIdList && { userIdList: toIds(info.userIdList) }) };
+}

@@ -6,8 +6,9 @@ import { ErrorCode } from './error-codes.js';
 /** Code for `onError`, methods. @type {[number, string[]][]} */
 const UNSUPPORTED = [
   [ErrorCode.MSG_DEL_ERROR, ['deleteMessages', 'clearMessages', 'deleteRemoteMessages']],
-  [ErrorCode.CLEAR_HIS_ERROR, ['clearRemoteHistoryMessages']],
+  [ErrorCode.CLEAR_HIS_ERROR, ['clearRemoteHistoryMessages', 'clearHistoryMessages']],
   [ErrorCode.QNTKN_GET_ERROR, ['getFileToken', 'getFileUrl']],
+  [ErrorCode.VOIP_NOT_AVALIABLE, ['startCall', 'joinCall', 'hungupCall', 'changeMediaType', 'getAgoraDynamicKey']],
   [ErrorCode.NOT_SUPPORT, [
     'updateMessageExpansion', 'removeMessageExpansionForKey', 'setUserStatus', 'getUserStatus', 'setUserStatusListener',
     'startCustomService', 'stopCustomeService', 'switchToHumanMode', 'evaluateRebotCustomService', 'evaluateHumanCustomService',
@@ -15,8 +16,21 @@ const UNSUPPORTED = [
     'removeTagsForConversation', 'getConversationListByTag', 'getUnreadCountByTag', 'setConversationStatusInTag', 'getTagsForConversation',
     'getRemotePublicServiceList', 'getPublicServiceList', 'getPublicServiceProfile', 'searchPublicService',
     'searchPublicServiceByType', 'subscribePublicService', 'unsubscribePublicService',
+    'removeMessageAllExpansion', 'subscribeUserStatus', 'setOnReceiveStatusListener', 'sendCustMessage', 'sendStatusMessage',
+    'getPullSetting', 'setOfflineMessageDuration', 'getNotificationQuietHours', 'setNotificationQuietHours', 'removeNotificationQuietHours',
+    'addRealTimeLocationListener', 'getRealTimeLocation', 'getRealTimeLocationCurrentState', 'getRealTimeLocationParticipants',
+    'joinRealTimeLocation', 'quitRealTimeLocation', 'startRealTimeLocation', 'updateRealTimeLocationStatus',
+    'joinRTCRoom', 'quitRTCRoom', 'RTCPing', 'getRTCToken', 'setRTCState', 'getRTCUserInfoList', 'getRTCUserList', 'setRTCUserInfo',
+    'removeRTCUserInfo', 'getRTCRoomInfo', 'setRTCRoomInfo', 'removeRTCRoomInfo', 'setRTCData', 'getRTCData', 'removeRTCData',
+    'setRTCUserData', 'getRTCUserData', 'removeRTCUserData', 'setRTCRoomData', 'getRTCRoomData', 'removeRTCRoomData', 'setRTCOutData',
+    'getRTCOutData', 'setRTCUserTotalRes', 'install', 'callExtra', 'getChannel', 'deleteChannels',
   ]],
 ];
+
+/** Static methods that set listeners for events which never occur. */
+export const unsupportedListeners = Object.fromEntries(
+  ['setMessageExpansionListener', 'setTagListener', 'setConversationTagListener', 'messageSignalWatch', 'watch'].map((name) => [name, () => {}]),
+);
 
 /** @type {Record<string, (...values: any[]) => void>} */
 export const unsupportedMethods = {};

@@ -95,15 +95,10 @@ describe('a page written for 2.0.6', () => {
 });
 
 describe('connecting', () => {
-  test('without init or a listener, errors name the missing call', () => {
+  test('without init, errors name the missing call', () => {
     const page = new FakePage().load('RongIMLib.js');
     assert.throws(() => page.run('RongIMClient.getInstance()'), /init/);
     assert.throws(() => page.run("RongIMClient.connect('t', {})"), /init/);
-    page.window.options = { navi: rong.server.url };
-    page.run("RongIMClient.init('k', null, options)");
-    assert.throws(() => page.run("RongIMClient.connect('t', {})"), /setConnectionStatusListener/);
-    page.run('RongIMClient.setConnectionStatusListener({ onChanged: function () {} })');
-    assert.throws(() => page.run("RongIMClient.connect('t', {})"), /setOnReceiveMessageListener/);
   });
 
   test('two calls with the same token share a session, and both succeed', async () => {
@@ -161,6 +156,7 @@ describe('connecting', () => {
 
   test('reports a timeout after 30 s if no node responds, and retries less and less often', async (t) => {
     t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: 0 });
+    t.mock.method(performance, 'now', () => Date.now());
     const attempts = [];
     t.mock.method(globalThis, 'fetch', async (url) => {
       if (url.endsWith('/v1/poll')) attempts.push([new URL(url).host, Date.now()]);
@@ -198,11 +194,12 @@ describe('connecting', () => {
     assert.deepEqual([...list].map((c) => c.targetId), ['bo']);
   });
 
-  test('reports a network error if the SDK cannot be loaded', async () => {
-    const page = load({ engine: 'file:///nowhere/hongyan.js' });
+  test('reports a network error and names the option if the page knows no node', async () => {
+    const page = load({ navi: undefined });
     page.run("RongIMClient.connect('token-ann', { onError: function (code) { log.push('error ' + code); } });");
     await until(() => page.window.log.includes('error 30002'));
     assert.deepEqual(plain(page.window.statuses), [1, 3]);
+    assert.match(page.warnings[0], /navi/);
   });
 
   test('exceptions in callbacks of the page have no effect on other callbacks', async () => {

@@ -143,6 +143,7 @@ describe('messages', () => {
 
   test('without a response time out after 30 s with -1', async (t) => {
     t.mock.timers.enable({ apis: ['setTimeout', 'Date'], now: Date.now() });
+    t.mock.method(performance, 'now', () => Date.now());
     const page = load();
     page.run("RongIMClient.connect('token-ann', { onSuccess: function (id) { log.push('in as ' + id); } })");
     while (!page.window.log.includes('in as ann')) await new Promise(setImmediate);

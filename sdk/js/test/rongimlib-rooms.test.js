@@ -77,7 +77,7 @@ test('getChatRoomInfo returns the number of members and some of them, in both or
   const info = async (count, order) => {
     const { ok: [{ userTotalNums, userInfos }] } = await ask(ann, 'getChatRoomInfo', 'live', count, order, '$cb');
     assert.ok(userInfos.every(({ time }) => Math.abs(time - Date.now()) < 60_000));
-    return [userTotalNums, userInfos.map(({ id }) => id)];
+    return [userTotalNums, [...userInfos].map(({ id }) => id)];
   };
   assert.deepEqual(await info(10, 1), [2, ['ann', 'bo']]);
   assert.deepEqual(await info(10, 2), [2, ['bo', 'ann']]);

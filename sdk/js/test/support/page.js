@@ -2,10 +2,22 @@
 
 import { readFileSync } from 'node:fs';
 import vm from 'node:vm';
+import { rongIMLib } from '../../tools/join.js';
 import { TinyWebSocket } from './ws-client.js';
 
-/** hongyan.js runs in the main context and uses its WebSocket. */
+export { rongIMLib };
+
+/** For modules that a test imports. */
 globalThis.WebSocket = TinyWebSocket;
+
+/** Globals that a page shares with the tests. */
+const SHARED = [
+  'URL', 'URLSearchParams', 'EventTarget', 'Event', 'CustomEvent', 'AbortController', 'AbortSignal', 'TextEncoder', 'TextDecoder', 'WebSocket',
+  'Date', 'performance', 'crypto', 'atob', 'btoa', 'structuredClone', 'queueMicrotask', 'clearTimeout', 'setInterval', 'clearInterval',
+];
+
+/** @type {vm.Script | undefined} */
+let compiled;
 
 class FakeElement {
   constructor(name) {
@@ -38,38 +50,30 @@ class FakeElement {
   }
 }
 
-/** Replaces each import by the module, once, like build.rs does for RongIMLib.js. */
-function joinModules(url, joined = new Set()) {
-  if (joined.has(url.href)) return '';
-  joined.add(url.href);
-  return readFileSync(url, 'utf8')
-    .replace(/^import .* from '(.*)';\n/gm, (_, path) => joinModules(new URL(path, url), joined))
-    .replace(/^export /gm, '');
-}
-
-/** The classic script that the server creates from the modules in `rongimlib/`. */
-export function rongIMLib() {
-  return `(function () {\n'use strict';\n{\n${joinModules(new URL('../../rongimlib/index.js', import.meta.url))}}\n})();\n`;
-}
-
 export class FakePage {
   errors = [];
 
   constructor(globals = {}) {
-    this.stored = new Map();
+    const stored = (this.stored = new Map());
     const localStorage = {
       getItem: (key) => this.stored.get(key) ?? null,
       setItem: (key, value) => this.stored.set(key, String(value)),
       removeItem: (key) => this.stored.delete(key),
+      key: (i) => [...this.stored.keys()][i] ?? null,
+      get length() {
+        return stored.size;
+      },
     };
-    this.document = { currentScript: null, createElement: (name) => new FakeElement(name) };
+    this.document = Object.assign(new EventTarget(), { currentScript: null, createElement: (name) => new FakeElement(name) });
+    this.events = new EventTarget();
     this.warnings = [];
     this.window = vm.createContext({
       document: this.document,
       localStorage,
-      URL,
-      queueMicrotask,
-      clearTimeout,
+      ...Object.fromEntries(SHARED.map((name) => [name, globalThis[name]])),
+      fetch: (...values) => fetch(...values),
+      addEventListener: (...values) => this.events.addEventListener(...values),
+      removeEventListener: (...values) => this.events.removeEventListener(...values),
       setTimeout: (run, ms) => setTimeout(() => {
         try {
           run();
@@ -84,14 +88,11 @@ export class FakePage {
   }
 
   /** Runs a file of the SDK, like `<script src>`. */
-  load(name) {
-    const url = new URL(`../../${name}`, import.meta.url);
-    const code = name === 'RongIMLib.js' ? rongIMLib() : readFileSync(url, 'utf8');
-    this.document.currentScript = { src: url.href };
-    vm.runInContext(code, this.window, {
-      filename: url.href,
-      importModuleDynamically: vm.constants.USE_MAIN_CONTEXT_DEFAULT_LOADER,
-    });
+  load(name, src = new URL(`../../${name}`, import.meta.url).href) {
+    const compile = (code) => new vm.Script(code, { filename: name });
+    const script = name === 'RongIMLib.js' ? (compiled ??= compile(rongIMLib())) : compile(readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'));
+    this.document.currentScript = { src };
+    script.runInContext(this.window);
     this.document.currentScript = null;
     return this;
   }

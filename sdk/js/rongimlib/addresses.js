@@ -1,0 +1,44 @@
+/** The addresses of the nodes, from the options of `init`. */
+
+/** Timeout of a test whether a node is at an address, ms. */
+const PING_TIMEOUT = 5000;
+
+/**
+ * @param {any} options `navi` or `navigaters`: addresses, with or without a scheme; `engine`: the address of a node's hongyan.js
+ * @returns {string[]} empty: the options name no node
+ */
+export function nodeUrls({ navi, navigaters, engine }) {
+  const texts = (/** @type {any} */ value) => [value].flat().filter((one) => typeof one === 'string').flatMap((one) => one.split(';')).filter((one) => one.trim());
+  const named = [texts(navi), texts(navigaters), texts(engine).filter((one) => /^(https?:)?\/\//.test(one))].find((list) => list.length > 0);
+  return (named ?? []).map(nodeUrl);
+}
+
+/** The node that has served this script, with the path of a proxy. Undefined: the engine uses the origin of the script. */
+export const homeUrl = /^(https?:.*)\/sdk\/rongimlib\/[^/]*$/.exec(import.meta.url)?.[1];
+
+/** Keeps the path, below which a proxy can serve the node, but not the name of a file. @param {string} text */
+function nodeUrl(text) {
+  const page = typeof location !== 'undefined' && /^https?:$/.test(location.protocol) ? location : null;
+  const scheme = page?.protocol ?? 'http:';
+  const address = text.trim();
+  try {
+    const hasHost = !/^\/([^/]|$)/.test(address);
+    const url = new URL(hasHost && !/^https?:\/\//i.test(address) ? `${scheme}//${address.replace(/^\/\//, '')}` : address, page?.href);
+    return url.origin + url.pathname.replace(/(\/sdk)?\/[^/]*\.(js|json|xml)$/, '').replace(/\/+$/, '');
+  } catch {
+    return ''; // the engine refuses it, and `connect` reports that
+  }
+}
+
+/**
+ * A path does not have to be that of a proxy: it can lead to a copy of the script, or be left over from the original's `navi`.
+ *
+ * @param {string | undefined} url
+ * @returns {Promise<string | null>} the origin of `url`, if a node responds there but not at `url`
+ */
+export async function originInstead(url) {
+  if (!url || new URL(url).origin === url) return null;
+  const { origin } = new URL(url);
+  const responds = (/** @type {string} */ base) => fetch(`${base}/v1/ping`, { signal: AbortSignal.timeout(PING_TIMEOUT) }).then(({ status }) => status === 204, () => false);
+  return !(await responds(url)) && (await responds(origin)) ? origin : null;
+}

@@ -1,0 +1,94 @@
+/**
+ * Paces the requests of a page. The original answers many calls from memory, so pages make hundreds of them at once. The server
+ * accepts only some at a time.
+ */
+
+/** Timeout of a request, as in 2.x, ms. `onError` then receives TIMEOUT. */
+export const RESPONSE_TIMEOUT = 30_000;
+
+/** Unanswered requests. The server accepts 16. */
+const MAX_RUNNING = 8;
+
+/** Shortest pause before a refused request is repeated, ms. */
+const MIN_PAUSE = 100;
+
+/** After these errors nothing has changed, and the request can succeed later. */
+const RETRY_CODES = new Set(['busy', 'rate_limited']);
+
+let running = 0;
+/** @type {(() => void)[]} */
+const waiting = [];
+
+/**
+ * @param {any} engine
+ * @param {() => boolean} isCurrent false after a `disconnect`, since the engine may then belong to another user
+ * @returns {any} the engine, whose requests wait for their turn, are repeated if the server is busy, and time out
+ */
+export function paced(engine, isCurrent) {
+  return new Proxy(engine, {
+    get(_, name) {
+      const member = engine[name];
+      if (typeof member !== 'function') return member;
+      return (/** @type {any[]} */ ...values) => {
+        const attempt = async () => {
+          if (!isCurrent()) throw { code: 'closed' };
+          return member.apply(engine, values);
+        };
+        return name === 'send' ? attempt() : request(attempt); // the engine paces messages
+      };
+    },
+  });
+}
+
+/** @param {() => Promise<any>} attempt */
+async function request(attempt) {
+  const deadline = performance.now() + RESPONSE_TIMEOUT;
+  const left = () => deadline - performance.now();
+  if (running < MAX_RUNNING) running += 1;
+  else await new Promise((resolve) => void waiting.push(() => resolve(undefined)));
+  try {
+    while (left() > 0) {
+      try {
+        return await withTimeout(attempt(), left());
+      } catch (/** @type {any} */ error) {
+        const pause = Math.max(MIN_PAUSE, error?.retryAfter ?? Infinity);
+        if (!RETRY_CODES.has(error?.code) || pause >= left()) throw error;
+        await new Promise((resolve) => void setTimeout(resolve, pause));
+      }
+    }
+    throw { code: 'timeout' };
+  } finally {
+    const next = waiting.shift();
+    if (next) next();
+    else running -= 1;
+  }
+}
+
+/**
+ * @template T
+ * @param {Promise<T>} promise
+ * @param {number} [ms]
+ * @returns {Promise<T>} rejects with `timeout` after `ms`
+ */
+export function withTimeout(promise, ms = RESPONSE_TIMEOUT) {
+  return new Promise((resolve, reject) => {
+    const timer = setTimeout(() => reject({ code: 'timeout' }), ms);
+    promise.then(resolve, reject).finally(() => clearTimeout(timer));
+  });
+}
+
+/**
+ * Like `map`, but with few calls at a time, so that no request times out while it waits for its turn.
+ *
+ * @template T, R
+ * @param {T[]} items
+ * @param {(item: T) => Promise<R> | R} operation
+ * @returns {Promise<R[]>}
+ */
+export async function mapInTurns(items, operation) {
+  /** @type {R[]} */
+  const results = [];
+  const size = MAX_RUNNING / 2;
+  for (let at = 0; at < items.length; at += size) results.push(...(await Promise.all(items.slice(at, at + size).map(operation))));
+  return results;
+}

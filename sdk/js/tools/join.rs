@@ -1,0 +1,259 @@
+//! Joins ES modules into one classic script. `join.js` does the same for the npm package; a test compares the two scripts.
+//!
+//! Each module becomes a function with its own scope, which runs after those of its imports. Imports and exports begin at the
+//! start of a line. What would behave differently than in a module is an error that names file and line: circular imports,
+//! `export let`, `export *`, dynamic imports and `await` at the top level. Lines that contain only a comment are dropped.
+
+use std::collections::HashMap;
+
+/// Returns statements that fill the object `modules` with `entry` and its imports. `read` returns the code of a module.
+pub fn join(entry: &str, read: &dyn Fn(&str) -> Result<String, String>) -> Result<String, String> {
+    let mut joiner = Joiner { read, exported: HashMap::new(), script: String::new() };
+    joiner.add(entry)?;
+    Ok(joiner.script)
+}
+
+struct Joiner<'a> {
+    read: &'a dyn Fn(&str) -> Result<String, String>,
+    /// The exports of each module; `None` while its imports are being joined.
+    exported: HashMap<String, Option<Vec<String>>>,
+    script: String,
+}
+
+/// An import, or the export of a list.
+#[derive(Default)]
+struct Link {
+    is_import: bool,
+    /// The name in the exporting module, and the new name.
+    pairs: Vec<(String, String)>,
+    namespace: Option<String>,
+    /// With its quotes.
+    path: Option<String>,
+}
+
+/// A line that is neither empty nor a comment.
+struct Line<'a> {
+    number: usize,
+    text: &'a str,
+    /// `text` without comments. Empty within a template literal.
+    code: String,
+}
+
+impl Joiner<'_> {
+    fn add(&mut self, name: &str) -> Result<(), String> {
+        self.exported.insert(name.to_owned(), None);
+        let source = (self.read)(name)?;
+        let (mut head, mut body, mut statement) = (String::new(), String::new(), String::new());
+        let mut exports: Vec<(String, String)> = Vec::new();
+        for Line { number, mut text, code } in code_lines(name, &source)? {
+            let at = format!("{name}:{number}");
+            if !statement.is_empty() || begins_link(&code) {
+                statement += &format!("{code} ");
+                if !code.ends_with(';') {
+                    continue;
+                }
+                let link = parse_link(&std::mem::take(&mut statement))
+                    .ok_or(format!("{at}: this form of import or export is not supported"))?;
+                let from = link.path.as_ref().map(|path| self.load(name, path, &link, &at)).transpose()?;
+                for (inner, outer) in link.pairs {
+                    let value = from.as_ref().map_or(inner.clone(), |from| format!("{from}.{inner}"));
+                    if link.is_import {
+                        head += &format!("const {outer} = {value};\n");
+                    } else {
+                        exports.push((outer, value));
+                    }
+                }
+                if let (Some(namespace), Some(from)) = (link.namespace, from) {
+                    head += &format!("const {namespace} = {from};\n");
+                }
+                continue;
+            }
+            if let Some(why) = unsupported(&code) {
+                return Err(format!("{at}: {why}"));
+            }
+            if let Some(declaration) = code.strip_prefix("export ") {
+                let declaration = words(declaration);
+                if let ["default", value, ";"] = declaration[..]
+                    && is_name(value)
+                {
+                    exports.push(("default".to_owned(), value.to_owned()));
+                    continue;
+                }
+                let names = declared_names(&declaration)
+                    .ok_or(format!("{at}: only const, function, class and `default NAME` can be exported"))?;
+                exports.extend(names.into_iter().map(|one| (one.to_owned(), one.to_owned())));
+                text = &text["export ".len()..];
+            }
+            if code.is_empty() {
+                body += text;
+            } else {
+                body += &text.replace("import.meta.url", &format!("moduleUrl('{name}')"));
+            }
+            body.push('\n');
+        }
+        if !statement.is_empty() {
+            return Err(format!("{name}: an import or export does not end with a semicolon"));
+        }
+        let fields: Vec<_> = exports.iter().map(|(outer, value)| format!("{outer}: {value}")).collect();
+        let fields = fields.join(", ");
+        self.script +=
+            &format!("modules['{name}'] = (function () {{\n{head}{body}return {{ {fields} }};\n}})();\n");
+        self.exported.insert(name.to_owned(), Some(exports.into_iter().map(|(outer, _)| outer).collect()));
+        Ok(())
+    }
+
+    /// Joins the module that `importer` names in `literal`, and returns the expression for it.
+    fn load(&mut self, importer: &str, literal: &str, link: &Link, at: &str) -> Result<String, String> {
+        let path = literal.trim_matches(['\'', '"']);
+        if !path.starts_with("./") && !path.starts_with("../") {
+            return Err(format!("{at}: only relative paths can be imported"));
+        }
+        let mut parts: Vec<_> = importer.split('/').collect();
+        parts.pop();
+        for part in path.split('/') {
+            match part {
+                "." => {}
+                ".." if parts.last().is_some_and(|last| *last != "..") => parts.truncate(parts.len() - 1),
+                _ => parts.push(part),
+            }
+        }
+        let other = parts.join("/");
+        if !self.exported.contains_key(&other) {
+            self.add(&other)?;
+        }
+        let Some(names) = &self.exported[&other] else {
+            return Err(format!("{at}: the import of {other} is circular"));
+        };
+        match link.pairs.iter().find(|(inner, _)| !names.contains(inner)) {
+            Some((missing, _)) => Err(format!("{at}: {other} does not export {missing}")),
+            None => Ok(format!("modules['{other}']")),
+        }
+    }
+}
+
+fn code_lines<'a>(name: &str, source: &'a str) -> Result<Vec<Line<'a>>, String> {
+    let mut lines = Vec::new();
+    let (mut in_comment, mut in_template) = (false, false);
+    for (index, mut text) in source.lines().enumerate() {
+        if !in_template {
+            if in_comment || (text.trim_start().starts_with("/*") && !text.contains("*/")) {
+                in_comment = !text.contains("*/");
+                text = text.split_once("*/").map_or("", |(_, rest)| rest);
+            }
+            if without_comments(text).is_empty() {
+                continue;
+            }
+        }
+        let code = if in_template { String::new() } else { without_comments(text) };
+        let backticks = if in_template { text } else { &code }.replace("\\`", "").matches('`').count();
+        in_template ^= backticks % 2 == 1;
+        lines.push(Line { number: index + 1, text, code });
+    }
+    if in_template {
+        return Err(format!(
+            "{name}: a backtick has no partner; in strings and regular expressions, write \\x60"
+        ));
+    }
+    Ok(lines)
+}
+
+fn without_comments(mut text: &str) -> String {
+    let mut code = String::from(" ");
+    while let Some((before, rest)) = text.split_once("/*")
+        && let Some((_, after)) = rest.split_once("*/")
+    {
+        code += before;
+        text = after;
+    }
+    code += text;
+    let end = code.find(" //").unwrap_or(code.len()).max(1);
+    code[1..end].trim_end().to_owned()
+}
+
+/// Splits code at spaces and around punctuation.
+fn words(code: &str) -> Vec<&str> {
+    let is_punctuation = |character| "{}(),;*=".contains(character);
+    let pieces = code.split_whitespace().flat_map(|word| word.split_inclusive(is_punctuation));
+    let split = pieces.flat_map(|piece| {
+        let (word, punctuation) = piece.split_at(piece.len() - usize::from(piece.ends_with(is_punctuation)));
+        [word, punctuation]
+    });
+    split.filter(|word| !word.is_empty()).collect()
+}
+
+fn is_name_character(character: char) -> bool {
+    character.is_ascii_alphanumeric() || character == '_' || character == '$'
+}
+
+fn is_name(word: &str) -> bool {
+    word.starts_with(|first: char| !first.is_ascii_digit()) && word.chars().all(is_name_character)
+}
+
+fn begins_link(code: &str) -> bool {
+    code.strip_prefix("import").is_some_and(|rest| rest.starts_with([' ', '{', '\'', '"', '*']))
+        || code.strip_prefix("export").is_some_and(|rest| rest.trim_start().starts_with(['{', '*']))
+}
+
+/// Why a line cannot be part of a classic script.
+fn unsupported(code: &str) -> Option<&'static str> {
+    let is_keyword = |at: usize| !code[..at].ends_with(|before| is_name_character(before) || before == '.');
+    if code.match_indices("import(").any(|(at, _)| is_keyword(at)) {
+        Some("dynamic imports are not supported")
+    } else if code.replace("import.meta.url", "").contains("import.meta") {
+        Some("of import.meta, only url is supported")
+    } else if !code.starts_with(' ') && words(code).contains(&"await") && !code.contains("async") {
+        Some("await is not supported at the top level")
+    } else {
+        None
+    }
+}
+
+/// `None`: not supported.
+fn parse_link(statement: &str) -> Option<Link> {
+    let words = words(statement);
+    let [keyword, rest @ .., ";"] = &words[..] else { return None };
+    let mut link = Link { is_import: *keyword == "import", ..Link::default() };
+    let mut rest = match rest {
+        [path] if link.is_import => return Some(Link { path: Some((*path).to_owned()), ..link }),
+        [rest @ .., "from", path] => {
+            link.path = Some((*path).to_owned());
+            rest
+        }
+        _ if link.is_import => return None,
+        _ => rest,
+    };
+    if link.is_import && rest.first().is_some_and(|first| is_name(first)) {
+        link.pairs.push(("default".to_owned(), rest[0].to_owned()));
+        rest = rest.get(2..).unwrap_or_default();
+    }
+    match rest {
+        [] => {}
+        ["*", "as", namespace] if link.is_import => link.namespace = Some((*namespace).to_owned()),
+        ["{", list @ .., "}"] => {
+            for item in list.split(|word| *word == ",") {
+                match *item {
+                    [] => {}
+                    [name] => link.pairs.push((name.to_owned(), name.to_owned())),
+                    [inner, "as", outer] => link.pairs.push((inner.to_owned(), outer.to_owned())),
+                    _ => return None,
+                }
+            }
+        }
+        _ => return None,
+    }
+    link.pairs.iter().all(|(inner, outer)| is_name(inner) && is_name(outer)).then_some(link)
+}
+
+/// The names that the words after `export` declare. `None`: not supported.
+fn declared_names<'a>(declaration: &[&'a str]) -> Option<Vec<&'a str>> {
+    let words: Vec<_> = declaration.iter().copied().filter(|word| !["async", "*"].contains(word)).collect();
+    let names = match &words[..] {
+        ["const", "{", rest @ ..] => {
+            let end = rest.iter().position(|word| *word == "}")?;
+            rest[..end].iter().copied().filter(|word| *word != ",").collect()
+        }
+        ["const" | "function" | "class", name, ..] => vec![*name],
+        _ => return None,
+    };
+    names.iter().all(|name| is_name(name)).then_some(names)
+}
