@@ -1,0 +1,1 @@
+window.startChat(require('hongyan/RongIMLib.js'), require('hongyan/RongEmoji.js'), 'http://HOST');
