@@ -7,7 +7,7 @@ use bytes::Bytes;
 use hongyan::{
     api::{
         auth,
-        body::{self, Encoding},
+        body::{self, Encoding, Received},
     },
     config::{self, Setting, Sources},
     edge::{
@@ -73,16 +73,27 @@ pub fn frames(data: &[u8]) {
     }
 }
 
-/// Bodies of the server API in both encodings. Parameters are read with the functions that the endpoints use.
+/// Bodies of the server API in all encodings and some character sets. Parameters are read with the functions that the endpoints use.
 pub fn api_body(data: &[u8]) {
     let _ = std::str::from_utf8(data)
         .map(|text| (Encoding::of(Some(text)), auth::signature("secret", text, text)));
-    for encoding in [Encoding::Form, Encoding::Json] {
-        let Ok(params) = body::decode(encoding, data) else { continue };
+    let text = String::from_utf8_lossy(data);
+    let content_types =
+        [&*text, "application/json; charset=GBK", "multipart/form-data; boundary=b; charset=UTF-16"];
+    let queries = [&*text, "", ""];
+    let received: Vec<_> = content_types
+        .into_iter()
+        .zip(queries)
+        .flat_map(|(media, query)| Received::new(Some(media), query, data))
+        .collect();
+    let known = [Encoding::Form, Encoding::Json].map(|encoding| body::decode(encoding, data));
+    for params in received.iter().map(Received::params).chain(known).flatten() {
         for name in ["userId", "toUserId", "content", "objectName", "isCounted", "minute", ""] {
             let _ = params.text(name);
             let _ = params.short(name, 64);
-            let _ = params.list(name, 100);
+            let _ = params.document(name);
+            // A list that has items is never taken for an absent one.
+            assert!(params.list(name, 100).is_ok_and(|list| list.is_empty()) || params.absent(name).is_err());
             let _ = params.map(name);
             let _ = params.number(name, 0..=u64::MAX);
             let _ = params.flag(name);

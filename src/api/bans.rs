@@ -6,6 +6,7 @@ use super::{
     parameter::{Number, Parameter, Schema, Users},
     params::Params,
     reply::Fields,
+    settings::{PageNumber, page},
     time::datetime,
 };
 use crate::{
@@ -20,10 +21,10 @@ use std::sync::Arc;
 const MAX_PAGE: u64 = 1_000;
 
 call! {
-    /// Bans a user for some minutes. All sessions of the user end at once, and new ones are refused.
+    /// Bans users for some minutes. All their sessions end at once, and new ones are refused.
     Ban("user/block") {
-        /// The user.
-        user: UserKey = "userId",
+        /// The users.
+        users: Users<20> = "userId",
         /// For how many minutes; 43,200 are 30 days.
         minutes: Number<1, 43_200> = "minute",
     }
@@ -32,8 +33,10 @@ call! {
 
 impl Run for Ban {
     async fn run(self, context: Context) -> Outcome {
-        let until = Timestamp(context.hub.now().0 + self.minutes.0 * 60_000_000);
-        context.set(vec![(FactKey::Banned(self.user), Some(FactValue::Time(until)))]).await
+        let until = context.until(self.minutes.0);
+        context
+            .set(self.users.0.into_iter().map(|user| (FactKey::Banned(user), until.clone())).collect())
+            .await
     }
 }
 
@@ -55,12 +58,12 @@ impl Run for Unban {
 call! {
     /// Lists the banned users. Those whose ban ends last come first. `blockEndTime` is in the time zone of `api.timezone` (default: UTC+8).
     Bans("user/block/query") {
-        /// The page, from 1. Without it, the response contains the first `size` users.
-        page: Option<Number<1, { u32::MAX as u64 }>> = "page",
-        /// Users per page. Default: 50, or 1,000 without `page`.
+        /// The page, from 1. Without `page` and `size`, the response contains all users.
+        page: Option<PageNumber> = "page",
+        /// Users per page. Default: 50.
         size: Option<Number<1, MAX_PAGE>> = "size",
     }
-    response: r#"{"users":[{"userId":"ann","blockEndTime":"2026-01-31 08:00:00"}]}"#
+    response: r#"{"total":1,"users":[{"userId":"ann","blockEndTime":"2026-01-31 08:00:00"}]}"#
 }
 
 impl Run for Bans {
@@ -73,15 +76,11 @@ impl Run for Bans {
 
 impl Bans {
     fn select(&self, all: &[(UserKey, Timestamp)], offset: i32) -> Fields {
-        let size = self.size.map_or(if self.page.is_some() { 50 } else { MAX_PAGE }, |size| size.0);
-        let skip = self.page.map_or(0, |page| (page.0 - 1) * size);
-        let users: Vec<Value> = all
+        let users: Vec<Value> = page(all, self.page, self.size)
             .iter()
-            .skip(skip as usize)
-            .take(size as usize)
             .map(|(user, until)| json!({"userId": user.id(), "blockEndTime": datetime(*until, offset)}))
             .collect();
-        Fields::none().with("users", users)
+        Fields::none().with("total", all.len()).with("users", users)
     }
 }
 

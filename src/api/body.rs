@@ -1,16 +1,19 @@
-//! Decodes the body of a call into [`Params`].
+//! Decodes the query and the body of a call into [`Params`].
 //!
-//! Every call accepts forms and JSON. The content type decides, because RongCloud's SDKs do not always use the documented encoding.
+//! Every call accepts forms, multipart forms and JSON. The body shows which of them it is, because back ends often send a wrong
+//! content type.
 
 use super::{
+    charset::{self, Charset},
     error::{ApiError, Code},
-    params::{Params, Value},
+    multipart,
+    params::{Field, Params, Value},
 };
 use serde::de::{Deserializer as _, MapAccess, SeqAccess, Visitor};
 use serde_json::value::RawValue;
 use std::{borrow::Cow, fmt};
 
-/// Largest body, in bytes.
+/// Largest body, in bytes, unless `limits.content` needs more.
 pub const MAX_BODY: usize = 1 << 20;
 
 /// The encoding of a body.
@@ -36,7 +39,69 @@ impl Encoding {
     }
 }
 
-/// Decodes a body.
+/// The query and the body of a call.
+#[derive(Clone, Debug)]
+pub struct Received<'a> {
+    query: &'a str,
+    body: Cow<'a, [u8]>,
+    charset: Charset,
+    layout: Layout,
+}
+
+#[derive(Clone, Debug)]
+enum Layout {
+    Form,
+    /// The body is UTF-8.
+    Json,
+    /// With this boundary.
+    Multipart(String),
+}
+
+impl<'a> Received<'a> {
+    /// Determines how the body is encoded.
+    ///
+    /// # Errors
+    /// If the body is JSON or UTF-16, and not valid in its character set.
+    pub fn new(content_type: Option<&str>, query: &'a str, body: &'a [u8]) -> Result<Self, ApiError> {
+        let invalid = || ApiError::not_text("the body");
+        let header = content_type.unwrap_or_default();
+        let (mut body, charset) = charset::normalise(header, body).ok_or_else(invalid)?;
+        let layout = match body.trim_ascii() {
+            [] => Layout::Form,
+            [b'{' | b'[' | b'"', ..] => Layout::Json,
+            text => match multipart::boundary(header, &body) {
+                Some(boundary) => Layout::Multipart(boundary.into()),
+                None if Encoding::of(content_type) == Encoding::Json && !text.contains(&b'=') => Layout::Json,
+                None => Layout::Form,
+            },
+        };
+        if matches!(layout, Layout::Json)
+            && let Cow::Owned(text) = charset.decode(&body).ok_or_else(invalid)?
+        {
+            body = text.into_bytes().into();
+        }
+        Ok(Self { query, body, charset, layout })
+    }
+
+    /// The fields of the query, followed by those of the body.
+    ///
+    /// # Errors
+    /// If the body is malformed.
+    pub fn params(&self) -> Result<Params<'_>, ApiError> {
+        if self.query.is_empty() && self.body.trim_ascii().is_empty() {
+            return Ok(Params::blank());
+        }
+        let mut fields = form(self.query.as_bytes(), self.charset);
+        fields.extend(match &self.layout {
+            Layout::Form => form(&self.body, self.charset),
+            Layout::Json => json(&self.body)?,
+            Layout::Multipart(boundary) => multipart::decode(&self.body, boundary, self.charset)?,
+        });
+        Ok(Params::new(fields))
+    }
+}
+
+/// Decodes a body in UTF-8 whose encoding is known.
 ///
 /// # Errors
 /// If it is neither a form nor a JSON object.
@@ -45,13 +110,17 @@ pub fn decode(encoding: Encoding, body: &[u8]) -> Result<Params<'_>, ApiError> {
         return Ok(Params::blank());
     }
     match encoding {
-        Encoding::Form => Ok(Params::new(form(body))),
+        Encoding::Form => Ok(Params::new(form(body, Charset::UTF_8))),
         Encoding::Json => json(body).map(Params::new),
     }
 }
 
-/// Decodes `a=1&b=2`. Empty fields are omitted, because they count as missing.
-fn form(body: &[u8]) -> Vec<(Cow<'_, str>, Value<'_>)> {
+/// Decodes `a=1&b=2`.
+fn form(body: &[u8], charset: Charset) -> Vec<Field<'_>> {
+    let text = |bytes| match unescape(bytes) {
+        Cow::Borrowed(bytes) => charset.decode(bytes),
+        Cow::Owned(bytes) => charset.decode(&bytes).map(|text| Cow::Owned(text.into_owned())),
+    };
     body.trim_ascii()
         .split(|&b| b == b'&')
         .filter_map(|pair| {
@@ -59,20 +128,21 @@ fn form(body: &[u8]) -> Vec<(Cow<'_, str>, Value<'_>)> {
                 Some(at) => (&pair[..at], &pair[at + 1..]),
                 None => (pair, &[][..]),
             };
-            if value.is_empty() {
-                return None;
-            }
-            // If the name is not UTF-8, it is not the name of a parameter.
-            let name = unescape(name)?;
-            Some((name, unescape(value).map_or(Value::NotUtf8, Value::Text)))
+            // PHP separates fields with `&amp;` if `arg_separator.output` says so.
+            let name = name.strip_prefix(b"amp;").unwrap_or(name).trim_ascii();
+            (!name.is_empty()).then(|| match text(name) {
+                Some(name) => (name, text(value).map_or(Value::NotUtf8, Value::Text)),
+                // The invalid part can be the key of a map, which must not be lost.
+                None => (String::from_utf8_lossy(&unescape(name)).into_owned().into(), Value::NotUtf8),
+            })
         })
         .collect()
 }
 
-/// Decodes percent-encoding. `None` if the result is not UTF-8. A `%` without two hexadecimal digits is kept.
-fn unescape(text: &[u8]) -> Option<Cow<'_, str>> {
+/// Decodes percent-encoding. A `%` without two hexadecimal digits is kept.
+fn unescape(text: &[u8]) -> Cow<'_, [u8]> {
     if !text.iter().any(|b| matches!(b, b'%' | b'+')) {
-        return std::str::from_utf8(text).ok().map(Cow::Borrowed);
+        return text.into();
     }
     let digit = |b: Option<&u8>| b.and_then(|&b| (b as char).to_digit(16));
     let mut bytes = Vec::with_capacity(text.len());
@@ -98,10 +168,10 @@ fn unescape(text: &[u8]) -> Option<Cow<'_, str>> {
             }
         };
     }
-    String::from_utf8(bytes).ok().map(Cow::Owned)
+    bytes.into()
 }
 
-fn json(body: &[u8]) -> Result<Vec<(Cow<'_, str>, Value<'_>)>, ApiError> {
+fn json(body: &[u8]) -> Result<Vec<Field<'_>>, ApiError> {
     let wrong = |error: &serde_json::Error| {
         let what = if error.is_data() { "is not a JSON object" } else { "is not JSON" };
         let message = format!("the body {what} (line {}, column {}).", error.line(), error.column());
@@ -146,7 +216,7 @@ mod tests {
     use proptest::prelude::*;
 
     #[test]
-    fn the_content_type_decides() {
+    fn content_types_name_an_encoding() {
         for json in ["application/json", "Application/json", "APPLICATION/JSON; charset=UTF-8", "text/json"] {
             assert_eq!(Encoding::of(Some(json)), Encoding::Json, "{json}");
         }
@@ -164,7 +234,7 @@ mod tests {
     type Pair = (String, Option<String>);
 
     fn pairs(body: &str) -> Vec<Pair> {
-        form(body.as_bytes())
+        form(body.as_bytes(), Charset::UTF_8)
             .into_iter()
             .map(|(name, value)| match value {
                 Value::Text(text) => (name.into_owned(), Some(text.into_owned())),
@@ -180,7 +250,11 @@ mod tests {
             ("", vec![]),
             ("&&=&", vec![]),
             ("userId=u1", vec![pair("userId", "u1")]),
-            ("userId=u1&name=&portraitUri", vec![pair("userId", "u1")]),
+            (
+                "userId=u1&name=&portraitUri",
+                vec![pair("userId", "u1"), pair("name", ""), pair("portraitUri", "")],
+            ),
+            ("a=1&amp;b=2& c=3", vec![pair("a", "1"), pair("b", "2"), pair("c", "3")]),
             ("toUserId=a&x=1&toUserId=b", vec![pair("toUserId", "a"), pair("x", "1"), pair("toUserId", "b")]),
             ("name=A+B%20C%2BD", vec![pair("name", "A B C+D")]),
             ("name=%E9%B8%BF%e9%9b%81", vec![pair("name", "鸿雁")]),
@@ -189,7 +263,7 @@ mod tests {
             ("a=100%&b=%zz&c=%4", vec![pair("a", "100%"), pair("b", "%zz"), pair("c", "%4")]),
             ("a=b=c", vec![pair("a", "b=c")]),
             ("a=%FF", vec![("a".to_owned(), None)]),
-            ("%FF=a", vec![]),
+            ("a[%FF]=b", vec![("a[\u{fffd}]".to_owned(), None)]),
             ("minute=undefined\r\n", vec![pair("minute", "undefined")]),
         ];
         for (body, want) in cases {
@@ -240,8 +314,7 @@ mod tests {
         #[test]
         fn escaped_text_is_decoded(text in any::<String>()) {
             let escaped: String = text.bytes().map(|b| format!("%{b:02X}")).collect();
-            let back = unescape(escaped.as_bytes());
-            prop_assert_eq!(back.as_deref(), Some(text.as_str()));
+            prop_assert_eq!(&*unescape(escaped.as_bytes()), text.as_bytes());
         }
     }
 }

@@ -7,15 +7,19 @@
 use super::{
     Options, bans, conversations,
     error::ApiError,
-    groups, messages,
+    group_mutes, groups,
+    joins::Joins,
+    messages,
     parameter::Schema,
     params::Params,
+    recall,
+    repeats::Repeats,
     reply::{Fields, Format},
-    room_moderation, rooms, users,
+    room_attributes, room_moderation, room_options, rooms, users,
 };
 use crate::{
     apps::App,
-    hub::Hub,
+    hub::{Hub, NotRegistered},
     log::{FactKey, FactValue},
     model::UserKey,
     replica::{Answer, Refused, Request},
@@ -27,10 +31,10 @@ use std::{borrow::Cow, sync::Arc, time::Duration};
 ///
 /// ```ignore
 /// call! {
-///     /// Bans a user for some minutes. The user's sessions end at once.
+///     /// Bans users for some minutes. Their sessions end at once.
 ///     Ban("user/block") {
-///         /// The user.
-///         user: UserKey = "userId",
+///         /// The users.
+///         users: Users<20> = "userId",
 ///         /// For how long.
 ///         minutes: Number<1, 43_200> = "minute",
 ///     }
@@ -156,6 +160,15 @@ pub(super) struct Call {
     pub start: Start,
 }
 
+impl Call {
+    /// The documentation of its parameters.
+    pub(super) fn describe(&self) -> Vec<ParameterDoc> {
+        let mut all = Vec::new();
+        (self.parameters)(&mut all);
+        all
+    }
+}
+
 /// Reads the parameters. The returned future carries out the call.
 pub(super) type Start = fn(Context, &Params<'_>) -> Result<BoxFuture<'static, Outcome>, ApiError>;
 
@@ -206,15 +219,15 @@ pub(super) const CALLS: &[(&str, &[Call])] = &[
     (
         "Mutes in groups",
         &[
-            entry::<groups::MuteMembers>(),
-            entry::<groups::UnmuteMembers>(),
-            entry::<groups::MutedMembers>(),
-            entry::<groups::MuteGroups>(),
-            entry::<groups::UnmuteGroups>(),
-            entry::<groups::MutedGroups>(),
-            entry::<groups::Exempt>(),
-            entry::<groups::EndExemption>(),
-            entry::<groups::ExemptMembers>(),
+            entry::<group_mutes::MuteMembers>(),
+            entry::<group_mutes::UnmuteMembers>(),
+            entry::<group_mutes::MutedMembers>(),
+            entry::<group_mutes::MuteGroups>(),
+            entry::<group_mutes::UnmuteGroups>(),
+            entry::<group_mutes::MutedGroups>(),
+            entry::<group_mutes::Exempt>(),
+            entry::<group_mutes::EndExemption>(),
+            entry::<group_mutes::ExemptMembers>(),
         ],
     ),
     (
@@ -228,17 +241,18 @@ pub(super) const CALLS: &[(&str, &[Call])] = &[
             entry::<rooms::Room>(),
             entry::<rooms::Members>(),
             entry::<rooms::AreMembers>(),
+            entry::<rooms::IsMember>(),
             entry::<rooms::Join>(),
-            entry::<rooms::SetAttribute>(),
-            entry::<rooms::SetAttributes>(),
-            entry::<rooms::RemoveAttribute>(),
-            entry::<rooms::AttributesOf>(),
-            entry::<room_moderation::KeepOpen>(),
-            entry::<room_moderation::EndKeepOpen>(),
-            entry::<room_moderation::KeptOpen>(),
-            entry::<room_moderation::Keep>(),
-            entry::<room_moderation::EndKeep>(),
-            entry::<room_moderation::Kept>(),
+            entry::<room_attributes::SetAttribute>(),
+            entry::<room_attributes::SetAttributes>(),
+            entry::<room_attributes::RemoveAttribute>(),
+            entry::<room_attributes::AttributesOf>(),
+            entry::<room_options::KeepOpen>(),
+            entry::<room_options::EndKeepOpen>(),
+            entry::<room_options::KeptOpen>(),
+            entry::<room_options::Keep>(),
+            entry::<room_options::EndKeep>(),
+            entry::<room_options::Kept>(),
         ],
     ),
     (
@@ -260,14 +274,14 @@ pub(super) const CALLS: &[(&str, &[Call])] = &[
             entry::<room_moderation::Exempt>(),
             entry::<room_moderation::EndExemption>(),
             entry::<room_moderation::ExemptUsers>(),
-            entry::<room_moderation::Stop>(),
-            entry::<room_moderation::Resume>(),
-            entry::<room_moderation::AddLow>(),
-            entry::<room_moderation::RemoveLow>(),
-            entry::<room_moderation::Low>(),
-            entry::<room_moderation::AddHigh>(),
-            entry::<room_moderation::RemoveHigh>(),
-            entry::<room_moderation::High>(),
+            entry::<room_options::Stop>(),
+            entry::<room_options::Resume>(),
+            entry::<room_options::AddLow>(),
+            entry::<room_options::RemoveLow>(),
+            entry::<room_options::Low>(),
+            entry::<room_options::AddHigh>(),
+            entry::<room_options::RemoveHigh>(),
+            entry::<room_options::High>(),
         ],
     ),
     (
@@ -289,7 +303,7 @@ pub(super) const CALLS: &[(&str, &[Call])] = &[
             entry::<messages::SendPrivateStatus>(),
             entry::<messages::SendGroupStatus>(),
             entry::<messages::SendSystem>(),
-            entry::<messages::Recall>(),
+            entry::<recall::Recall>(),
         ],
     ),
 ];
@@ -303,6 +317,10 @@ pub(super) struct Context {
     pub(super) options: Arc<Options>,
     /// The app that calls.
     pub(super) app: App,
+    /// Recent calls with `msgRandom`.
+    pub(super) repeats: Arc<Repeats>,
+    /// Running calls that add members to groups.
+    pub(super) joins: Arc<Joins>,
 }
 
 /// Finds the call of a path, and the format that its extension requests. Repeated slashes count as one. Paths are case-sensitive.
@@ -359,6 +377,22 @@ impl Context {
             }
         }
         answers
+    }
+
+    /// Makes a change that can be repeated, and repeats it like [`Self::call_all`].
+    pub(super) async fn retry<T, F>(&self, change: impl Fn() -> F) -> Result<T, NotRegistered>
+    where
+        F: Future<Output = Result<T, NotRegistered>>,
+    {
+        for _ in 0..BUSY_ROUNDS {
+            match change().await {
+                Err(NotRegistered::Refused(Refused::Busy(wait))) => {
+                    tokio::time::sleep(wait.min(BUSY_WAIT)).await
+                }
+                result => return result,
+            }
+        }
+        change().await
     }
 
     /// Sets facts.

@@ -31,6 +31,26 @@ impl Parameter for ListedKind {
     }
 }
 
+/// Which messages of a conversation cause notifications.
+#[derive(Clone, Copy, Debug, PartialEq)]
+pub(super) struct Level(i64);
+
+const LEVELS: &[i64] = &[-1, 0, 1, 2, 4, 5];
+
+impl Parameter for Level {
+    fn schema() -> Schema {
+        Schema::OneOf(LEVELS)
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let Some(text) = params.text(name)? else { return Ok(None) };
+        let level = text.trim().parse().ok().filter(|level| LEVELS.contains(level));
+        level
+            .map(|level| Some(Self(level)))
+            .ok_or_else(|| ApiError::parameter(name, "must be -1, 0, 1, 2, 4 or 5"))
+    }
+}
+
 parameters! {
     /// A conversation of a user.
     Of {
@@ -54,33 +74,47 @@ call! {
     SetNotifications("conversation/notification/set") {
         /// The conversation.
         conversation: Of,
-        /// 1: no notifications. 0: notifications.
-        muted: bool = "isMuted",
+        /// 1: no notifications. 0: notifications. Required without `unpushLevel`.
+        muted: Option<bool> = "isMuted",
+        /// Notifications for -1: all messages, 1: mentions, 2: mentions of the user, 4: mentions of everybody, 5: nothing. Clients
+        /// show 1 to 5 as muted. 0: `isMuted` decides.
+        level: Option<Level> = "unpushLevel",
     }
     response: r#"{}"#
 }
 
 impl Run for SetNotifications {
     async fn run(self, context: Context) -> Outcome {
-        let value = self.muted.then(|| context.since_now()).flatten();
+        let value = match (self.level.map(|level| level.0), self.muted) {
+            (None, None) => return Err(ApiError::missing("isMuted")),
+            // The Java SDK mutes with `isMuted=1&unpushLevel=0`.
+            (Some(5), _) | (None | Some(0), Some(true)) => context.since_now(),
+            (Some(level @ 1..), _) => Some(FactValue::Number(level.unsigned_abs())),
+            _ => None,
+        };
         context.set(vec![(self.conversation.key(ConversationSetting::DoNotDisturb), value)]).await
     }
 }
 
 call! {
-    /// Tells whether push notifications for a conversation are off (`isMuted` 1).
+    /// Tells whether push notifications for a conversation are off or restricted (`isMuted` 1), and their level.
     Notifications("conversation/notification/get") {
         /// The conversation.
         conversation: Of,
     }
-    response: r#"{"isMuted":1}"#
+    response: r#"{"isMuted":1,"unpushLevel":5}"#
 }
 
 impl Run for Notifications {
     async fn run(self, context: Context) -> Outcome {
         let key = self.conversation.key(ConversationSetting::DoNotDisturb);
         let fact = context.hub.read(move |view| view.store.fact(&key)).await?;
-        Ok(Fields::none().with("isMuted", u8::from(fact.is_some_and(|fact| fact.value.is_some()))))
+        let level = match fact.and_then(|fact| fact.value) {
+            None => 0,
+            Some(FactValue::Number(level)) => level,
+            Some(_) => 5,
+        };
+        Ok(Fields::none().with("isMuted", u8::from(level > 0)).with("unpushLevel", level))
     }
 }
 

@@ -84,7 +84,9 @@ impl Code {
             Self::TooLong => "A parameter is too long.",
             Self::AppDisabled => "The app is disabled in the configuration.",
             Self::RateLimited => "The app makes more calls than `api.calls_per_second` allows.",
-            Self::BodyTooLarge => "The body exceeds 1 MiB.",
+            Self::BodyTooLarge => {
+                "The body exceeds 1 MiB, or three times `limits.content` plus 512 KiB if that is more."
+            }
             Self::NotKeptOpen => "The chatroom is not in the list of `chatroom/keepalive/query`.",
         }
     }
@@ -123,6 +125,18 @@ impl ApiError {
     #[must_use]
     pub fn too_long(field: &str, len: usize, max: usize) -> Self {
         Self::new(Code::TooLong, format!("{field} is {len} bytes, the limit is {max}."))
+    }
+
+    /// `field` has `len` characters, more than `max`.
+    #[must_use]
+    pub fn too_many_characters(field: &str, len: usize, max: usize) -> Self {
+        Self::new(Code::TooLong, format!("{field} is {len} characters, the limit is {max}."))
+    }
+
+    /// `field` is not valid in the character set of the request.
+    #[must_use]
+    pub fn not_text(field: &str) -> Self {
+        Self::parameter(field, "is not UTF-8, or not valid in the charset that Content-Type names")
     }
 
     /// `field` is not a valid id.

@@ -1,28 +1,67 @@
-//! Groups: members, names and mutes.
+//! Groups: members and names.
 //!
 //! Calls for unknown groups and users succeed, because existing back ends expect that.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    batch::Message,
+    call::{Context, Outcome, ParameterDoc, Parameters, Run, call},
     error::ApiError,
-    parameter::{Number, Parameter, Schema, Text, Users},
+    parameter::{Number, Only, Parameter, Schema, Text, Users},
     params::Params,
     reply::Fields,
-    settings::{MAX_LIST, Minutes, ids},
 };
 use crate::{
-    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
+    log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, UserKey},
     read,
-    replica::Request,
-    store::StoreError,
+    replica::Refused,
 };
+use futures_util::future::try_join_all;
 use serde_json::{Value, json};
-use std::sync::Arc;
+use std::{
+    collections::{HashMap, HashSet},
+    sync::Arc,
+};
 
 type GroupName = Text<256>;
-/// Members who are removed at a time.
-const PAGE: usize = 1_000;
+/// A limit for the number of members. 0: none.
+type MaxMembers = Number<0, { u32::MAX as u64 }>;
+/// Groups that `group/sync` changes at a time.
+const CONCURRENT: usize = 200;
+
+/// A message to the group that announces a change, and its sender.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct Announcement(Option<(UserKey, Message)>);
+
+impl Parameters for Announcement {
+    fn read(params: &Params<'_>, app: &str) -> Result<Self, ApiError> {
+        if params.flag("bindNotifyMsg")? != Some(true) {
+            return Ok(Self(None));
+        }
+        Ok(Self(Some((params.user(app, "fromUserId")?, Message::read(params, app)?))))
+    }
+
+    fn describe(all: &mut Vec<ParameterDoc>) {
+        let optional = |name, doc, schema| ParameterDoc { name, doc, required: false, schema };
+        let doc = "1: also sends a message to the group, which the following parameters describe. `fromUserId`, `objectName` and \
+            `content` are then required, and the response has its `messageUID`. Members who join or leave get it, too. Default: 0.";
+        all.push(optional("bindNotifyMsg", doc, bool::schema()));
+        all.push(optional("fromUserId", "The sender of the message.", UserKey::schema()));
+        let first = all.len();
+        Message::describe(all);
+        all[first..].iter_mut().for_each(|parameter| parameter.required = false);
+    }
+}
+
+impl Announcement {
+    /// Sends the message, if there is one. The response contains its id.
+    async fn send(self, context: &Context, group: &UserKey) -> Outcome {
+        let Some((from, message)) = self.0 else { return Ok(Fields::none()) };
+        let sent = message.batch(Kind::Group, from, vec![group.clone()]).send(context).await?;
+        let uid = sent.get("messageUIDs").ok_or_else(ApiError::internal)?[0]["messageUID"].clone();
+        Ok(Fields::none().with("messageUID", uid))
+    }
+}
 
 call! {
     /// Creates a group, or adds members to an existing one, which keeps its name.
@@ -33,13 +72,19 @@ call! {
         group: UserKey = "groupId",
         /// The name of the group.
         name: GroupName = "groupName",
+        /// The call is refused if the group would have more members than this, or than `groups.max_members`. It is not stored. 0: no
+        /// limit of its own.
+        max: Option<MaxMembers> = "maxMember",
+        /// A message that announces the change.
+        announcement: Announcement,
     }
-    response: r#"{}"#
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","memberCount":2}"#
 }
 
 impl Run for Create {
     async fn run(self, context: Context) -> Outcome {
-        context.join(self.group, self.users.0, Some(self.name.0)).await
+        let members = context.join(&self.group, &self.users.0, Some(self.name.0), self.max).await?;
+        Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
     }
 }
 
@@ -53,13 +98,20 @@ call! {
         group: UserKey = "groupId",
         /// The name of the group, if it does not exist.
         name: Option<GroupName> = "groupName",
+        /// The call is refused if the group would have more members than this, or than `groups.max_members`. It is not stored. 0: no
+        /// limit of its own.
+        max: Option<MaxMembers> = "maxMember",
+        /// A message that announces the change.
+        announcement: Announcement,
     }
-    response: r#"{}"#
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","memberCount":2}"#
 }
 
 impl Run for Join {
     async fn run(self, context: Context) -> Outcome {
-        context.join(self.group, self.users.0, self.name.map(|name| name.0)).await
+        let members =
+            context.join(&self.group, &self.users.0, self.name.map(|name| name.0), self.max).await?;
+        Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
     }
 }
 
@@ -70,42 +122,39 @@ call! {
         users: Users<1_000> = "userId",
         /// The group.
         group: UserKey = "groupId",
+        /// A message that announces the change.
+        announcement: Announcement,
     }
-    response: r#"{}"#
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
 impl Run for Quit {
     async fn run(self, context: Context) -> Outcome {
-        context.change_members(&self.group, self.users.0, false).await
+        let sent = self.announcement.send(&context, &self.group).await?;
+        context.leave(self.group, &self.users.0).await?;
+        Ok(sent)
     }
 }
 
 call! {
-    /// Removes all members and the name of a group.
+    /// Dismisses a group. A new group with the same id has none of its members, settings and messages.
     Dismiss("group/dismiss") {
         /// Any user id. It has no effect.
-        _user: UserKey = "userId",
+        _user: Users<1_000> = "userId",
         /// The group.
         group: UserKey = "groupId",
+        /// A message that announces the change.
+        announcement: Announcement,
     }
-    response: r#"{}"#
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
 impl Run for Dismiss {
     async fn run(self, context: Context) -> Outcome {
-        let group = self.group;
-        let mut after: Arc<str> = "".into();
-        loop {
-            let (key, from) = (group_key(group.clone()), after.clone());
-            let (members, more) =
-                context.hub.read(move |view| read::members(view, &key, &from, PAGE)).await?;
-            after = members.last().map(|(user, _)| user.clone()).unwrap_or_default();
-            let users = members.iter().filter_map(|(user, _)| group.sibling(user).ok()).collect();
-            context.change_members(&group, users, false).await?;
-            if !more {
-                return context.set(vec![(setting(GroupSetting::Name, group), None)]).await;
-            }
-        }
+        let sent = self.announcement.send(&context, &self.group).await?;
+        let group = group_key(self.group);
+        context.retry(|| context.hub.dismiss(&group)).await?;
+        Ok(sent)
     }
 }
 
@@ -116,18 +165,23 @@ call! {
         group: UserKey = "groupId",
         /// The new name.
         name: GroupName = "groupName",
+        /// A message that announces the change.
+        announcement: Announcement,
     }
-    response: r#"{}"#
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
 impl Run for Rename {
     async fn run(self, context: Context) -> Outcome {
-        context.set(vec![(setting(GroupSetting::Name, self.group), Some(FactValue::Text(self.name.0)))]).await
+        let name = Some(FactValue::Text(self.name.0));
+        context.set(vec![(setting(GroupSetting::Name, self.group.clone()), name)]).await?;
+        self.announcement.send(&context, &self.group).await
     }
 }
 
 call! {
-    /// Makes a user a member of exactly these groups. Groups that do not exist are created, existing ones keep their names.
+    /// Makes a user a member of exactly these groups. Groups that do not exist are created, existing ones keep their names. If one of
+    /// them is full (`groups.max_members`), the call is refused.
     Sync("group/sync") {
         /// The user.
         user: UserKey = "userId",
@@ -137,9 +191,9 @@ call! {
     response: r#"{}"#
 }
 
-/// Groups and their names.
+/// Groups, and the names of those that have one.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct GroupNames(pub Vec<(UserKey, Arc<str>)>);
+pub(super) struct GroupNames(pub Vec<(UserKey, Option<Arc<str>>)>);
 
 impl Parameter for GroupNames {
     fn schema() -> Schema {
@@ -147,9 +201,14 @@ impl Parameter for GroupNames {
     }
 
     fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        let groups = params.map(name)?.into_iter().map(|(id, name)| {
-            let group = UserKey::new(app, &id).map_err(|why| ApiError::bad_id("group", why))?;
-            Ok((group, name.into()))
+        let pairs = params.map(name)?;
+        if pairs.is_empty() {
+            params.check_spelling(name)?;
+            return Ok(None);
+        }
+        let groups = pairs.into_iter().map(|(id, text)| {
+            let group = UserKey::new(app, &id).map_err(|why| ApiError::bad_id(name, why))?;
+            Ok((group, Some(GroupName::check(name, &text)?.0).filter(|text| !text.is_empty())))
         });
         groups.collect::<Result<_, ApiError>>().map(Self).map(Some)
     }
@@ -157,25 +216,42 @@ impl Parameter for GroupNames {
 
 impl Run for Sync {
     async fn run(self, context: Context) -> Outcome {
-        let wanted = self.groups.map_or_else(Vec::new, |groups| groups.0);
-        let user = self.user.clone();
-        let present = context.hub.read(move |view| read::groups(view, &user)).await?;
-        for (group, _) in present.into_iter().filter(|(group, _)| group.kind == Kind::Group) {
-            if let Ok(group) = self.user.sibling(&group.target)
-                && !wanted.iter().any(|(of, _)| *of == group)
-            {
-                context.change_members(&group, vec![self.user.clone()], false).await?;
+        let (user, max) = (self.user.clone(), context.options.max_members);
+        let mut joins = self.groups.map_or_else(Vec::new, |groups| groups.0);
+        let plan = context.hub.read(move |view| {
+            let present =
+                read::groups(view, &user)?.into_iter().filter(|(group, _)| group.kind == Kind::Group);
+            let present: HashMap<UserKey, Arc<str>> =
+                present.filter_map(|(group, name)| Some((user.sibling(&group.target).ok()?, name))).collect();
+            let wanted: HashSet<&UserKey> = joins.iter().map(|(group, _)| group).collect();
+            let leaves: Vec<UserKey> =
+                present.keys().filter(|group| !wanted.contains(group)).cloned().collect();
+            for group in wanted.into_iter().filter(|group| !present.contains_key(group)) {
+                if read::members(view, &group_key(group.clone()), "", max)?.0.len() == max {
+                    return Ok(None);
+                }
             }
+            joins.retain(|(group, name)| {
+                present.get(group).is_none_or(|known| known.is_empty() && name.is_some())
+            });
+            Ok(Some((joins, leaves)))
+        });
+        let full = Refused::Full { what: "members in a group (groups.max_members)", max };
+        let (joins, leaves) = plan.await?.ok_or(full)?;
+        let user = [self.user];
+        for groups in joins.chunks(CONCURRENT) {
+            try_join_all(groups.iter().map(|(group, name)| context.join(group, &user, name.clone(), None)))
+                .await?;
         }
-        for (group, name) in wanted {
-            context.join(group, vec![self.user.clone()], Some(name)).await?;
+        for groups in leaves.chunks(CONCURRENT) {
+            try_join_all(groups.iter().map(|group| context.leave(group.clone(), &user))).await?;
         }
         Ok(Fields::none())
     }
 }
 
 call! {
-    /// Lists the members of a group, at most 100,000.
+    /// Lists all members of a group.
     Members("group/user/query") {
         /// The group.
         group: UserKey = "groupId",
@@ -186,7 +262,7 @@ call! {
 impl Run for Members {
     async fn run(self, context: Context) -> Outcome {
         let key = group_key(self.group);
-        let (members, _) = context.hub.read(move |view| read::members(view, &key, "", MAX_LIST)).await?;
+        let (members, _) = context.hub.read(move |view| read::members(view, &key, "", usize::MAX)).await?;
         let users: Vec<Value> = members.iter().map(|(id, _)| json!({"id": &**id})).collect();
         Ok(Fields::none().with("users", users))
     }
@@ -212,176 +288,10 @@ impl Run for GroupsOf {
 }
 
 call! {
-    /// Mutes users in a group, or in all groups. They still receive messages. A new mute replaces the previous one.
-    MuteMembers("group/user/gag/add") {
-        /// The users.
-        users: Users<20> = "userId",
-        /// The group. Default: all groups.
-        group: Option<UserKey> = "groupId",
-        /// For how many minutes. 0: until the mute is removed.
-        minutes: Minutes = "minute",
-    }
-    response: r#"{}"#
-}
-
-impl Run for MuteMembers {
-    async fn run(self, context: Context) -> Outcome {
-        context.mute(self.group, self.users.0, context.until(self.minutes.0)).await
-    }
-}
-
-call! {
-    /// Removes the mutes of users in a group, or those for all groups.
-    UnmuteMembers("group/user/gag/rollback") {
-        /// The users.
-        users: Users<20> = "userId",
-        /// The group. Default: the mutes for all groups.
-        group: Option<UserKey> = "groupId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for UnmuteMembers {
-    async fn run(self, context: Context) -> Outcome {
-        context.mute(self.group, self.users.0, None).await
-    }
-}
-
-call! {
-    /// Lists the muted members of a group. `startTime` and `time` are the beginning and the end, in the time zone of `api.timezone` (default:
-    /// UTC+8).
-    MutedMembers("group/user/gag/list") {
-        /// The group. Default: lists the users who are muted in all groups.
-        group: Option<UserKey> = "groupId",
-    }
-    response: r#"{"users":[{"userId":"bo","startTime":"2026-01-31 08:00:00","time":"2026-01-31 09:00:00"}]}"#
-}
-
-impl Run for MutedMembers {
-    async fn run(self, context: Context) -> Outcome {
-        let (app, now) = (context.app.key.clone(), context.hub.now());
-        let muted = match self.group {
-            Some(group) => context.members_with(MemberSetting::Muted, group_key(group)).await?,
-            None => context.hub.read(move |view| read::muted_in_all(view, &app, Kind::Group, now)).await?,
-        };
-        context.until_list(&muted)
-    }
-}
-
-call! {
-    /// Mutes groups: only exempt members can send messages.
-    MuteGroups("group/ban/add") {
-        /// The groups.
-        groups: Users<20> = "groupId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for MuteGroups {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Muted, Kind::Group, self.groups.0, context.since_now()).await
-    }
-}
-
-call! {
-    /// Lets all members of muted groups send messages again.
-    UnmuteGroups("group/ban/rollback") {
-        /// The groups.
-        groups: Users<20> = "groupId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for UnmuteGroups {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Muted, Kind::Group, self.groups.0, None).await
-    }
-}
-
-call! {
-    /// Lists the muted groups, or tells for some groups whether they are muted (`stat` 1).
-    MutedGroups("group/ban/query") {
-        /// The groups. Default: all muted groups.
-        groups: Option<Users<20>> = "groupId",
-        /// The page, from 1.
-        page: Option<Number<1, { u32::MAX as u64 }>> = "page",
-        /// Groups per page. Default: 50.
-        size: Option<Number<1, 200>> = "size",
-    }
-    response: r#"{"groupinfo":[{"groupId":"club","stat":1}]}"#
-}
-
-impl Run for MutedGroups {
-    async fn run(self, context: Context) -> Outcome {
-        let muted = context.groups_with(GroupSetting::Muted, Kind::Group).await?;
-        let muted: Vec<UserKey> = muted.into_iter().map(|group| group.key).collect();
-        let size = self.size.map_or(50, |size| size.0) as usize;
-        let skip = self.page.map_or(0, |page| (page.0 as usize - 1) * size);
-        let state = |group: &UserKey| json!({"groupId": group.id(), "stat": u8::from(muted.contains(group))});
-        let groups: Vec<Value> = match &self.groups {
-            Some(groups) => groups.0.iter().map(state).collect(),
-            None => muted.iter().skip(skip).take(size).map(state).collect(),
-        };
-        Ok(Fields::none().with("groupinfo", groups))
-    }
-}
-
-call! {
-    /// Lets members send messages while their group is muted.
-    Exempt("group/user/ban/whitelist/add") {
-        /// The members.
-        users: Users<20> = "userId",
-        /// The group.
-        group: UserKey = "groupId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for Exempt {
-    async fn run(self, context: Context) -> Outcome {
-        let since = context.since_now();
-        context.set_members(MemberSetting::MuteExempt, &group_key(self.group), &self.users.0, since).await
-    }
-}
-
-call! {
-    /// Removes the exemption of members from the mute of their group.
-    EndExemption("group/user/ban/whitelist/rollback") {
-        /// The members.
-        users: Users<20> = "userId",
-        /// The group.
-        group: UserKey = "groupId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for EndExemption {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_members(MemberSetting::MuteExempt, &group_key(self.group), &self.users.0, None).await
-    }
-}
-
-call! {
-    /// Lists the members who can send messages while their group is muted.
-    ExemptMembers("group/user/ban/whitelist/query") {
-        /// The group.
-        group: UserKey = "groupId",
-    }
-    response: r#"{"userIds":["ann"]}"#
-}
-
-impl Run for ExemptMembers {
-    async fn run(self, context: Context) -> Outcome {
-        let exempt = context.members_with(MemberSetting::MuteExempt, group_key(self.group)).await?;
-        Ok(Fields::none().with("userIds", ids(&exempt)))
-    }
-}
-
-call! {
     /// Decides whether new members of a group can read the messages from before they joined. These messages never count as unread.
     SetHistory("group/history/set") {
-        /// The group. Default: all groups of the app.
-        group: Option<UserKey> = "groupId",
+        /// The group. Default: all groups of the app. An empty id is an error.
+        group: Only<UserKey> = "groupId",
         /// 1: new members can read earlier messages. 0: they cannot.
         open: bool = "open",
     }
@@ -391,7 +301,7 @@ call! {
 impl Run for SetHistory {
     async fn run(self, context: Context) -> Outcome {
         let value = self.open.then(|| context.since_now()).flatten();
-        let (setting, group) = match self.group {
+        let (setting, group) = match self.group.0 {
             Some(group) => (GroupSetting::OpenHistory, group),
             None => {
                 let key = &context.app.key;
@@ -403,7 +313,7 @@ impl Run for SetHistory {
     }
 }
 
-const fn group_key(group: UserKey) -> GroupKey {
+pub(super) const fn group_key(group: UserKey) -> GroupKey {
     GroupKey::new(Kind::Group, group)
 }
 
@@ -412,42 +322,27 @@ const fn setting(which: GroupSetting, group: UserKey) -> FactKey {
 }
 
 impl Context {
-    /// Mutes users in a group, or in all groups. Without `until`, ends this.
-    async fn mute(&self, group: Option<UserKey>, users: Vec<UserKey>, until: Option<FactValue>) -> Outcome {
-        match group {
-            Some(group) => self.set_members(MemberSetting::Muted, &group_key(group), &users, until).await,
-            None => self.mute_in_all(Kind::Group, users, until).await,
+    /// Adds members to a group, which gets this name if it has none. Returns the number of its members.
+    async fn join(
+        &self,
+        group: &UserKey,
+        users: &[UserKey],
+        name: Option<Arc<str>>,
+        max: Option<MaxMembers>,
+    ) -> Result<usize, ApiError> {
+        let key = group_key(group.clone());
+        let members =
+            self.add_members(&key, users, max.map(|max| max.0 as usize).filter(|max| *max > 0)).await?;
+        if let Some(name) = name
+            && self.hub.read(move |view| read::group_name(view, &key)).await?.is_none()
+        {
+            self.set(vec![(setting(GroupSetting::Name, group.clone()), Some(FactValue::Text(name)))]).await?;
         }
+        Ok(members)
     }
 
-    /// Adds members to a group, which gets this name if it has none.
-    async fn join(&self, group: UserKey, users: Vec<UserKey>, name: Option<Arc<str>>) -> Outcome {
-        if let Some(name) = name {
-            let key = group_key(group.clone());
-            if self.hub.read(move |view| read::group_name(view, &key)).await?.is_none() {
-                self.set(vec![(setting(GroupSetting::Name, group.clone()), Some(FactValue::Text(name)))])
-                    .await?;
-            }
-        }
-        self.change_members(&group, users, true).await
-    }
-
-    /// Adds or removes members. Nothing is stored for users whose membership does not change.
-    async fn change_members(&self, group: &UserKey, users: Vec<UserKey>, joined: bool) -> Outcome {
-        let id = group_key(group.clone()).conversation();
-        let changed = self.hub.read(move |view| {
-            let mut changed = Vec::new();
-            for user in users {
-                if view.store.member(id, user.id())?.is_member() != joined {
-                    changed.push(user);
-                }
-            }
-            Ok::<_, StoreError>(changed)
-        });
-        let request = |user| (user, Request::Member { kind: Kind::Group, group: group.id().into(), joined });
-        for answer in self.call_all(changed.await?.into_iter().map(request).collect()).await {
-            answer?;
-        }
-        Ok(Fields::none())
+    async fn leave(&self, group: UserKey, users: &[UserKey]) -> Result<(), ApiError> {
+        let group = group_key(group);
+        Ok(self.retry(|| self.hub.remove_members(&group, users.to_vec())).await?)
     }
 }

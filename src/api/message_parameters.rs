@@ -1,15 +1,13 @@
 //! Types of the parameters of calls that send and recall messages.
 
 use super::{
-    error::ApiError,
-    parameter::{Parameter, Schema},
+    error::{ApiError, Code},
+    parameter::{Parameter, Schema, Text},
     params::Params,
 };
 use crate::model::{Content, ContentError, Kind, MAX_ID, MessageId, UserKey};
+use serde::de::IgnoredAny;
 use std::sync::Arc;
-
-/// Largest content, in bytes.
-pub(super) const MAX_CONTENT: usize = 128 * 1024;
 
 /// The sender of a system message. One of RongCloud's PHP SDKs calls it `senderId` if there are several receivers.
 #[derive(Clone, Debug, PartialEq)]
@@ -52,18 +50,45 @@ pub(super) struct MessageContent(pub Content);
 
 impl Parameter for MessageContent {
     fn schema() -> Schema {
-        Schema::Text(MAX_CONTENT)
+        Schema::Content
     }
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        let Some(text) = params.text(name)? else { return Ok(None) };
-        let content = Content::from_text(&text, MAX_CONTENT).map_err(|why| match why {
-            ContentError::TooLarge { len, max } => ApiError::too_long(name, len, max),
-            ContentError::WrongType | ContentError::TooDeep | ContentError::HalfPair => {
-                ApiError::parameter(name, why)
-            }
-        })?;
+        let Some(text) = params.document(name)? else { return Ok(None) };
+        let content =
+            Content::from_text(trim_json(&text), params.max_content()).map_err(|why| match why {
+                ContentError::TooLarge { len, max } => ApiError::new(
+                    Code::TooLong,
+                    format!("{name} is {len} bytes, the limit is {max} (limits.content)."),
+                ),
+                ContentError::WrongType | ContentError::TooDeep | ContentError::HalfPair => {
+                    ApiError::parameter(name, why)
+                }
+            })?;
         Ok(Some(Self(content)))
+    }
+}
+
+/// Removes what encoders and files put around a JSON object or list. Clients would otherwise get it as a string.
+fn trim_json(text: &str) -> &str {
+    let trimmed = text.trim_start_matches('\u{feff}').trim_ascii();
+    let is_json = || trimmed.starts_with(['{', '[']) && serde_json::from_str::<IgnoredAny>(trimmed).is_ok();
+    if trimmed.len() < text.len() && is_json() { trimmed } else { text }
+}
+
+/// The key with which a back end marks the repetitions of a call.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct RepeatKey(pub Arc<str>);
+
+impl Parameter for RepeatKey {
+    fn schema() -> Schema {
+        Text::<64>::schema()
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let key = Text::<64>::find(params, app, name)?.map(|key| key.0);
+        // What programs send for a field that was not set.
+        Ok(key.filter(|key| !matches!(&**key, "0" | "null" | "undefined" | "None")).map(Self))
     }
 }
 
@@ -77,7 +102,7 @@ impl Parameter for MessageUid {
     }
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        Ok(params.text(name)?.map(|uid| Self(uid.parse().ok())))
+        Ok(params.text(name)?.map(|uid| Self(uid.trim().parse().ok())))
     }
 }
 

@@ -9,19 +9,31 @@
 
 pub mod auth;
 mod bans;
+mod batch;
 pub mod body;
 mod call;
+mod charset;
 mod conversations;
 pub mod error;
+mod group_mutes;
 mod groups;
+mod ignored;
+mod joined_ids;
+mod joins;
 mod message_parameters;
 mod messages;
+mod multipart;
 mod parameter;
 pub mod params;
 mod rate;
+mod recall;
 pub mod reference;
+mod repeats;
 pub mod reply;
+mod room_attributes;
 mod room_moderation;
+mod room_notices;
+mod room_options;
 mod rooms;
 mod settings;
 pub mod time;
@@ -29,7 +41,7 @@ mod users;
 
 use crate::{
     apps::{App, SharedApps},
-    config::{ApiConfig, TokenConfig},
+    config::{ApiConfig, Config, TokenConfig},
     hub::{Hub, ReadQuota},
     model::Timestamp,
     replica::Refused,
@@ -38,17 +50,23 @@ use axum::{
     Router,
     body::{Body, HttpBody as _},
     extract::{Request, State},
-    http::{HeaderMap, Method, header::CONTENT_TYPE, request::Parts},
+    http::{
+        HeaderMap, Method,
+        header::{CONTENT_ENCODING, CONTENT_TYPE},
+        request::Parts,
+    },
     response::Response,
 };
-use body::{Encoding, MAX_BODY};
+use body::{MAX_BODY, Received};
 use bytes::{Bytes, BytesMut};
-use call::{Call, Context, Start};
+use call::{Call, Context};
 use error::{ApiError, Code};
 use futures_util::future::BoxFuture;
 use http_body_util::BodyExt as _;
+use joins::Joins;
 use parking_lot::Mutex;
 use rate::Rates;
+use repeats::Repeats;
 use reply::Fields;
 use std::{
     collections::HashMap,
@@ -74,6 +92,10 @@ pub struct Options {
     pub calls_per_second: Option<NonZeroU32>,
     /// How long receiving a body may take. Default: 30 s.
     pub body_timeout: Duration,
+    /// Largest content of a message, in bytes. Default: 128 KiB.
+    pub max_content: usize,
+    /// Largest number of members of a group. Default: 100,000.
+    pub max_members: usize,
 }
 
 impl Default for Options {
@@ -84,12 +106,29 @@ impl Default for Options {
             token_lifetime: None,
             calls_per_second: None,
             body_timeout: Duration::from_secs(30),
+            max_content: params::MAX_CONTENT,
+            max_members: 100_000,
         }
     }
 }
 
 impl Options {
-    /// Settings of the configuration.
+    /// All settings of the configuration.
+    #[must_use]
+    pub fn from_config(config: &Config) -> Self {
+        Self {
+            max_content: config.limits.content,
+            max_members: config.groups.max_members,
+            ..Self::of(&config.api, &config.tokens)
+        }
+    }
+
+    /// Largest body, in bytes. Percent-encoding triples the size of a content, and 1,000 receivers take up to 200 KiB.
+    fn max_body(&self) -> usize {
+        MAX_BODY.max(3 * self.max_content + MAX_BODY / 2)
+    }
+
+    /// The settings of these sections, and default limits.
     #[must_use]
     pub fn of(api: &ApiConfig, tokens: &TokenConfig) -> Self {
         const DAY: u64 = 86_400;
@@ -123,13 +162,15 @@ pub fn router(state: ApiState) -> Router {
         options: Arc::new(state.options),
         reads: Mutex::default(),
     };
-    let api = Arc::new(Api { hub: state.hub, gate });
+    let api = Arc::new(Api { hub: state.hub, gate, repeats: Arc::default(), joins: Arc::default() });
     Router::new().fallback(handle).with_state(api)
 }
 
 struct Api {
     hub: Hub,
     gate: Gate,
+    repeats: Arc<Repeats>,
+    joins: Arc<Joins>,
 }
 
 async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
@@ -154,18 +195,24 @@ impl Api {
         let admitted = call
             .filter(|_| parts.method == Method::POST)
             .ok_or_else(|| ApiError::new(Code::NotFound, "there is no such call. See /docs."))
-            .and_then(|call| Ok((call.start, self.gate.admit(&parts.headers, self.hub.now())?)));
-        let (start, app) = match admitted {
+            .and_then(|call| Ok((call, self.gate.admit(&parts.headers, self.hub.now())?)));
+        let (call, app) = match admitted {
             Ok(admitted) => admitted,
             Err(error) => {
                 drain(body, options.body_timeout).await;
                 return Err(error);
             }
         };
-        let bytes = collect(body, options.body_timeout).await?;
+        let bytes = collect(body, options.max_body(), options.body_timeout).await?;
         let hub = self.hub.with_quota(self.gate.read_quota(&app));
-        let context = Context { hub, options: options.clone(), app };
-        let call = prepare(start, context, &parts.headers, &bytes)?;
+        let context = Context {
+            hub,
+            options: options.clone(),
+            app,
+            repeats: self.repeats.clone(),
+            joins: self.joins.clone(),
+        };
+        let call = prepare(call, context, parts, &bytes)?;
         drop(bytes);
         if !self.hub.is_ready() {
             // The node may lack data that other nodes have, and could return wrong results.
@@ -204,33 +251,43 @@ impl Gate {
 
 /// Reads and checks the parameters.
 fn prepare(
-    start: Start,
+    call: Call,
     context: Context,
-    headers: &HeaderMap,
+    parts: &Parts,
     bytes: &[u8],
 ) -> Result<BoxFuture<'static, Result<Fields, ApiError>>, ApiError> {
-    let content_type = headers.get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
-    let params = body::decode(Encoding::of(content_type), bytes)?;
-    start(context, &params).map_err(|error| match error.code {
+    let header = |name| parts.headers.get(name).and_then(|value| value.to_str().ok());
+    // Some back ends put their character set into this header.
+    if matches!(header(CONTENT_ENCODING), Some("gzip" | "deflate" | "br" | "zstd")) {
+        return Err(ApiError::parameter("Content-Encoding", "is not supported. Send the body uncompressed"));
+    }
+    let received = Received::new(header(CONTENT_TYPE), parts.uri.query().unwrap_or_default(), bytes)?;
+    let params = received.params()?.with_max_content(context.options.max_content);
+    let run = (call.start)(context.clone(), &params).map_err(|error| match error.code {
         Code::Missing if params.is_blank() => {
             ApiError::new(Code::NoBody, format!("no POST data; {}", error.message))
         }
         _ => error,
-    })
+    })?;
+    let joined = joined_ids::find(&call, &params)?;
+    Ok(Box::pin(async move {
+        joined_ids::check(&context, joined).await?;
+        run.await
+    }))
 }
 
-/// Receives the whole body, up to [`MAX_BODY`].
-async fn collect(mut body: Body, timeout: Duration) -> Result<Bytes, ApiError> {
-    let too_large = || ApiError::new(Code::BodyTooLarge, "the body exceeds 1 MiB.");
+/// Receives the whole body, up to `max` bytes.
+async fn collect(mut body: Body, max: usize, timeout: Duration) -> Result<Bytes, ApiError> {
+    let too_large = || ApiError::new(Code::BodyTooLarge, format!("the body exceeds {max} bytes."));
     let read = async {
-        if body.size_hint().lower() > MAX_BODY as u64 {
+        if body.size_hint().lower() > max as u64 {
             return Err(too_large());
         }
         let mut whole = BytesMut::new();
         while let Some(frame) = body.frame().await {
             let frame = frame.map_err(|_| ApiError::new(Code::Parameter, "the body is incomplete."))?;
             let Ok(data) = frame.into_data() else { continue };
-            if whole.len() + data.len() > MAX_BODY {
+            if whole.len() + data.len() > max {
                 return Err(too_large());
             }
             whole.extend_from_slice(&data);

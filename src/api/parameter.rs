@@ -26,14 +26,20 @@ pub(super) trait Parameter: Sized {
 pub(super) enum Schema {
     /// Text of at most this many bytes.
     Text(usize),
+    /// Text of at most this many characters.
+    Characters(usize),
+    /// Text of at most `limits.content` bytes.
+    Content,
     /// A whole number between these two, inclusive.
     Number(u64, u64),
     /// One of these numbers.
-    OneOf(&'static [u64]),
+    OneOf(&'static [i64]),
     /// Names, by id.
     Map,
-    /// At most this many ids.
+    /// At most this many ids of users or groups.
     Users(usize),
+    /// At most this many texts.
+    Texts(usize),
 }
 
 impl<T: Parameter> Parameter for Option<T> {
@@ -45,6 +51,26 @@ impl<T: Parameter> Parameter for Option<T> {
 
     fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
         T::find(params, app, name).map(Some)
+    }
+}
+
+/// An optional parameter without which a call applies to everybody. Unlike with `Option`, an empty or misspelled field is an error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct Only<T>(pub Option<T>);
+
+impl<T: Parameter> Parameter for Only<T> {
+    const REQUIRED: bool = false;
+
+    fn schema() -> Schema {
+        T::schema()
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let found = T::find(params, app, name)?;
+        if found.is_none() {
+            params.absent(name)?;
+        }
+        Ok(Some(Self(found)))
     }
 }
 
@@ -69,7 +95,7 @@ impl<const MAX: usize> Parameter for Users<MAX> {
     }
 
     fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        if params.text(name)?.is_none() {
+        if params.list(name, MAX)?.is_empty() {
             return Ok(None);
         }
         let ids = params.ids(name, MAX)?;
@@ -78,17 +104,27 @@ impl<const MAX: usize> Parameter for Users<MAX> {
     }
 }
 
-/// A text of at most `MAX` bytes.
+/// A text of at most `MAX` characters.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) struct Text<const MAX: usize>(pub Arc<str>);
 
 impl<const MAX: usize> Parameter for Text<MAX> {
     fn schema() -> Schema {
-        Schema::Text(MAX)
+        Schema::Characters(MAX)
     }
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        Ok(params.short(name, MAX)?.map(|text| Self(text.into())))
+        params.document(name)?.map(|text| Self::check(name, &text)).transpose()
+    }
+}
+
+impl<const MAX: usize> Text<MAX> {
+    /// Checks the length of a text in the parameter `name`.
+    pub fn check(name: &str, text: &str) -> Result<Self, ApiError> {
+        match text.chars().count() {
+            len if len > MAX => Err(ApiError::too_many_characters(name, len, MAX)),
+            _ => Ok(Self(text.into())),
+        }
     }
 }
 

@@ -1,42 +1,66 @@
-//! The fields of a call's body, independent of its encoding.
+//! The fields of a call, independent of their encoding.
 //!
-//! Empty texts and `null` count as missing. Unknown fields are ignored. Where a single value is expected, the first
-//! item of a list is used. Where a list is expected, a single value counts as a list with one item.
+//! Empty texts and `null` count as missing. Unknown fields are ignored. A list is a repeated `name`, `name[]` or `name[0]`, or a JSON
+//! list. A single value counts as a list with one item, and the reverse.
+//!
+//! Invariant: no value of a known field is dropped. What cannot be used is an error.
 
 use super::error::{ApiError, Code};
 use crate::model::{UserKey, check_id};
 use serde_json::value::RawValue;
-use std::{borrow::Cow, collections::HashSet, ops::RangeInclusive, sync::Arc};
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, HashMap, HashSet},
+    ops::RangeInclusive,
+    sync::Arc,
+};
+
+/// The default of `limits.content`.
+pub(super) const MAX_CONTENT: usize = 128 * 1024;
+
+/// A name and its value.
+pub type Field<'a> = (Cow<'a, str>, Value<'a>);
 
 /// A value of the body.
 #[derive(Clone, Debug)]
 pub enum Value<'a> {
-    /// From a form. Not empty.
+    /// From a form.
     Text(Cow<'a, str>),
     /// From JSON.
     Json(&'a RawValue),
-    /// From a form, but not UTF-8.
+    /// From a form, but not valid in its character set.
     NotUtf8,
 }
 
 /// The fields, in their order.
 #[derive(Clone, Debug, Default)]
 pub struct Params<'a> {
-    fields: Vec<(Cow<'a, str>, Value<'a>)>,
+    fields: Vec<Field<'a>>,
     blank: bool,
+    max_content: Option<usize>,
 }
 
 impl<'a> Params<'a> {
     /// The fields of a body.
     #[must_use]
-    pub const fn new(fields: Vec<(Cow<'a, str>, Value<'a>)>) -> Self {
-        Self { fields, blank: false }
+    pub const fn new(fields: Vec<Field<'a>>) -> Self {
+        Self { fields, blank: false, max_content: None }
     }
 
     /// The fields of an empty body.
     #[must_use]
     pub const fn blank() -> Self {
-        Self { fields: Vec::new(), blank: true }
+        Self { fields: Vec::new(), blank: true, max_content: None }
+    }
+
+    /// Sets the largest content of a message, in bytes.
+    pub(super) fn with_max_content(self, bytes: usize) -> Self {
+        Self { max_content: Some(bytes), ..self }
+    }
+
+    /// The largest content of a message, in bytes.
+    pub(super) fn max_content(&self) -> usize {
+        self.max_content.unwrap_or(MAX_CONTENT)
     }
 
     /// Whether the body was empty.
@@ -45,26 +69,92 @@ impl<'a> Params<'a> {
         self.blank
     }
 
-    /// The text with this name. Other JSON values are returned as JSON text.
+    /// The values of `name` in all spellings of a list.
+    fn values(&self, name: &str) -> Result<Vec<&Value<'a>>, ApiError> {
+        let mut values = Vec::new();
+        for (is, value) in &self.fields {
+            let Some(rest) = is.strip_prefix(name) else { continue };
+            let index = bracketed(rest).or_else(|| rest.strip_prefix('.'));
+            if rest.is_empty() || index.is_some_and(is_index) {
+                values.push(value);
+            } else if rest.starts_with(['[', '%']) {
+                let what = format!(
+                    "has nested or escaped brackets. Write {name}= or {name}[0]=, and objects as JSON text"
+                );
+                return Err(ApiError::parameter(name, what));
+            }
+        }
+        Ok(values)
+    }
+
+    /// Checks a parameter whose absence has a wide effect, such as a message to all members.
     ///
     /// # Errors
-    /// If it is not UTF-8.
+    /// If it is there, even without a value, or if a field looks like a misspelling of it. JSON's `null` counts as absent.
+    pub fn absent(&self, name: &str) -> Result<(), ApiError> {
+        if self.values(name)?.iter().any(|value| !matches!(value, Value::Json(raw) if raw.get() == "null")) {
+            return Err(ApiError::parameter(name, "is empty. Give it a value, or omit it"));
+        }
+        self.check_spelling(name)
+    }
+
+    /// Fails if a field differs from `name` only in case, punctuation, digits or a plural.
+    pub(super) fn check_spelling(&self, name: &str) -> Result<(), ApiError> {
+        let letters = |text: &str| -> String {
+            text.chars().filter(char::is_ascii_alphabetic).map(|c| c.to_ascii_lowercase()).collect()
+        };
+        let wanted = letters(name);
+        let is_similar = |stem: &str| {
+            stem != name && matches!(letters(stem).strip_prefix(&wanted), Some("" | "s" | "list"))
+        };
+        if self.fields.iter().filter_map(|(is, _)| is.split('[').next()).any(is_similar) {
+            return Err(ApiError::parameter(
+                name,
+                "is missing, but a field has a similar name. Check its spelling",
+            ));
+        }
+        Ok(())
+    }
+
+    /// The text with this name. JSON numbers and booleans are returned as text.
+    ///
+    /// # Errors
+    /// If it is not a valid text, or has several different values.
     pub fn text(&self, name: &str) -> Result<Option<Cow<'_, str>>, ApiError> {
-        Ok(self.list(name, usize::MAX)?.into_iter().next())
+        let mut items = Vec::new();
+        for value in self.values(name)? {
+            value.add_items(name, &mut items)?;
+        }
+        single(name, items)
+    }
+
+    /// The same for a text that may be JSON. In a JSON body, it can be written as an object instead of a string.
+    ///
+    /// # Errors
+    /// If it is not a valid text, or has several different values.
+    pub fn document(&self, name: &str) -> Result<Option<Cow<'_, str>>, ApiError> {
+        let mut items = Vec::new();
+        for value in self.values(name)? {
+            match value {
+                Value::Json(raw) if is_document(raw.get()) => items.push(raw.get().into()),
+                value => value.add_items(name, &mut items)?,
+            }
+        }
+        single(name, items)
     }
 
     /// A required text.
     ///
     /// # Errors
-    /// If it is missing or not UTF-8.
+    /// If it is missing, or see [`Self::document`].
     pub fn required(&self, name: &str) -> Result<Cow<'_, str>, ApiError> {
-        self.text(name)?.ok_or_else(|| ApiError::missing(name))
+        self.document(name)?.ok_or_else(|| ApiError::missing(name))
     }
 
     /// A text of at most `max` bytes.
     ///
     /// # Errors
-    /// If it is longer, or not UTF-8.
+    /// If it is longer, or see [`Self::text`].
     pub fn short(&self, name: &str, max: usize) -> Result<Option<Cow<'_, str>>, ApiError> {
         let text = self.text(name)?;
         match &text {
@@ -73,24 +163,18 @@ impl<'a> Params<'a> {
         }
     }
 
-    /// All texts with this name: repeated fields, a JSON list, or both.
+    /// All texts with this name. A field of a form can contain a JSON list.
     ///
     /// # Errors
-    /// If there are more than `max`, or one is not UTF-8.
+    /// If there are more than `max`, or one is not a valid text.
     pub fn list(&self, name: &str, max: usize) -> Result<Vec<Cow<'_, str>>, ApiError> {
         let mut items = Vec::new();
-        for (_, value) in self.fields.iter().filter(|(is, _)| is == name) {
+        for value in self.values(name)? {
             match value {
-                Value::Text(text) => items.push(Cow::Borrowed(&**text)),
-                Value::Json(raw) if raw.get().starts_with('[') => {
-                    let list: Vec<&RawValue> = serde_json::from_str(raw.get())
-                        .map_err(|_| ApiError::parameter(name, "is not a list"))?;
-                    for item in list {
-                        items.extend(scalar(name, item.get())?);
-                    }
+                Value::Text(text) if text.starts_with('[') && elements(text).is_some() => {
+                    add_json(name, text, &mut items)?;
                 }
-                Value::Json(raw) => items.extend(scalar(name, raw.get())?),
-                Value::NotUtf8 => return Err(ApiError::parameter(name, "is not UTF-8")),
+                value => value.add_items(name, &mut items)?,
             }
         }
         if items.len() > max {
@@ -100,31 +184,47 @@ impl<'a> Params<'a> {
         Ok(items)
     }
 
-    /// The pairs of a map: `name[key]=value` in a form, an object or the same names in JSON. The key is everything between the first
-    /// `[` and the last `]`.
+    /// The pairs of a map: `name[key]=value`, or a JSON object. The key is everything between the first `[` and the last `]`. Values
+    /// can be empty.
     ///
     /// # Errors
-    /// If a value is not UTF-8, or the JSON value is not an object.
+    /// If a value is not a valid text, a key has several values, or the field is not a map.
     pub fn map(&self, name: &str) -> Result<Vec<(String, String)>, ApiError> {
+        let not_a_map = || ApiError::parameter(name, format!("must be {name}[KEY]=VALUE, or a JSON object"));
         let mut pairs = Vec::new();
         for (is, value) in &self.fields {
-            if let Some(key) = bracketed(is, name) {
-                let text = match value {
-                    Value::Text(text) => Some(text.clone()),
-                    Value::Json(raw) => scalar(name, raw.get())?,
-                    Value::NotUtf8 => return Err(ApiError::parameter(name, "is not UTF-8")),
-                };
-                pairs.extend(text.map(|text| (key.to_owned(), text.into_owned())));
-            } else if let (true, Value::Json(raw)) = (is == name, value) {
-                let map: std::collections::BTreeMap<String, &RawValue> = serde_json::from_str(raw.get())
-                    .map_err(|_| ApiError::parameter(name, "is not an object"))?;
+            let Some(rest) =
+                is.strip_prefix(name).filter(|rest| rest.is_empty() || rest.starts_with(['[', '%']))
+            else {
+                continue;
+            };
+            let text = match value {
+                Value::Text(text) => Cow::Borrowed(&**text),
+                Value::Json(raw) => scalar(name, raw.get())?.unwrap_or_default(),
+                Value::NotUtf8 => return Err(ApiError::not_text(name)),
+            };
+            if !rest.is_empty() {
+                let key = bracketed(rest).filter(|key| !key.is_empty() && !key.contains("]["));
+                pairs.push((key.ok_or_else(not_a_map)?.to_owned(), text.into_owned()));
+            // PHP encodes an empty map as an empty list.
+            } else if !matches!(&*text, "" | "[]") {
+                let map: BTreeMap<String, &RawValue> =
+                    serde_json::from_str(&text).map_err(|_| not_a_map())?;
                 for (key, raw) in map {
-                    let text = scalar(name, raw.get())?;
-                    pairs.extend(text.map(|text| (key, text.into_owned())));
+                    pairs.push((key, scalar(name, raw.get())?.unwrap_or_default().into_owned()));
                 }
             }
         }
-        Ok(pairs)
+        let mut seen = HashMap::new();
+        let mut unique = Vec::new();
+        for (key, value) in &pairs {
+            match seen.insert(key, value) {
+                None => unique.push((key.clone(), value.clone())),
+                Some(other) if other == value => {}
+                Some(_) => return Err(ApiError::parameter(name, "has a key with several different values")),
+            }
+        }
+        Ok(unique)
     }
 
     /// A whole number.
@@ -144,13 +244,13 @@ impl<'a> Params<'a> {
         }
     }
 
-    /// `1` or `true`, `0` or `false`. The texts `undefined` and `null`, which some scripts send for missing values, count as missing.
+    /// `1` or `true`, `0` or `false`. The texts `undefined`, `null` and `None`, which some scripts send for missing values, count as missing.
     ///
     /// # Errors
     /// If it is something else.
     pub fn flag(&self, name: &str) -> Result<Option<bool>, ApiError> {
-        match self.text(name)?.as_deref().map(str::to_ascii_lowercase).as_deref() {
-            None | Some("undefined" | "null") => Ok(None),
+        match self.text(name)?.map(|text| text.trim().to_ascii_lowercase()).as_deref() {
+            None | Some("undefined" | "null" | "none") => Ok(None),
             Some("1" | "true") => Ok(Some(true)),
             Some("0" | "false") => Ok(Some(false)),
             Some(_) => Err(ApiError::parameter(name, "must be 0 or 1")),
@@ -162,7 +262,7 @@ impl<'a> Params<'a> {
     /// # Errors
     /// If it is missing or invalid.
     pub fn id(&self, name: &str) -> Result<Arc<str>, ApiError> {
-        let id = self.required(name)?;
+        let id = self.text(name)?.unwrap_or_default();
         check_id(&id).map_err(|why| ApiError::bad_id(name, why))?;
         Ok(id.into())
     }
@@ -172,7 +272,7 @@ impl<'a> Params<'a> {
     /// # Errors
     /// If it is missing or invalid.
     pub fn user(&self, app: &str, name: &str) -> Result<UserKey, ApiError> {
-        UserKey::new(app, &self.required(name)?).map_err(|why| ApiError::bad_id(name, why))
+        UserKey::new(app, &self.id(name)?).map_err(|why| ApiError::bad_id(name, why))
     }
 
     /// One to `max` ids in their order, without duplicates. Duplicates count towards the limit.
@@ -196,6 +296,56 @@ impl<'a> Params<'a> {
     }
 }
 
+impl Value<'_> {
+    /// Adds this value, or its items if it is a JSON list.
+    fn add_items<'a>(&'a self, name: &str, items: &mut Vec<Cow<'a, str>>) -> Result<(), ApiError> {
+        match self {
+            Self::Text(text) => items.extend((!text.is_empty()).then_some(Cow::Borrowed(&**text))),
+            Self::Json(raw) => add_json(name, raw.get(), items)?,
+            Self::NotUtf8 => return Err(ApiError::not_text(name)),
+        }
+        Ok(())
+    }
+}
+
+fn add_json<'a>(name: &str, json: &'a str, items: &mut Vec<Cow<'a, str>>) -> Result<(), ApiError> {
+    for item in elements(json).unwrap_or_else(|| vec![json]) {
+        if is_nested(item) {
+            return Err(ApiError::parameter(name, "contains an object or a nested list instead of a text"));
+        }
+        items.extend(scalar(name, item)?);
+    }
+    Ok(())
+}
+
+/// The items of a JSON list. PHP encodes a list with gaps as an object whose keys are the indexes.
+fn elements(json: &str) -> Option<Vec<&str>> {
+    let items: Vec<&RawValue> = if json.starts_with('{') {
+        let by_index: BTreeMap<u64, &RawValue> = serde_json::from_str(json).ok()?;
+        by_index.into_values().collect()
+    } else {
+        serde_json::from_str(json).ok()?
+    };
+    Some(items.into_iter().map(RawValue::get).collect())
+}
+
+fn is_nested(json: &str) -> bool {
+    json.starts_with(['{', '['])
+}
+
+/// Whether a JSON value is more than a text or a list of texts.
+fn is_document(json: &str) -> bool {
+    json.starts_with('{') || elements(json).is_some_and(|items| items.into_iter().any(is_nested))
+}
+
+fn single<'a>(name: &str, mut items: Vec<Cow<'a, str>>) -> Result<Option<Cow<'a, str>>, ApiError> {
+    items.dedup();
+    if items.len() > 1 {
+        return Err(ApiError::parameter(name, "is given several times with different values, but takes one"));
+    }
+    Ok(items.pop())
+}
+
 /// A JSON value as text. `None` if it counts as missing.
 fn scalar<'a>(name: &str, raw: &'a str) -> Result<Option<Cow<'a, str>>, ApiError> {
     let text = match raw.as_bytes().first() {
@@ -212,122 +362,15 @@ fn scalar<'a>(name: &str, raw: &'a str) -> Result<Option<Cow<'a, str>>, ApiError
     Ok((!text.is_empty()).then_some(text))
 }
 
-/// `key` of `name[key]`.
-fn bracketed<'a>(text: &'a str, name: &str) -> Option<&'a str> {
-    text.strip_prefix(name)?.strip_prefix('[')?.strip_suffix(']')
+/// `key` of `[key]`.
+fn bracketed(text: &str) -> Option<&str> {
+    text.strip_prefix('[')?.strip_suffix(']')
+}
+
+/// Whether a key is empty or a number.
+fn is_index(key: &str) -> bool {
+    key.bytes().all(|byte| byte.is_ascii_digit())
 }
 
 #[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::api::body::{Encoding, decode};
-
-    fn form(body: &str) -> Params<'_> {
-        decode(Encoding::Form, body.as_bytes()).unwrap()
-    }
-
-    fn json(body: &str) -> Params<'_> {
-        decode(Encoding::Json, body.as_bytes()).unwrap()
-    }
-
-    #[test]
-    fn lists_are_repeated_names_or_json_lists() {
-        for params in [
-            form("toUserId=a&x=y&toUserId=b&toUserId="),
-            json(r#"{"toUserId":["a","",null,"b"]}"#),
-            json(r#"{"toUserId":"a","toUserId":["b"]}"#),
-        ] {
-            assert_eq!(params.list("toUserId", 2).unwrap(), ["a", "b"]);
-            assert_eq!(params.text("toUserId").unwrap().unwrap(), "a");
-            assert_eq!(params.list("toUserId", 1).unwrap_err().code, Code::Parameter);
-        }
-        assert_eq!(json(r#"{"a":"x"}"#).list("a", 9).unwrap(), ["x"]);
-        assert_eq!(json(r#"{"a":[1,true,"\u96c1"]}"#).list("a", 9).unwrap(), ["1", "true", "雁"]);
-        // Brackets and commas do not form lists.
-        assert!(form("toUserId[]=a").list("toUserId", 9).unwrap().is_empty());
-        assert_eq!(form("toUserId=a,b").list("toUserId", 9).unwrap(), ["a,b"]);
-    }
-
-    #[test]
-    fn json_in_a_field_is_not_changed() {
-        let inner = r#"{"b":1, "a":"\u0041"}"#;
-        let as_object = format!(r#"{{"content":{inner}}}"#);
-        let as_text = format!(r#"{{"content":{}}}"#, serde_json::Value::from(inner));
-        for body in [&as_object, &as_text] {
-            assert_eq!(json(body).required("content").unwrap(), inner);
-        }
-    }
-
-    #[test]
-    fn empty_fields_count_as_missing() {
-        for params in [
-            form("userId=&a=1"),
-            form("userId"),
-            form(""),
-            json(r#"{"userId":""}"#),
-            json(r#"{"userId":null}"#),
-            json(r#"{"userId":[]}"#),
-        ] {
-            let error = params.id("userId").unwrap_err();
-            assert_eq!((error.code, error.message.as_str()), (Code::Missing, "userId is required."));
-        }
-    }
-
-    #[test]
-    fn maps_have_brackets_or_are_objects() {
-        let want = [("g1".to_owned(), "One".to_owned()), ("g[2]".to_owned(), "T wo".to_owned())];
-        assert_eq!(
-            form("group%5Bg1%5D=One&userId=u&group[g[2]]=T+wo&group[x]=&group=z").map("group").unwrap(),
-            want
-        );
-        assert_eq!(json(r#"{"group":{"g1":"One","g[2]":"T wo","x":null}}"#).map("group").unwrap(), want);
-        assert_eq!(json(r#"{"group[g1]":"One","group[g[2]]":"T wo"}"#).map("group").unwrap(), want);
-        assert!(json(r#"{"group":3}"#).map("group").is_err());
-    }
-
-    #[test]
-    fn numbers_must_be_whole_and_in_range() {
-        assert_eq!(form("minute=10").number("minute", 1..=43200).unwrap(), Some(10));
-        assert_eq!(json(r#"{"minute":10}"#).number("minute", 1..=43200).unwrap(), Some(10));
-        assert_eq!(form("minute=").number("minute", 1..=43200).unwrap(), None);
-        for bad in ["undefined", "0", "43201", "-1", "1.5", "1e2", "99999999999999999999999"] {
-            let body = format!("minute={bad}");
-            let error = form(&body).number("minute", 1..=43200).unwrap_err();
-            assert_eq!(error.code, Code::Parameter, "{bad}");
-        }
-    }
-
-    #[test]
-    fn flags_can_be_written_in_several_ways() {
-        for (body, want) in [
-            ("f=1", Some(true)),
-            ("f=0", Some(false)),
-            ("f=true", Some(true)),
-            ("f=False", Some(false)),
-            ("f=", None),
-            ("f=undefined", None),
-        ] {
-            assert_eq!(form(body).flag("f").unwrap(), want, "{body}");
-        }
-        assert_eq!(json(r#"{"f":true}"#).flag("f").unwrap(), Some(true));
-        assert_eq!(json(r#"{"f":0}"#).flag("f").unwrap(), Some(false));
-        assert!(form("f=2").flag("f").is_err());
-    }
-
-    #[test]
-    fn repeated_ids_count_towards_the_limit() {
-        let body = "userId=a&userId=b&userId=a";
-        assert_eq!(form(body).ids("userId", 3).unwrap(), [Arc::from("a"), Arc::from("b")]);
-        assert!(form(body).ids("userId", 2).is_err());
-        let long = format!("userId=a&userId={}", "x".repeat(65));
-        assert_eq!(form(&long).ids("userId", 2).unwrap_err().code, Code::TooLong);
-        assert_eq!(form("userId=a%00").ids("userId", 2).unwrap_err().code, Code::Parameter);
-    }
-
-    #[test]
-    fn invalid_utf8_affects_only_its_field() {
-        let params = form("junk=%FF&userId=a&name=%C3%28");
-        assert_eq!(params.required("userId").unwrap(), "a");
-        assert_eq!(params.text("name").unwrap_err().code, Code::Parameter);
-    }
-}
+mod tests;

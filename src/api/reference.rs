@@ -5,7 +5,9 @@
 use super::{
     call::{CALLS, Call, ParameterDoc},
     error::Code,
+    ignored::IGNORED,
     parameter::Schema,
+    room_notices,
 };
 use axum::{Router, http::header, routing::get};
 use serde_json::{Map, Value, json};
@@ -35,7 +37,8 @@ const POLICY: &str = "default-src 'none'; style-src 'self'; img-src 'self'; base
 
 /// The routes.
 pub fn routes() -> Router {
-    static PAGE: LazyLock<String> = LazyLock::new(page);
+    static PAGE: LazyLock<String> = LazyLock::new(|| page("./"));
+    static PAGE_WITH_SLASH: LazyLock<String> = LazyLock::new(|| page("../"));
     static OPEN_API: LazyLock<String> = LazyLock::new(|| open_api().to_string());
     let respond = |media: &'static str, body: &'static LazyLock<String>| {
         let headers = [
@@ -49,24 +52,19 @@ pub fn routes() -> Router {
     };
     Router::new()
         .route("/docs", respond("text/html; charset=utf-8", &PAGE))
-        .route("/docs/", respond("text/html; charset=utf-8", &PAGE))
+        .route("/docs/", respond("text/html; charset=utf-8", &PAGE_WITH_SLASH))
         .route("/docs/openapi.json", respond("application/json", &OPEN_API))
 }
 
-fn parameters(call: &Call) -> Vec<ParameterDoc> {
-    let mut all = Vec::new();
-    (call.parameters)(&mut all);
-    all
-}
-
-/// The reference page.
-fn page() -> String {
-    let mut out = String::from(
+/// The reference page. `root` leads to the node's root, which a proxy can serve below a path.
+fn page(root: &str) -> String {
+    let mut out = format!(
         "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\"><title>Hongyan server API</title>\
          <meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\
-         <link rel=\"icon\" href=\"/logo.svg\"><link rel=\"stylesheet\" href=\"/docs.css\"></head><body><nav>\
+         <link rel=\"icon\" href=\"{root}logo.svg\"><link rel=\"stylesheet\" href=\"{root}docs.css\"></head><body><nav>\
          <a class=\"title\" href=\"#top\">Hongyan server API</a><a href=\"#requests\">Requests</a>\
-         <a href=\"#errors\">Errors</a>",
+         <a href=\"#errors\">Errors</a><a href=\"#ignored\">Ignored parameters</a>\
+         <a href=\"#notices\">Notices in chatrooms</a>",
     );
     for (subject, calls) in CALLS {
         write(&mut out, format_args!("<p>{subject}</p>"));
@@ -79,14 +77,17 @@ fn page() -> String {
     paragraphs(
         &mut out,
         "Your back end uses this API to register users, get tokens for them and send messages. The calls on this page are compatible with \
-         RongCloud's. Discussions and chatrooms are not supported yet.\n\nOpenAPI document: `/docs/openapi.json`.",
+         RongCloud's. Its other calls return the error 404.\n\nOpenAPI document: `/docs/openapi.json`.",
     );
     out.push_str("<h2 id=\"requests\">Requests</h2>");
     paragraphs(
         &mut out,
-        "Calls are `POST` requests. The parameters are a form (`application/x-www-form-urlencoded`) or a JSON object (`application/json`). A list \
-         is a repeated parameter, or a JSON list. Unknown parameters are ignored, empty ones count as missing. With `.xml` instead of `.json`, the response is XML. When a \
-         call returns `\"code\":200`, its changes are on disk.\n\nFour headers authenticate each request:",
+        "Calls are `POST` requests. The parameters are a form, a multipart form or a JSON object, and can also be in the query. The \
+         character set is UTF-8, unless `Content-Type` names another one, such as `charset=GBK`. With `.xml` instead of `.json`, the \
+         response is XML. When a call returns `\"code\":200`, its changes are on disk.\n\n\
+         A list is a repeated parameter (`userId=a&userId=b`, also with `userId[]` or `userId[0]`), or a JSON list. Commas do not \
+         separate ids. A parameter that is not a list is refused if it has several values. Empty parameters count as missing. Unknown \
+         ones are ignored.\n\nFour headers authenticate each request:",
     );
     out.push_str("<table>");
     for (name, text) in HEADERS {
@@ -97,8 +98,8 @@ fn page() -> String {
     paragraphs(
         &mut out,
         "An error has the fields `url`, `code` and `errorMessage`, which names the parameter and what is wrong with it. An invalid call \
-         changes nothing. After a server error (1000), some of the changes may have been made. Repeating the call is safe, but messages can \
-         arrive twice.",
+         changes nothing. After a server error (1000), some of the changes may have been made. Repeating the call is safe, but messages without \
+         `msgRandom` can arrive twice.",
     );
     out.push_str("<table><tr><th>code<th>HTTP status<th>meaning");
     for code in Code::ALL {
@@ -106,12 +107,34 @@ fn page() -> String {
         write(&mut out, format_args!("<tr><td>{number}<td>{status}<td>{}", inline(code.meaning())));
     }
     out.push_str("</table>");
+    ignored(&mut out);
+    out.push_str("<h2 id=\"notices\">Notices in chatrooms</h2>");
+    paragraphs(&mut out, room_notices::DOC);
     for (subject, calls) in CALLS {
         write(&mut out, format_args!("<h2>{subject}</h2>"));
         calls.iter().for_each(|call| section(&mut out, call));
     }
     out.push_str("</main></body></html>");
     out
+}
+
+/// The section on ignored parameters.
+fn ignored(out: &mut String) {
+    out.push_str("<h2 id=\"ignored\">Ignored parameters</h2>");
+    paragraphs(out, "RongCloud's SDKs can send these parameters. They are accepted, but have no effect.");
+    out.push_str("<table class=\"ignored\"><tr><th>parameters<th>calls<th>reason");
+    for ignored in IGNORED {
+        let paths: Vec<_> =
+            ignored.paths.iter().map(|path| format!("<a href=\"#{path}\">{path}</a>")).collect();
+        let (names, why) = (inline(&quoted(ignored.names)), inline(ignored.why));
+        write(out, format_args!("<tr><td>{names}<td>{}<td>{why}", paths.join(", ")));
+    }
+    out.push_str("</table>");
+}
+
+/// The names as a list of code.
+fn quoted(names: &[&str]) -> String {
+    names.iter().map(|name| format!("`{name}`")).collect::<Vec<_>>().join(", ")
 }
 
 /// The section of a call.
@@ -126,7 +149,7 @@ fn section(out: &mut String, call: &Call) {
         paragraphs(out, &format!("Also available as {}.", others.join(", ")));
     }
     out.push_str("<table class=\"parameters\"><tr><th>parameter<th>values<th>description");
-    for ParameterDoc { name, doc, required, schema } in parameters(call) {
+    for ParameterDoc { name, doc, required, schema } in call.describe() {
         let mark = if required { "<b>required</b>" } else { "" };
         write(out, format_args!("<tr><td><code>{name}</code> {mark}<td>{}<td>", values(schema)));
         out.push_str(&inline(doc));
@@ -149,6 +172,8 @@ fn response(call: &Call) -> String {
 fn values(schema: Schema) -> String {
     match schema {
         Schema::Text(max) => format!("text, up to {} bytes", grouped(max as u64)),
+        Schema::Characters(max) => format!("text, up to {} characters", grouped(max as u64)),
+        Schema::Content => inline("text, up to `limits.content` bytes"),
         Schema::Number(min, max) if max >= u64::from(u32::MAX) => format!("number from {min}"),
         Schema::Number(min, max) => format!("number, {min} to {}", grouped(max)),
         Schema::OneOf([others @ .., last]) => {
@@ -158,6 +183,7 @@ fn values(schema: Schema) -> String {
         Schema::OneOf([]) => String::new(),
         Schema::Map => "names, by id".into(),
         Schema::Users(max) => format!("up to {} ids", grouped(max as u64)),
+        Schema::Texts(max) => format!("up to {} texts", grouped(max as u64)),
     }
 }
 
@@ -234,15 +260,16 @@ fn open_api() -> Value {
 fn operation(subject: &str, path: &str, call: &Call) -> Value {
     let mut properties = Map::new();
     let mut required = Vec::new();
-    for parameter in parameters(call) {
+    for parameter in call.describe() {
         let mut schema = match parameter.schema {
-            Schema::Text(max) => json!({"type": "string", "maxLength": max}),
+            Schema::Text(max) | Schema::Characters(max) => json!({"type": "string", "maxLength": max}),
+            Schema::Content => json!({"type": "string"}),
             Schema::Number(min, max) => {
                 json!({"type": "integer", "format": "int64", "minimum": min, "maximum": max})
             }
             Schema::OneOf(numbers) => json!({"type": "integer", "enum": numbers}),
             Schema::Map => json!({"type": "object", "additionalProperties": {"type": "string"}}),
-            Schema::Users(max) => {
+            Schema::Users(max) | Schema::Texts(max) => {
                 json!({"type": "array", "items": {"type": "string"}, "minItems": 1, "maxItems": max})
             }
         };
@@ -265,7 +292,7 @@ fn operation(subject: &str, path: &str, call: &Call) -> Value {
         "tags": [subject],
         "summary": summary,
         "description": doc,
-        "requestBody": {"required": !required.is_empty(), "content": {"application/x-www-form-urlencoded": form, "application/json": form}},
+        "requestBody": {"required": !required.is_empty(), "content": {"application/x-www-form-urlencoded": form, "multipart/form-data": form, "application/json": form}},
         "responses": {
             "200": {
                 "description": "Success",
@@ -304,13 +331,13 @@ mod tests {
 
     #[test]
     fn every_call_and_parameter_is_documented() {
-        let page = page();
+        let page = page("./");
         for call in CALLS.iter().flat_map(|(_, calls)| *calls) {
             let path = call.paths[0];
             assert!(plain(call.doc).ends_with('.'), "{path} has no documentation");
             assert!(serde_json::from_str::<Value>(&response(call)).is_ok(), "{path}: response");
             assert!(page.contains(&format!("id=\"{path}\"")), "{path} is not on the page");
-            for parameter in parameters(call) {
+            for parameter in call.describe() {
                 assert!(
                     plain(parameter.doc).ends_with('.'),
                     "{path}: {} has no documentation",
@@ -322,11 +349,11 @@ mod tests {
 
     #[test]
     fn the_page_loads_nothing_from_other_hosts() {
-        let page = page();
+        let page = page("./");
         for attribute in ["src=\"", "href=\""] {
             for (_, rest) in page.match_indices(attribute).map(|(at, _)| page.split_at(at + attribute.len()))
             {
-                assert!(rest.starts_with(['/', '#']), "{}", &rest[..20]);
+                assert!(rest.starts_with("./") || rest.starts_with('#'), "{}", &rest[..20]);
             }
         }
     }

@@ -1,16 +1,15 @@
-//! Chatrooms: mutes, bans and the treatment of messages.
+//! Chatrooms: mutes and bans.
 
 use super::{
     call::{Context, Outcome, Run, call},
-    error::{ApiError, Code},
-    parameter::{Number, Parameter, Schema, Users},
-    params::Params,
+    parameter::{Number, Users},
     reply::Fields,
+    room_notices::{Change, Notice},
     rooms::room,
-    settings::ids,
+    settings::{PageNumber, ids, page},
 };
 use crate::{
-    log::{FactKey, GroupSetting, MemberSetting, Priority},
+    log::{GroupSetting, MemberSetting},
     model::{Kind, UserKey},
     read,
 };
@@ -27,14 +26,19 @@ call! {
         room: UserKey = "chatroomId",
         /// For how many minutes.
         minutes: Minutes = "minute",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for Mute {
     async fn run(self, context: Context) -> Outcome {
-        let until = context.until(self.minutes.0);
-        context.set_members(MemberSetting::Muted, &room(self.room), &self.users.0, until).await
+        let room = room(self.room);
+        context
+            .set_members(MemberSetting::Muted, &room, &self.users.0, context.until(self.minutes.0))
+            .await?;
+        self.notice.send(&context, Change::Muted(self.minutes.0), Some(&room.key), &self.users.0).await
     }
 }
 
@@ -45,13 +49,17 @@ call! {
         users: Users<20> = "userId",
         /// The room.
         room: UserKey = "chatroomId",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for Unmute {
     async fn run(self, context: Context) -> Outcome {
-        context.set_members(MemberSetting::Muted, &room(self.room), &self.users.0, None).await
+        let room = room(self.room);
+        context.set_members(MemberSetting::Muted, &room, &self.users.0, None).await?;
+        self.notice.send(&context, Change::Unmuted, Some(&room.key), &self.users.0).await
     }
 }
 
@@ -79,14 +87,19 @@ call! {
         room: UserKey = "chatroomId",
         /// For how many minutes.
         minutes: Minutes = "minute",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for Ban {
     async fn run(self, context: Context) -> Outcome {
-        let until = context.until(self.minutes.0);
-        context.set_members(MemberSetting::Banned, &room(self.room), &self.users.0, until).await
+        let room = room(self.room);
+        context
+            .set_members(MemberSetting::Banned, &room, &self.users.0, context.until(self.minutes.0))
+            .await?;
+        self.notice.send(&context, Change::Banned(self.minutes.0), Some(&room.key), &self.users.0).await
     }
 }
 
@@ -97,13 +110,17 @@ call! {
         users: Users<20> = "userId",
         /// The room.
         room: UserKey = "chatroomId",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for Unban {
     async fn run(self, context: Context) -> Outcome {
-        context.set_members(MemberSetting::Banned, &room(self.room), &self.users.0, None).await
+        let room = room(self.room);
+        context.set_members(MemberSetting::Banned, &room, &self.users.0, None).await?;
+        self.notice.send(&context, Change::Unbanned, Some(&room.key), &self.users.0).await
     }
 }
 
@@ -129,13 +146,16 @@ call! {
         users: Users<20> = "userId",
         /// For how many minutes.
         minutes: Minutes = "minute",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for MuteEverywhere {
     async fn run(self, context: Context) -> Outcome {
-        context.mute_in_all(Kind::Chatroom, self.users.0, context.until(self.minutes.0)).await
+        context.mute_in_all(Kind::Chatroom, self.users.0.clone(), context.until(self.minutes.0)).await?;
+        self.notice.send(&context, Change::MutedEverywhere(self.minutes.0), None, &self.users.0).await
     }
 }
 
@@ -144,13 +164,16 @@ call! {
     UnmuteEverywhere("chatroom/user/ban/remove") {
         /// The users.
         users: Users<20> = "userId",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for UnmuteEverywhere {
     async fn run(self, context: Context) -> Outcome {
-        context.mute_in_all(Kind::Chatroom, self.users.0, None).await
+        context.mute_in_all(Kind::Chatroom, self.users.0.clone(), None).await?;
+        self.notice.send(&context, Change::UnmutedEverywhere, None, &self.users.0).await
     }
 }
 
@@ -173,13 +196,21 @@ call! {
     MuteRoom("chatroom/ban/add") {
         /// The room.
         room: Users<20> = "chatroomId",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for MuteRoom {
     async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Muted, Kind::Chatroom, self.room.0, context.since_now()).await
+        context
+            .set_groups(GroupSetting::Muted, Kind::Chatroom, self.room.0.clone(), context.since_now())
+            .await?;
+        for room in &self.room.0 {
+            self.notice.send(&context, Change::RoomMuted, Some(room), &[]).await?;
+        }
+        Ok(Fields::none())
     }
 }
 
@@ -188,13 +219,19 @@ call! {
     UnmuteRoom("chatroom/ban/rollback") {
         /// The room.
         room: Users<20> = "chatroomId",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for UnmuteRoom {
     async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Muted, Kind::Chatroom, self.room.0, None).await
+        context.set_groups(GroupSetting::Muted, Kind::Chatroom, self.room.0.clone(), None).await?;
+        for room in &self.room.0 {
+            self.notice.send(&context, Change::RoomUnmuted, Some(room), &[]).await?;
+        }
+        Ok(Fields::none())
     }
 }
 
@@ -219,21 +256,19 @@ impl Run for IsMuted {
 call! {
     /// Lists the muted chatrooms.
     MutedRooms("chatroom/ban/query") {
-        /// The page, from 1.
-        page: Option<Number<1, { u32::MAX as u64 }>> = "page",
+        /// The page, from 1. Without `page` and `size`, the response contains all rooms.
+        page: Option<PageNumber> = "page",
         /// Rooms per page. Default: 50.
         size: Option<Number<1, 1_000>> = "size",
     }
-    response: r#"{"chatroomIds":["live-1"]}"#
+    response: r#"{"total":1,"chatroomIds":["live-1"]}"#
 }
 
 impl Run for MutedRooms {
     async fn run(self, context: Context) -> Outcome {
-        let size = self.size.map_or(50, |size| size.0) as usize;
-        let skip = self.page.map_or(0, |page| (page.0 as usize - 1) * size);
         let muted = context.groups_with(GroupSetting::Muted, Kind::Chatroom).await?;
-        let page: Vec<&str> = muted.iter().skip(skip).take(size).map(|room| room.key.id()).collect();
-        Ok(Fields::none().with("chatroomIds", page))
+        let ids: Vec<&str> = page(&muted, self.page, self.size).iter().map(|room| room.key.id()).collect();
+        Ok(Fields::none().with("total", muted.len()).with("chatroomIds", ids))
     }
 }
 
@@ -244,14 +279,17 @@ call! {
         users: Users<20> = "userId",
         /// The room.
         room: UserKey = "chatroomId",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for Exempt {
     async fn run(self, context: Context) -> Outcome {
-        let since = context.since_now();
-        context.set_members(MemberSetting::MuteExempt, &room(self.room), &self.users.0, since).await
+        let room = room(self.room);
+        context.set_members(MemberSetting::MuteExempt, &room, &self.users.0, context.since_now()).await?;
+        self.notice.send(&context, Change::Exempted, Some(&room.key), &self.users.0).await
     }
 }
 
@@ -262,13 +300,17 @@ call! {
         users: Users<20> = "userId",
         /// The room.
         room: UserKey = "chatroomId",
+        /// A notice of the change.
+        notice: Notice,
     }
     response: r#"{}"#
 }
 
 impl Run for EndExemption {
     async fn run(self, context: Context) -> Outcome {
-        context.set_members(MemberSetting::MuteExempt, &room(self.room), &self.users.0, None).await
+        let room = room(self.room);
+        context.set_members(MemberSetting::MuteExempt, &room, &self.users.0, None).await?;
+        self.notice.send(&context, Change::ExemptionEnded, Some(&room.key), &self.users.0).await
     }
 }
 
@@ -285,257 +327,5 @@ impl Run for ExemptUsers {
     async fn run(self, context: Context) -> Outcome {
         let exempt = context.members_with(MemberSetting::MuteExempt, room(self.room)).await?;
         Ok(Fields::none().with("userIds", ids(&exempt)))
-    }
-}
-
-call! {
-    /// Keeps users on the member list of a chatroom while they are offline. Otherwise, they leave it after 30 s.
-    Keep("chatroom/user/whitelist/add") {
-        /// The users.
-        users: Users<5> = "userId",
-        /// The room.
-        room: UserKey = "chatroomId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for Keep {
-    async fn run(self, context: Context) -> Outcome {
-        let since = context.since_now();
-        context.set_members(MemberSetting::Stays, &room(self.room), &self.users.0, since).await
-    }
-}
-
-call! {
-    /// Lets users leave a chatroom again when they are offline.
-    EndKeep("chatroom/user/whitelist/remove") {
-        /// The users.
-        users: Users<5> = "userId",
-        /// The room.
-        room: UserKey = "chatroomId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for EndKeep {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_members(MemberSetting::Stays, &room(self.room), &self.users.0, None).await
-    }
-}
-
-call! {
-    /// Lists the users who stay members of a chatroom while they are offline.
-    Kept("chatroom/user/whitelist/query") {
-        /// The room.
-        room: UserKey = "chatroomId",
-    }
-    response: r#"{"users":["ann"]}"#
-}
-
-impl Run for Kept {
-    async fn run(self, context: Context) -> Outcome {
-        let kept = context.members_with(MemberSetting::Stays, room(self.room)).await?;
-        Ok(Fields::none().with("users", ids(&kept)))
-    }
-}
-
-call! {
-    /// Discards the messages of a chatroom's members. Their clients get no error. Messages of the server API are delivered.
-    Stop("chatroom/message/stopDistribution") {
-        /// The room.
-        room: UserKey = "chatroomId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for Stop {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Stopped, Kind::Chatroom, vec![self.room], context.since_now()).await
-    }
-}
-
-call! {
-    /// Delivers the messages of a chatroom's members again.
-    Resume("chatroom/message/resumeDistribution") {
-        /// The room.
-        room: UserKey = "chatroomId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for Resume {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Stopped, Kind::Chatroom, vec![self.room], None).await
-    }
-}
-
-call! {
-    /// Keeps a chatroom open until `chatroom/destroy`, even without members.
-    KeepOpen("chatroom/keepalive/add") {
-        /// The room.
-        room: UserKey = "chatroomId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for KeepOpen {
-    async fn run(self, context: Context) -> Outcome {
-        context
-            .set_groups(GroupSetting::KeptAlive, Kind::Chatroom, vec![self.room], context.since_now())
-            .await
-    }
-}
-
-call! {
-    /// Lets a chatroom close by itself again.
-    EndKeepOpen("chatroom/keepalive/remove") {
-        /// The room.
-        room: UserKey = "chatroomId",
-    }
-    response: r#"{}"#
-}
-
-impl Run for EndKeepOpen {
-    async fn run(self, context: Context) -> Outcome {
-        let key = room(self.room.clone());
-        let kept =
-            context.hub.read(move |view| read::group_setting(view, &key, GroupSetting::KeptAlive)).await?;
-        if kept.is_none() {
-            return Err(ApiError::new(Code::NotKeptOpen, "chatroomId is not a chatroom that is kept open."));
-        }
-        context.set_groups(GroupSetting::KeptAlive, Kind::Chatroom, vec![self.room], None).await
-    }
-}
-
-call! {
-    /// Lists the chatrooms that are kept open.
-    KeptOpen("chatroom/keepalive/query") {}
-    response: r#"{"chatroomIds":["live-1"]}"#
-}
-
-impl Run for KeptOpen {
-    async fn run(self, context: Context) -> Outcome {
-        let kept = context.groups_with(GroupSetting::KeptAlive, Kind::Chatroom).await?;
-        Ok(Fields::none().with("chatroomIds", kept.iter().map(|room| room.key.id()).collect::<Vec<_>>()))
-    }
-}
-
-// Classes of messages.
-
-/// Message classes. Some SDKs write `objectnames`, others `objectName`.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct Classes(Users<20>);
-
-impl Parameter for Classes {
-    fn schema() -> Schema {
-        Users::<20>::schema()
-    }
-
-    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        let classes = match Users::find(params, app, name)? {
-            None => {
-                Users::find(params, app, if name == "objectName" { "objectnames" } else { "objectName" })?
-            }
-            found => found,
-        };
-        Ok(classes.map(Self))
-    }
-}
-
-impl Context {
-    async fn set_classes(&self, priority: Priority, classes: Classes, on: bool) -> Outcome {
-        let value = on.then(|| self.since_now()).flatten();
-        let fact = |class| (FactKey::Class(priority, class), value.clone());
-        self.set(classes.0.0.into_iter().map(fact).collect()).await
-    }
-
-    async fn classes(&self, priority: Priority, field: &'static str) -> Outcome {
-        let app = self.app.key.clone();
-        let classes = self.hub.read(move |view| read::classes(view, &app, priority)).await?;
-        Ok(Fields::none().with(field, classes.iter().map(UserKey::id).collect::<Vec<_>>()))
-    }
-}
-
-call! {
-    /// Gives message classes a low priority: if a chatroom has too many messages, theirs are discarded first.
-    AddLow("chatroom/message/priority/add") {
-        /// The message classes.
-        classes: Classes = "objectName",
-    }
-    response: r#"{}"#
-}
-
-impl Run for AddLow {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_classes(Priority::Low, self.classes, true).await
-    }
-}
-
-call! {
-    /// Gives message classes the normal priority again.
-    RemoveLow("chatroom/message/priority/remove") {
-        /// The message classes.
-        classes: Classes = "objectName",
-    }
-    response: r#"{}"#
-}
-
-impl Run for RemoveLow {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_classes(Priority::Low, self.classes, false).await
-    }
-}
-
-call! {
-    /// Lists the message classes with a low priority.
-    Low("chatroom/message/priority/query") {}
-    response: r#"{"objectNames":["app:like"]}"#
-}
-
-impl Run for Low {
-    async fn run(self, context: Context) -> Outcome {
-        context.classes(Priority::Low, "objectNames").await
-    }
-}
-
-call! {
-    /// Protects message classes: chatrooms never discard their messages.
-    AddHigh("chatroom/whitelist/add") {
-        /// The message classes.
-        classes: Classes = "objectnames",
-    }
-    response: r#"{}"#
-}
-
-impl Run for AddHigh {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_classes(Priority::High, self.classes, true).await
-    }
-}
-
-call! {
-    /// Ends the protection of message classes.
-    RemoveHigh("chatroom/whitelist/delete") {
-        /// The message classes.
-        classes: Classes = "objectnames",
-    }
-    response: r#"{}"#
-}
-
-impl Run for RemoveHigh {
-    async fn run(self, context: Context) -> Outcome {
-        context.set_classes(Priority::High, self.classes, false).await
-    }
-}
-
-call! {
-    /// Lists the protected message classes. The unusual name of the field is RongCloud's.
-    High("chatroom/whitelist/query") {}
-    response: r#"{"whitlistMsgType":["app:gift"]}"#
-}
-
-impl Run for High {
-    async fn run(self, context: Context) -> Outcome {
-        context.classes(Priority::High, "whitlistMsgType").await
     }
 }

@@ -1,4 +1,4 @@
-//! Chatrooms: creation, members and attributes.
+//! Chatrooms: creation and members.
 //!
 //! Users enter and leave chatrooms with their clients. Calls for unknown rooms and users succeed, because existing back ends expect
 //! that.
@@ -7,23 +7,24 @@ use super::{
     call::{Context, Outcome, Run, call, parameters},
     error::ApiError,
     groups::GroupNames,
-    messages::Message,
-    parameter::{Number, Parameter, Schema, Text, Users},
-    params::Params,
+    parameter::{Number, Users},
     reply::Fields,
-    settings::MAX_LIST,
+    room_attributes::Attributes,
     time::datetime,
 };
 use crate::{
-    edge::rooms::{MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE},
     log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
     model::{Kind, UserKey},
     read::{self, Member},
     replica::{Answer, Request},
     store::StoreError,
 };
+use futures_util::future::try_join_all;
 use serde_json::{Value, json};
-use std::{collections::BTreeMap, sync::Arc};
+use std::sync::Arc;
+
+/// Microseconds.
+const MINUTE: u64 = 60_000_000;
 
 pub(super) const fn room(key: UserKey) -> GroupKey {
     GroupKey::new(Kind::Chatroom, key)
@@ -32,7 +33,7 @@ pub(super) const fn room(key: UserKey) -> GroupKey {
 call! {
     /// Creates chatrooms. A room that exists gets the new name. A room closes after an hour without members and messages.
     Create("chatroom/create") {
-        /// The ids and names of the rooms: `chatroom[ID]=NAME`, repeated.
+        /// The ids and names of the rooms: `chatroom[ID]=NAME`, up to 100 times.
         rooms: GroupNames = "chatroom",
     }
     response: r#"{}"#
@@ -40,14 +41,11 @@ call! {
 
 impl Run for Create {
     async fn run(self, context: Context) -> Outcome {
-        if self.rooms.0.is_empty() {
-            return Err(ApiError::missing("chatroom"));
-        }
         if self.rooms.0.len() > 100 {
             return Err(ApiError::parameter("chatroom", "has more than 100 rooms"));
         }
         for (key, name) in self.rooms.0 {
-            context.create_room(&room(key), Some(name)).await?;
+            context.create_room(&room(key), name).await?;
         }
         Ok(Fields::none())
     }
@@ -58,14 +56,14 @@ parameters! {
     Closing {
         /// 0: after some time without members and messages. 1: at a fixed time. Default: 0.
         kind: Option<Number<0, 1>> = "destroyType",
-        /// The time in minutes. Default: 60.
-        minutes: Option<Number<1, 10_800>> = "destroyTime",
+        /// The time in minutes. Default, or 0: 60.
+        minutes: Option<Number<0, 10_800>> = "destroyTime",
     }
 }
 
 impl Closing {
     async fn set(&self, context: &Context, room: &GroupKey) -> Outcome {
-        let minutes = self.minutes.map_or(60, |minutes| minutes.0);
+        let minutes = self.minutes.map(|minutes| minutes.0).filter(|minutes| *minutes > 0).unwrap_or(60);
         let fixed = self.kind.is_some_and(|kind| kind.0 == 1);
         let setting = |which, value| (FactKey::Group(which, room.clone()), value);
         context
@@ -99,7 +97,15 @@ call! {
 impl Run for CreateWithSettings {
     async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
-        context.create_room(&room, None).await?;
+        match (self.owner, self.attributes) {
+            (Some(owner), Some(attributes)) => {
+                context.set_attributes(&room, &owner, attributes, false).await?
+            }
+            (None, Some(attributes)) if !attributes.is_empty() => {
+                return Err(ApiError::missing("entryOwnerId"));
+            }
+            _ => context.create_room(&room, None).await?,
+        };
         self.closing.set(&context, &room).await?;
         if let Some(muted) = self.muted {
             let value = muted.then(|| context.since_now()).flatten();
@@ -108,13 +114,7 @@ impl Run for CreateWithSettings {
         if let Some(exempt) = self.exempt {
             context.set_members(MemberSetting::MuteExempt, &room, &exempt.0, context.since_now()).await?;
         }
-        match (self.owner, self.attributes) {
-            (Some(owner), Some(attributes)) => {
-                context.set_attributes(&room, &owner, attributes.0, false).await
-            }
-            (None, Some(_)) => Err(ApiError::missing("entryOwnerId")),
-            (_, None) => Ok(Fields::none()),
-        }
+        Ok(Fields::none())
     }
 }
 
@@ -136,7 +136,7 @@ impl Run for SetClosing {
 }
 
 call! {
-    /// Closes chatrooms. Their members leave. Mutes and bans remain for a new room with the same id.
+    /// Closes chatrooms. Their members leave. A new room with the same id has none of their messages, attributes, mutes and bans.
     Close("chatroom/destroy") {
         /// The rooms.
         rooms: Users<100> = "chatroomId",
@@ -146,7 +146,10 @@ call! {
 
 impl Run for Close {
     async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Created, Kind::Chatroom, self.rooms.0, None).await
+        let rooms: Vec<GroupKey> = self.rooms.0.into_iter().map(room).collect();
+        let hub = &context.hub;
+        try_join_all(rooms.iter().map(|room| context.retry(move || hub.dismiss(room)))).await?;
+        Ok(Fields::none())
     }
 }
 
@@ -184,26 +187,29 @@ impl Run for Rooms {
 }
 
 call! {
-    /// Returns the state of a chatroom.
+    /// Returns the state of a chatroom. `createTime` is in milliseconds since 1970, `destroyTime` in minutes. `ban` and `isBan` tell
+    /// whether it is muted.
     Room("chatroom/get") {
         /// The room.
         room: UserKey = "chatroomId",
     }
-    response: r#"{"chatroomId":"live-1","createTime":"2026-01-31 08:00:00","memberCount":2,"destroyType":0,"destroyTime":60,"isBan":0}"#
+    response: r#"{"chatroomId":"live-1","createTime":1764000000000,"memberCount":2,"destroyType":0,"destroyTime":60,"ban":false,"isBan":0}"#
 }
 
 impl Run for Room {
     async fn run(self, context: Context) -> Outcome {
         let key = room(self.room);
         let (total, _) = context.room_members(&key, 0, false).await?;
-        let (of, now) = (key.clone(), context.hub.now());
+        let of = key.clone();
         let found = context.hub.read(move |view| {
             let setting = |which| read::group_setting(view, &of, which);
             let Some(created) = setting(GroupSetting::Created)? else { return Ok(None) };
-            let closes = setting(GroupSetting::Closes)?.and_then(|fact| fact.time());
-            let idle = setting(GroupSetting::ClosesIdle)?.and_then(|fact| fact.value);
+            // Older settings belong to an earlier room with the same id.
+            let current = |which| setting(which).map(|fact| fact.filter(|fact| fact.at >= created.at));
+            let closes = current(GroupSetting::Closes)?.and_then(|fact| Some(fact.time()?.since(fact.at)));
+            let idle = current(GroupSetting::ClosesIdle)?.and_then(|fact| fact.value);
             let (kind, minutes) = match (closes, idle) {
-                (Some(time), _) => (1, time.since(now).div_ceil(60_000_000)),
+                (Some(duration), _) => (1, (duration + MINUTE / 2) / MINUTE),
                 (None, Some(FactValue::Number(minutes))) => (0, minutes),
                 _ => (0, 60),
             };
@@ -214,21 +220,22 @@ impl Run for Room {
         };
         Ok(Fields::none()
             .with("chatroomId", key.key.id())
-            .with("createTime", datetime(created.at, context.options.utc_offset))
+            .with("createTime", created.at.millis())
             .with("memberCount", total)
             .with("destroyType", kind)
             .with("destroyTime", minutes)
+            .with("ban", muted)
             .with("isBan", u8::from(muted)))
     }
 }
 
 call! {
-    /// Lists the members of a chatroom by the time when they joined.
+    /// Lists the members of a chatroom by the time when they joined. `total` counts all of them.
     Members("chatroom/user/query") {
         /// The room.
         room: UserKey = "chatroomId",
         /// Maximum number of members. Default: 500.
-        count: Option<Number<1, 500>> = "count",
+        count: Option<Number<0, 100_000>> = "count",
         /// 1: those who joined first come first. 2: those who joined last. Default: 1.
         order: Option<Number<1, 2>> = "order",
     }
@@ -249,7 +256,7 @@ impl Run for Members {
 
 call! {
     /// Tells for each of these users whether the user is in the chatroom (`isInChrm` 1).
-    AreMembers("chatroom/users/exist", "chatroom/user/exist") {
+    AreMembers("chatroom/users/exist") {
         /// The room.
         room: UserKey = "chatroomId",
         /// The users.
@@ -260,18 +267,30 @@ call! {
 
 impl Run for AreMembers {
     async fn run(self, context: Context) -> Outcome {
-        let ids: Vec<Arc<str>> = self.users.0.iter().map(|user| user.id().into()).collect();
-        let request = Request::InRoom(room(self.room.clone()), ids.clone());
-        let Answer::Online(members) = context.call(self.room, request).await? else {
-            return Err(ApiError::internal());
-        };
-        let state = |id: &Arc<str>| json!({"userId": &**id, "isInChrm": u8::from(members.contains(id))});
-        Ok(Fields::none().with("result", ids.iter().map(state).collect::<Vec<_>>()))
+        Ok(context.in_room(self.room, &self.users.0).await?.1)
     }
 }
 
 call! {
-    /// Lets users who are connected enter a chatroom. Their clients receive its messages from now on.
+    /// Tells whether a user is in the chatroom (`isInChrm`).
+    IsMember("chatroom/user/exist") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// The user. With several users, `isInChrm` tells whether all are in the room, and `result` lists each.
+        users: Users<1_000> = "userId",
+    }
+    response: r#"{"result":[{"userId":"ann","isInChrm":1}],"isInChrm":true}"#
+}
+
+impl Run for IsMember {
+    async fn run(self, context: Context) -> Outcome {
+        let (all, fields) = context.in_room(self.room, &self.users.0).await?;
+        Ok(fields.with("isInChrm", all))
+    }
+}
+
+call! {
+    /// Lets users who are connected enter a chatroom. Their clients receive its messages from now on. If one of the users is banned from the room, the call is refused.
     Join("chatroom/join") {
         /// The users.
         users: Users<50> = "userId",
@@ -284,194 +303,24 @@ call! {
 impl Run for Join {
     async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
+        let (key, users, now) = (room.clone(), self.users.0.clone(), context.hub.now());
+        let banned = context.hub.read(move |view| {
+            for user in users {
+                let ban = read::member_setting(view, &key, MemberSetting::Banned, user.id())?;
+                if ban.and_then(|ban| ban.time()).is_some_and(|until| until > now) {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
+        });
+        if banned.await? {
+            return Err(ApiError::parameter("userId", "contains a user who is banned from the chatroom"));
+        }
         context.create_room(&room, None).await?;
         for user in self.users.0 {
             context.call(user, Request::EnterRoomEverywhere(room.clone())).await?;
         }
         Ok(Fields::none())
-    }
-}
-
-// Attributes.
-
-/// A text of 1 to 128 bytes without control characters.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct Key(Arc<str>);
-
-impl Key {
-    fn check(name: &str, key: &str) -> Result<Self, ApiError> {
-        if key.len() > MAX_KEY {
-            return Err(ApiError::too_long(name, key.len(), MAX_KEY));
-        }
-        if key.is_empty() || key.chars().any(char::is_control) {
-            return Err(ApiError::parameter(name, "contains an empty key or a control character"));
-        }
-        Ok(Self(key.into()))
-    }
-}
-
-impl Parameter for Key {
-    fn schema() -> Schema {
-        Schema::Text(MAX_KEY)
-    }
-
-    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        params.text(name)?.map(|key| Self::check(name, &key)).transpose()
-    }
-}
-
-/// Keys and values.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct Attributes(Vec<(Arc<str>, Arc<str>)>);
-
-impl Parameter for Attributes {
-    fn schema() -> Schema {
-        Schema::Text(MAX_ATTRIBUTES * (MAX_KEY + MAX_VALUE))
-    }
-
-    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        let Some(text) = params.text(name)? else { return Ok(None) };
-        let map: BTreeMap<String, Value> =
-            serde_json::from_str(&text).map_err(|_| ApiError::parameter(name, "is not a JSON object"))?;
-        let attribute = |(key, value): (String, Value)| {
-            let value = value.as_str().map_or_else(|| value.to_string(), Into::into);
-            if value.len() > MAX_VALUE {
-                return Err(ApiError::too_long(name, value.len(), MAX_VALUE));
-            }
-            Ok((Key::check(name, &key)?.0, value.into()))
-        };
-        map.into_iter().map(attribute).collect::<Result<_, _>>().map(Self).map(Some)
-    }
-}
-
-parameters! {
-    /// A message that announces the change.
-    Notification {
-        /// The class of a message to the room that announces the change. Needs `content`.
-        class: Option<super::message_parameters::Class> = "objectName",
-        /// The content of this message.
-        content: Option<super::message_parameters::MessageContent> = "content",
-    }
-}
-
-impl Notification {
-    async fn send(self, context: Context, from: UserKey, room: &GroupKey) -> Outcome {
-        match (self.class, self.content) {
-            (Some(class), Some(content)) => {
-                Message::plain(class, content)
-                    .send(context, Kind::Chatroom, from, vec![room.key.clone()])
-                    .await?;
-                Ok(Fields::none())
-            }
-            _ => Ok(Fields::none()),
-        }
-    }
-}
-
-call! {
-    /// Sets an attribute of a chatroom. Its members are told.
-    SetAttribute("chatroom/entry/set") {
-        /// The room.
-        room: UserKey = "chatroomId",
-        /// The user who sets the attribute. Does not have to be a member.
-        user: UserKey = "userId",
-        /// The key.
-        key: Key = "key",
-        /// The value.
-        value: Text<4_096> = "value",
-        /// Whether the attribute is removed when the user leaves the room. Default: 0.
-        auto_delete: Option<bool> = "autoDelete",
-        /// A message that announces the change.
-        notification: Notification,
-    }
-    response: r#"{}"#
-}
-
-impl Run for SetAttribute {
-    async fn run(self, context: Context) -> Outcome {
-        let room = room(self.room);
-        let attributes = vec![(self.key.0, self.value.0)];
-        context.set_attributes(&room, &self.user, attributes, self.auto_delete.unwrap_or(false)).await?;
-        self.notification.send(context, self.user, &room).await
-    }
-}
-
-call! {
-    /// Sets several attributes of a chatroom.
-    SetAttributes("chatroom/entry/batch/set") {
-        /// The room.
-        room: UserKey = "chatroomId",
-        /// The user who sets the attributes.
-        user: UserKey = "entryOwnerId",
-        /// The keys and values: a JSON object.
-        attributes: Attributes = "entryInfo",
-        /// Whether the attributes are removed when the user leaves the room. Default: 0.
-        auto_delete: Option<bool> = "autoDelete",
-    }
-    response: r#"{}"#
-}
-
-impl Run for SetAttributes {
-    async fn run(self, context: Context) -> Outcome {
-        let auto_delete = self.auto_delete.unwrap_or(false);
-        context.set_attributes(&room(self.room), &self.user, self.attributes.0, auto_delete).await
-    }
-}
-
-call! {
-    /// Removes an attribute of a chatroom.
-    RemoveAttribute("chatroom/entry/remove") {
-        /// The room.
-        room: UserKey = "chatroomId",
-        /// The user who removes the attribute.
-        user: UserKey = "userId",
-        /// The key.
-        key: Key = "key",
-        /// A message that announces the change.
-        notification: Notification,
-    }
-    response: r#"{}"#
-}
-
-impl Run for RemoveAttribute {
-    async fn run(self, context: Context) -> Outcome {
-        let room = room(self.room);
-        context.set(vec![(FactKey::Attribute(room.clone(), self.key.0), None)]).await?;
-        self.notification.send(context, self.user, &room).await
-    }
-}
-
-call! {
-    /// Lists the attributes of a chatroom.
-    AttributesOf("chatroom/entry/query") {
-        /// The room.
-        room: UserKey = "chatroomId",
-        /// Only these keys. Default: all.
-        keys: Option<Users<100>> = "keys",
-    }
-    response: r#"{"keys":[{"key":"mic","value":"ann","userId":"ann","autoDelete":"1","lastSetTime":"2026-01-31 08:00:00"}]}"#
-}
-
-impl Run for AttributesOf {
-    async fn run(self, context: Context) -> Outcome {
-        let found = context.hub.read(move |view| read::attributes(view, &room(self.room))).await?;
-        let is_wanted =
-            |key: &str| self.keys.as_ref().is_none_or(|keys| keys.0.iter().any(|of| of.id() == key));
-        let offset = context.options.utc_offset;
-        let keys: Vec<Value> = found
-            .iter()
-            .filter(|attribute| is_wanted(&attribute.key))
-            .map(|attribute| {
-                json!({
-                    "key": &*attribute.key,
-                    "value": attribute.value.as_deref().unwrap_or_default(),
-                    "userId": &*attribute.by,
-                    "autoDelete": if attribute.auto_delete { "1" } else { "0" },
-                    "lastSetTime": datetime(attribute.at, offset),
-                })
-            })
-            .collect();
-        Ok(Fields::none().with("keys", keys))
     }
 }
 
@@ -487,6 +336,20 @@ impl Context {
         self.set(created.into_iter().chain(name).collect()).await
     }
 
+    /// Whether all of these users are in a chatroom, and the field `result`, which lists each.
+    async fn in_room(&self, key: UserKey, users: &[UserKey]) -> Result<(bool, Fields), ApiError> {
+        let ids: Vec<Arc<str>> = users.iter().map(|user| user.id().into()).collect();
+        let request = Request::InRoom(room(key.clone()), ids.clone());
+        let Answer::Online(members) = self.call(key, request).await? else {
+            return Err(ApiError::internal());
+        };
+        let state = |id: &Arc<str>| json!({"userId": &**id, "isInChrm": u8::from(members.contains(id))});
+        Ok((
+            members.len() == ids.len(),
+            Fields::none().with("result", ids.iter().map(state).collect::<Vec<_>>()),
+        ))
+    }
+
     /// The number of members of a chatroom, and some of them.
     async fn room_members(
         &self,
@@ -494,33 +357,10 @@ impl Context {
         limit: usize,
         newest: bool,
     ) -> Result<(usize, Vec<Member>), ApiError> {
-        let request = Request::RoomMembers { room: room.clone(), limit: limit.min(MAX_LIST), newest };
+        let request = Request::RoomMembers { room: room.clone(), limit, newest };
         match self.call(room.key.clone(), request).await? {
             Answer::Room { total, members } => Ok((total, members)),
             _ => Err(ApiError::internal()),
         }
-    }
-
-    /// Sets attributes of a chatroom, which is created if it does not exist.
-    async fn set_attributes(
-        &self,
-        room: &GroupKey,
-        by: &UserKey,
-        attributes: Vec<(Arc<str>, Arc<str>)>,
-        auto_delete: bool,
-    ) -> Outcome {
-        self.create_room(room, None).await?;
-        let key = room.clone();
-        let known = self.hub.read(move |view| read::attributes(view, &key)).await?;
-        let is_new = |(key, _): &&(Arc<str>, Arc<str>)| !known.iter().any(|attribute| attribute.key == *key);
-        if known.len() + attributes.iter().filter(is_new).count() > MAX_ATTRIBUTES {
-            let why = format!("would have more than {MAX_ATTRIBUTES} attributes");
-            return Err(ApiError::parameter("chatroomId", why));
-        }
-        let fact = |(key, value)| {
-            let value = FactValue::Attribute { value, by: by.id().into(), auto_delete };
-            (FactKey::Attribute(room.clone(), key), Some(value))
-        };
-        self.set(attributes.into_iter().map(fact).collect()).await
     }
 }

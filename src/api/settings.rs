@@ -18,8 +18,21 @@ use std::sync::Arc;
 /// Minutes of a mute or ban. 0: until it is removed.
 pub(super) type Minutes = Number<0, 43_200>;
 
-/// Maximum number of groups or members in a response.
-pub(super) const MAX_LIST: usize = 100_000;
+/// The number of a page, from 1.
+pub(super) type PageNumber = Number<1, { u32::MAX as u64 }>;
+
+/// A page of a list. Without number and size, the whole list, because several SDKs cannot ask for pages.
+pub(super) fn page<T, const MAX: u64>(
+    all: &[T],
+    number: Option<PageNumber>,
+    size: Option<Number<1, MAX>>,
+) -> &[T] {
+    if number.is_none() && size.is_none() {
+        return all;
+    }
+    let size = size.map_or(50, |size| size.0) as usize;
+    all.chunks(size).nth(number.map_or(0, |number| number.0 - 1) as usize).unwrap_or_default()
+}
 
 impl Context {
     /// The value of a setting that begins now.
@@ -87,7 +100,7 @@ impl Context {
     ) -> Result<Vec<GroupKey>, ApiError> {
         let app = self.app.key.clone();
         let found =
-            self.hub.read(move |view| read::groups_with(view, &app, kind, which, "", MAX_LIST)).await?;
+            self.hub.read(move |view| read::groups_with(view, &app, kind, which, "", usize::MAX)).await?;
         Ok(found.into_iter().map(|(group, _)| group).collect())
     }
 

@@ -179,6 +179,7 @@ mod tests {
         assert!(parse::<GetToken>(&format!("userId={}&name={}", long(64), long(128))).is_ok());
         assert_eq!(code::<GetToken>(&format!("userId={}&name=a", long(6_600))), Code::TooLong);
         assert_eq!(code::<GetToken>(&format!("userId=a&name={}", long(129))), Code::TooLong);
+        assert!(parse::<GetToken>(&format!("userId=a&name={}", "雁".repeat(128))).is_ok());
         assert!(parse::<Update>(&format!("userId=a&portraitUri={}", long(1_024))).is_ok());
         assert_eq!(code::<Update>(&format!("userId=a&portraitUri={}", long(1_025))), Code::TooLong);
         assert_eq!(code::<Update>(&format!("userId={}", long(65))), Code::TooLong);

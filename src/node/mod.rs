@@ -146,7 +146,7 @@ impl Node {
         let background = CancellationToken::new();
         let links = peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn PeerLinks>);
         let edge = Edge::new(hub.clone(), apps.clone(), config.clone(), tracker.clone(), links);
-        let options = api::Options::of(&config.api, &config.tokens);
+        let options = api::Options::from_config(&config);
         let api = api::router(api::ApiState { hub: hub.clone(), apps: apps.clone(), options });
         let server = HttpServer::new(
             &config,

@@ -94,3 +94,31 @@ async fn invalid_calls_are_refused() {
         assert_eq!(api.error(&format!("/{path}.json"), form).await, (400, 1002), "{path}");
     }
 }
+
+#[tokio::test]
+async fn sync_does_not_leave_groups_that_it_cannot_read() {
+    let api = TestApi::new().await;
+    api.ok("group/create", "userId=ann&groupId=a&groupName=A").await;
+    for list in ["group=a", "group[]=a", "group[0][id]=a&group[0][name]=A", "groups[a]=A", "group[%FF]=A"] {
+        assert!(
+            api.refused("group/sync", format!("userId=ann&{list}")).await.starts_with("group "),
+            "{list}"
+        );
+    }
+    api.ok("group/sync", "userId=ann&group[a]=&group[b]=").await;
+    assert_eq!(groups(&api, "ann").await, json!([{ "id": "a", "name": "A" }, { "id": "b", "name": "" }]));
+}
+
+#[tokio::test]
+async fn a_dismissed_group_starts_empty() {
+    let api = TestApi::new().await;
+    api.ok("group/create", "userId=ann&userId=bo&groupId=club&groupName=Club").await;
+    api.ok("group/user/gag/add", "userId=bo&groupId=club&minute=0").await;
+    api.ok("group/ban/add", "groupId=club").await;
+    api.ok("group/user/ban/whitelist/add", "groupId=club&userId=ann").await;
+    api.ok("group/dismiss", "userId=ann&groupId=club").await;
+    api.ok("group/create", "userId=ann&userId=bo&groupId=club&groupName=Club").await;
+    assert_eq!(api.ok("group/user/gag/list", "groupId=club").await["users"], json!([]));
+    assert_eq!(api.ok("group/ban/query", "groupId=club").await["groupinfo"][0]["stat"], 0);
+    assert_eq!(api.ok("group/user/ban/whitelist/query", "groupId=club").await["userIds"], json!([]));
+}

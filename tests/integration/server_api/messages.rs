@@ -2,7 +2,7 @@
 
 use super::test_api::{Event, TestApi, user};
 use hongyan::{
-    log::{Body, Item},
+    log::{Body, Item, RecallMarks},
     model::{Conversation, Flags, Kind, Message, Timestamp},
 };
 use serde_json::json;
@@ -172,5 +172,33 @@ async fn the_recall_of_an_unknown_message_succeeds() {
             );
             api.ok("message/recall", form).await;
         }
+    }
+}
+
+#[tokio::test]
+async fn blocks_apply_to_status_messages_on_request() {
+    let api = TestApi::new().await;
+    let mut device = api.connect("bo", Timestamp::ZERO).await.unwrap();
+    api.ok("user/blacklist/add", "userId=bo&blackUserId=ann").await;
+    let form = format!("fromUserId=ann&toUserId=bo&{HI}");
+    let sent = api.ok("statusmessage/private/publish", format!("{form}&verifyBlacklist=1")).await;
+    assert_eq!((&sent["messageUIDs"], device.is_idle()), (&json!([]), true));
+    let sent = api.ok("statusmessage/private/publish", form).await;
+    assert_eq!(sent["messageUIDs"][0]["userId"], "bo");
+    assert!(matches!(device.next().await, Event::Status(_)));
+}
+
+#[tokio::test]
+async fn a_recall_has_the_marks_of_the_call() {
+    let api = TestApi::new().await;
+    for (admin, delete) in [(true, false), (false, true), (false, false)] {
+        let sent = api.ok("message/private/publish", format!("fromUserId=ann&toUserId=bo&{HI}")).await;
+        let uid = sent["messageUIDs"][0]["messageUID"].as_str().unwrap();
+        let form = format!("fromUserId=ann&targetId=bo&messageUID={uid}&sentTime=1&conversationType=1");
+        api.ok("message/recall", format!("{form}&isAdmin={}&isDelete={}", u8::from(admin), u8::from(delete)))
+            .await;
+        let last = api.inbox("bo").await.pop().unwrap();
+        let Body::Recall(recall) = &last.body else { panic!("{last:?}") };
+        assert_eq!(recall.marks, RecallMarks { admin, delete });
     }
 }

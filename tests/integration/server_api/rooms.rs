@@ -1,6 +1,7 @@
 //! Calls that manage chatrooms, and settings of conversations.
 
 use super::test_api::TestApi;
+use hongyan::model::Timestamp;
 use serde_json::{Value, json};
 
 #[tokio::test]
@@ -148,4 +149,82 @@ async fn settings_of_conversations_are_kept() {
     assert_eq!(api.ok("group/remarks/get", "userId=ann&groupId=club").await["remark"], "Mine");
     api.ok("group/remarks/del", "userId=ann&groupId=club").await;
     assert_eq!(api.ok("group/remarks/get", "userId=ann&groupId=club").await["remark"], "");
+}
+
+#[tokio::test]
+async fn responses_have_the_types_that_the_java_and_go_sdks_read() {
+    let api = TestApi::new().await;
+    // The Go SDK sends its zero values.
+    api.ok("chatroom/create_new", "chatroomId=a&destroyType=0&destroyTime=0&isBan=true").await;
+    let room = api.ok("chatroom/get", "chatroomId=a").await;
+    assert_eq!((&room["ban"], &room["destroyTime"]), (&json!(true), &json!(60)));
+    assert!(room["createTime"].as_u64().unwrap().abs_diff(api.hub.now().millis()) < 600_000);
+    let _device = api.connect("ann", Timestamp::ZERO).await.unwrap();
+    api.ok("chatroom/join", "chatroomId=a&userId=ann").await;
+    assert_eq!(api.ok("chatroom/user/exist", "chatroomId=a&userId=ann").await["isInChrm"], true);
+    assert_eq!(api.ok("chatroom/user/exist", "chatroomId=a&userId=bo").await["isInChrm"], false);
+    let sent =
+        api.ok("message/chatroom/publish", "fromUserId=bo&toChatroomId=a&objectName=x&content=y").await;
+    assert_eq!(sent["messageUIDs"][0]["chatroomId"], "a");
+}
+
+#[tokio::test]
+async fn a_destroyed_room_starts_empty() {
+    let api = TestApi::new().await;
+    api.ok("chatroom/create_new", "chatroomId=a&destroyType=1&destroyTime=90&isBan=1&whiteUserIds=ann").await;
+    api.ok("chatroom/user/gag/add", "chatroomId=a&userId=bo&minute=5").await;
+    api.ok("chatroom/user/block/add", "chatroomId=a&userId=cy&minute=5").await;
+    api.ok("chatroom/destroy", "chatroomId=a").await;
+    api.ok("chatroom/create", "chatroom[a]=").await;
+    let room = api.ok("chatroom/get", "chatroomId=a").await;
+    assert_eq!((&room["ban"], &room["destroyType"]), (&json!(false), &json!(0)));
+    for (list, field) in [("gag/list", "users"), ("block/list", "users"), ("ban/whitelist/query", "userIds")]
+    {
+        assert_eq!(
+            api.ok(&format!("chatroom/user/{list}"), "chatroomId=a").await[field],
+            json!([]),
+            "{list}"
+        );
+    }
+}
+
+#[tokio::test]
+async fn a_banned_user_cannot_be_put_into_the_room() {
+    let api = TestApi::new().await;
+    let _device = api.connect("bo", Timestamp::ZERO).await.unwrap();
+    api.ok("chatroom/user/block/add", "chatroomId=a&userId=bo&minute=5").await;
+    assert!(api.refused("chatroom/join", "chatroomId=a&userId=bo").await.contains("banned"));
+    assert_eq!(api.ok("chatroom/user/query", "chatroomId=a&count=0").await["total"], 0);
+}
+
+#[tokio::test]
+async fn a_refused_call_creates_no_room() {
+    let api = TestApi::new().await;
+    let many = (0..101).map(|i| format!("&entryInfo[k{i}]=v")).collect::<String>();
+    for (path, form, cause) in [
+        ("chatroom/create_new", "entryInfo[k]=v".to_owned(), "entryOwnerId"),
+        ("chatroom/create_new", format!("entryOwnerId=ann{many}"), "100 attributes"),
+        ("chatroom/entry/set", "userId=ann&key=k&value=v&objectName=x".to_owned(), "content"),
+    ] {
+        assert!(api.refused(path, format!("chatroomId=a&{form}")).await.contains(cause), "{cause}");
+        assert_eq!(api.ok("chatroom/query", "chatroomId=a").await["chatRooms"], json!([]), "{cause}");
+    }
+}
+
+#[tokio::test]
+async fn the_level_of_notifications_decides_unless_it_is_zero() {
+    let api = TestApi::new().await;
+    let of = "conversationType=3&requestId=ann&targetId=club";
+    for (form, muted, level) in [
+        ("unpushLevel=5", 1, 5),
+        ("isMuted=1&unpushLevel=-1", 0, 0),
+        ("isMuted=0&unpushLevel=2", 1, 2),
+        ("unpushLevel=0", 0, 0),
+        ("isMuted=1&unpushLevel=0", 1, 5),
+    ] {
+        api.ok("conversation/notification/set", format!("{of}&{form}")).await;
+        let found = api.ok("conversation/notification/get", of).await;
+        assert_eq!((&found["isMuted"], &found["unpushLevel"]), (&json!(muted), &json!(level)), "{form}");
+    }
+    assert_eq!(api.refused("conversation/notification/set", of).await, "isMuted is required.");
 }

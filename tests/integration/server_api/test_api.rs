@@ -23,7 +23,7 @@ use std::{
     sync::{Arc, Mutex},
     time::Duration,
 };
-use tokio::sync::mpsc;
+use tokio::sync::{OnceCell, mpsc};
 use tokio_util::task::TaskTracker;
 use tower::ServiceExt as _;
 
@@ -71,6 +71,12 @@ impl TestApi {
         let apps = SharedApps::new(Apps::new([App::new(KEY, SECRET), locked]).unwrap());
         let router = router(ApiState { hub: hub.clone(), apps: apps.clone(), options });
         Self { hub, apps, router }
+    }
+
+    /// Another server API with the same store, like that of another node or after a restart.
+    pub fn twin(&self, options: Options) -> Self {
+        let (hub, apps) = (self.hub.clone(), self.apps.clone());
+        Self { router: router(ApiState { hub: hub.clone(), apps: apps.clone(), options }), hub, apps }
     }
 
     /// A request with a valid signature.
@@ -123,6 +129,18 @@ impl TestApi {
         (response.status, response.code())
     }
 
+    /// Sends a signed form that has to fail with the status 400. Returns the error message.
+    pub async fn refused(&self, path: &str, form: impl Into<Body>) -> String {
+        let response = self.post(&format!("/{path}.json"), form).await;
+        assert_eq!(response.status, 400, "{path}: {response:?}");
+        response.body["errorMessage"].as_str().unwrap().to_owned()
+    }
+
+    /// The contents of the messages that a new device of a user receives.
+    pub async fn contents(&self, id: &str) -> Vec<String> {
+        self.inbox(id).await.iter().filter_map(|item| Some(item.message()?.content.text())).collect()
+    }
+
     /// All items in the inbox of a user.
     pub async fn inbox(&self, id: &str) -> Vec<Arc<Item>> {
         let (user, now) = (user(id), self.hub.now());
@@ -165,10 +183,16 @@ impl TestApi {
 }
 
 /// The OpenAPI document.
-async fn reference() -> Value {
-    let request = Request::get("/docs/openapi.json").body(Body::empty()).unwrap();
+async fn reference() -> &'static Value {
+    static DOCUMENT: OnceCell<Value> = OnceCell::const_new();
+    DOCUMENT.get_or_init(async || serde_json::from_str(&document("/docs/openapi.json").await).unwrap()).await
+}
+
+/// A document of the reference.
+pub async fn document(path: &str) -> String {
+    let request = Request::get(path).body(Body::empty()).unwrap();
     let response = reference::routes().oneshot(request).await.unwrap();
-    serde_json::from_slice(&response.into_body().collect().await.unwrap().to_bytes()).unwrap()
+    String::from_utf8(response.into_body().collect().await.unwrap().to_bytes().into()).unwrap()
 }
 
 /// Checks that the documented example contains all fields of the response, with the same types.
@@ -184,7 +208,9 @@ fn assert_documented(place: &str, value: &Value, example: &Value) {
         (Value::Array(items), Value::Array(known)) => {
             items.iter().for_each(|item| assert_documented(place, item, &known[0]));
         }
-        (Value::String(_), Value::String(_)) | (Value::Number(_), Value::Number(_)) => {}
+        (Value::String(_), Value::String(_))
+        | (Value::Number(_), Value::Number(_))
+        | (Value::Bool(_), Value::Bool(_)) => {}
         _ => panic!("{place} is {value}, the documented example is {example}"),
     }
 }

@@ -1,6 +1,6 @@
 //! What all endpoints have in common: signatures, encodings, limits and errors.
 
-use super::test_api::{FORM, TestApi, signature};
+use super::test_api::{FORM, TestApi, document, signature};
 use axum::{
     body::Body,
     http::{Request, header::CONTENT_TYPE},
@@ -72,7 +72,7 @@ async fn endpoints_accept_json_and_forms() {
     let listed = api.ok("user/blacklist/query", "userId=a").await;
     assert_eq!(listed["users"].as_array().unwrap().len(), 2);
     let request = TestApi::request("/user/blacklist/add.json", "application/json");
-    let response = api.send_json(request.body(Body::from("userId=a")).unwrap()).await;
+    let response = api.send_json(request.body(Body::from(r#"{"userId":"a","#)).unwrap()).await;
     assert_eq!((response.status, response.code()), (400, 1002));
 }
 
@@ -148,4 +148,17 @@ async fn an_error_reaches_a_client_that_is_still_sending() {
         assert!(response.contains(&format!("\"code\":{want},")), "{response}");
     }
     server.abort();
+}
+
+#[tokio::test]
+async fn the_reference_lists_ignored_parameters_and_works_below_a_path() {
+    let page = document("/docs").await;
+    assert!(!page.contains("not supported yet"));
+    let (_, ignored) = page.split_once("<h2 id=\"ignored\">").unwrap();
+    let (ignored, _) = ignored.split_once("</table>").unwrap();
+    for name in ["pushExt", "expansion", "busChannel", "disableUpdateLastMsg", "priority"] {
+        assert!(ignored.contains(&format!("<code>{name}</code>")), "{name}");
+    }
+    assert!(page.contains("href=\"./docs.css\""));
+    assert!(document("/docs/").await.contains("href=\"../docs.css\""));
 }

@@ -136,3 +136,14 @@ async fn invalid_parameters_are_refused() {
         assert!([1002, 1003, 1005].contains(&code), "{path}: {code}");
     }
 }
+
+#[tokio::test]
+async fn up_to_twenty_users_are_banned_at_once() {
+    let api = TestApi::new().await;
+    let form = |count: usize| (0..count).map(|i| format!("userId=u{i}&")).collect::<String>() + "minute=1";
+    assert!(api.refused("user/block", form(21)).await.contains("the limit is 20"));
+    assert_eq!(api.ok("user/block/query", "").await["total"], 0);
+    api.ok("user/block", form(20)).await;
+    assert_eq!(api.ok("user/block/query", "").await["total"], 20);
+    assert!(matches!(api.connect("u19", Timestamp::ZERO).await.err(), Some(Kick::Banned(_))));
+}

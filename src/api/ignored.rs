@@ -1,0 +1,93 @@
+//! Parameters of RongCloud's API that are accepted, but have no effect. The reference lists them.
+
+/// Parameters that are ignored for the same reason.
+pub(super) struct Ignored {
+    pub names: &'static [&'static str],
+    /// The calls to which RongCloud's SDKs send some of them.
+    pub paths: &'static [&'static str],
+    /// What happens instead.
+    pub why: &'static str,
+}
+
+const PRIVATE: &str = "message/private/publish";
+const GROUP: &str = "message/group/publish";
+const SYSTEM: &str = "message/system/publish";
+const PRIVATE_STATUS: &str = "statusmessage/private/publish";
+const GROUP_STATUS: &str = "statusmessage/group/publish";
+const RECALL: &str = "message/recall";
+
+/// The calls that can send a message with `bindNotifyMsg`.
+const GROUP_CHANGES: &[&str] =
+    &["group/create", "group/join", "group/quit", "group/dismiss", "group/refresh"];
+
+pub(super) const IGNORED: &[Ignored] = &[
+    Ignored {
+        names: &["count", "contentAvailable", "disablePush", "pushExt"],
+        paths: &[PRIVATE, GROUP, SYSTEM, "message/discussion/publish", RECALL],
+        why: "The server sends no push notifications.",
+    },
+    Ignored {
+        names: &["expansion", "extraContent"],
+        paths: &[PRIVATE, GROUP],
+        why: "Messages have no expansions. Put the data into `content`.",
+    },
+    Ignored {
+        names: &["disableUpdateLastMsg"],
+        paths: &[PRIVATE, GROUP, SYSTEM, RECALL],
+        why: "The conversation list shows the newest stored message.",
+    },
+    Ignored {
+        names: &["pushExt", "disableUpdateLastMsg"],
+        paths: GROUP_CHANGES,
+        why: "The message of `bindNotifyMsg` is like any other group message.",
+    },
+    Ignored {
+        names: &["needReadReceipt"],
+        paths: &[PRIVATE, GROUP],
+        why: "Read receipts do not have to be requested.",
+    },
+    Ignored {
+        names: &["busChannel"],
+        paths: &[
+            PRIVATE,
+            GROUP,
+            SYSTEM,
+            PRIVATE_STATUS,
+            GROUP_STATUS,
+            RECALL,
+            "conversation/notification/set",
+            "conversation/notification/get",
+        ],
+        why: "Conversations have no channels.",
+    },
+    Ignored {
+        names: &["priority"],
+        paths: &["message/chatroom/publish"],
+        why: "Chatrooms never discard messages of the server API.",
+    },
+    Ignored {
+        names: &["isPersisted", "isCounted", "isMentioned", "isIncludeSender"],
+        paths: &[PRIVATE_STATUS, GROUP_STATUS],
+        why: "Status messages are not stored or counted, and their sender gets no copy.",
+    },
+    Ignored { names: &["verifyBlacklist"], paths: &[GROUP_STATUS], why: "Blocks do not apply to groups." },
+];
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::api::call;
+
+    #[test]
+    fn ignored_parameters_belong_to_calls_that_do_not_use_them() {
+        for ignored in IGNORED {
+            for path in ignored.paths {
+                let (_, call) = call::find(&format!("/{path}.json")).1.expect(path);
+                for parameter in call.describe().iter().filter(|parameter| parameter.doc.trim() != "Ignored.")
+                {
+                    assert!(!ignored.names.contains(&parameter.name), "{path} uses {}", parameter.name);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,78 @@
+//! Adds members to groups, so that concurrent calls at this node cannot exceed the limit together.
+//!
+//! Calls run concurrently while the group has room for all of them. Otherwise, they run one at a time.
+
+use super::{call::Context, error::ApiError};
+use crate::{hub::NotRegistered, log::GroupKey, model::UserKey, read, replica::Refused};
+use parking_lot::Mutex;
+use std::{collections::HashMap, sync::Arc};
+use tokio::sync::RwLock;
+
+/// The groups to which members are being added, and the number of these members.
+#[derive(Debug, Default)]
+pub(super) struct Joins(Mutex<HashMap<GroupKey, (usize, Arc<RwLock<()>>)>>);
+
+/// Counts the users of one call until it is dropped.
+struct Reserved<'a> {
+    joins: &'a Joins,
+    group: &'a GroupKey,
+    users: usize,
+}
+
+impl Drop for Reserved<'_> {
+    fn drop(&mut self) {
+        let mut groups = self.joins.0.lock();
+        if let Some((users, _)) = groups.get_mut(self.group) {
+            *users -= self.users;
+            if *users == 0 {
+                groups.remove(self.group);
+            }
+        }
+    }
+}
+
+impl Context {
+    /// Adds at least one user to a group, and returns the number of its members. `requested` lowers `groups.max_members`.
+    pub(super) async fn add_members(
+        &self,
+        group: &GroupKey,
+        users: &[UserKey],
+        requested: Option<usize>,
+    ) -> Result<usize, ApiError> {
+        let lower = requested.filter(|max| *max < self.options.max_members);
+        let max = lower.unwrap_or(self.options.max_members);
+        let (joining, lock) = {
+            let mut groups = self.joins.0.lock();
+            let entry = groups.entry(group.clone()).or_default();
+            entry.0 += users.len();
+            entry.clone()
+        };
+        let _reserved = Reserved { joins: &self.joins, group, users: users.len() };
+        let shared = lock.read().await;
+        let (mut members, mut new) = self.count(group, users).await?;
+        let _exclusive;
+        if new > 0 && members + joining > max {
+            drop(shared);
+            _exclusive = lock.write().await;
+            (members, new) = self.count(group, users).await?;
+        }
+        if new == 0 {
+            return Ok(members);
+        }
+        match self.retry(|| self.hub.add_members(group, users.to_vec(), max)).await {
+            Ok(_) => Ok(members + new),
+            Err(NotRegistered::Refused(Refused::Full { .. })) if lower.is_some() => {
+                Err(Refused::Full { what: "members in the group (maxMember)", max }.into())
+            }
+            Err(error) => Err(error.into()),
+        }
+    }
+
+    /// The number of a group's members, and of those `users` who are none.
+    async fn count(&self, group: &GroupKey, users: &[UserKey]) -> Result<(usize, usize), ApiError> {
+        let key = group.clone();
+        let (members, _) = self.hub.read(move |view| read::members(view, &key, "", usize::MAX)).await?;
+        let is_new = |user: &&UserKey| members.binary_search_by(|(id, _)| (**id).cmp(user.id())).is_err();
+        Ok((members.len(), users.iter().filter(is_new).count()))
+    }
+}

@@ -1,0 +1,59 @@
+//! Decodes `multipart/form-data`, which PHP's curl sends when it is given an array.
+
+use super::{
+    charset::{Charset, header_parameter},
+    error::{ApiError, Code},
+    params::{Field, Value},
+};
+use axum::http::header::CONTENT_TYPE;
+use bytes::Bytes;
+use futures_util::{FutureExt as _, stream};
+use std::{convert::Infallible, fmt::Display};
+
+/// The boundary of a multipart body. `None` for other bodies. The body decides, because callers often replace the `Content-Type`
+/// header that their library has made.
+pub(super) fn boundary<'a>(content_type: &'a str, body: &'a [u8]) -> Option<&'a str> {
+    let mut lines = body.split(|&byte| byte == b'\n').map(<[u8]>::trim_ascii);
+    let mut delimiters = lines.clone().filter_map(|line| line.strip_prefix(b"--"));
+    let declared = header_parameter(content_type, "boundary").filter(|boundary| !boundary.is_empty());
+    declared.filter(|boundary| delimiters.any(|line| line.starts_with(boundary.as_bytes()))).or_else(|| {
+        let first = lines.find(|line| !line.is_empty())?.strip_prefix(b"--")?;
+        let is_header = lines.next()?.get(..8)?.eq_ignore_ascii_case(b"content-");
+        std::str::from_utf8(first).ok().filter(|_| is_header)
+    })
+}
+
+/// Decodes the parts. `charset` applies to those that name no character set.
+pub(super) fn decode(body: &[u8], boundary: &str, charset: Charset) -> Result<Vec<Field<'static>>, ApiError> {
+    let whole = stream::iter([Ok::<_, Infallible>(Bytes::copy_from_slice(body))]);
+    let mut parts = multer::Multipart::new(whole, boundary);
+    let read = async {
+        let mut fields = Vec::new();
+        while let Some(part) = parts.next_field().await.map_err(malformed)? {
+            let name = part.name().ok_or_else(|| invalid("a part has no name in UTF-8"))?.to_owned();
+            let content_type = part.headers().get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
+            let charset = content_type.and_then(Charset::of).unwrap_or(charset);
+            let transfer = part.headers().get("content-transfer-encoding").map(|value| value.as_bytes());
+            let is_plain =
+                |name: &[u8]| [&b"7bit"[..], b"8bit", b"binary"].contains(&&*name.to_ascii_lowercase());
+            if !transfer.is_none_or(is_plain) {
+                return Err(invalid("Content-Transfer-Encoding must be 7bit, 8bit or binary"));
+            }
+            let bytes = part.bytes().await.map_err(malformed)?;
+            let text = charset.decode(&bytes).map(|text| Value::Text(text.into_owned().into()));
+            fields.push((name.into(), text.unwrap_or(Value::NotUtf8)));
+        }
+        Ok(fields)
+    };
+    // The parser only waits for input, and it has all there is.
+    read.now_or_never().unwrap_or_else(|| Err(invalid("it is incomplete")))
+}
+
+/// The parser's errors can quote the body, which must not be logged.
+fn malformed(_error: multer::Error) -> ApiError {
+    invalid("a header or the closing boundary is missing or malformed, or lines do not end with CR LF")
+}
+
+fn invalid(why: impl Display) -> ApiError {
+    ApiError::new(Code::Parameter, format!("the multipart body is invalid: {why}."))
+}
