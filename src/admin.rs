@@ -7,6 +7,7 @@
 //! | `GET /metrics` | metrics in the Prometheus text format 0.0.4 |
 //! | `GET /status` | JSON, see [`Status`](crate::node::status::Status) |
 //! | `POST /backup?directory=/path` | 200 after a copy of the data has been written to this new directory |
+//! | `POST /forget?nodes=eu-2,us-3` | 200 after these lost nodes have been removed from the cluster, otherwise 409 with the reason |
 //! | `POST /drain` | 202. The node drains and shuts down, as after SIGTERM. `?timeout=60` sets the longest duration in seconds |
 //!
 //! Web pages can send requests to loopback addresses. `POST` requests from browsers are therefore refused, and [`only_local_names`]
@@ -35,6 +36,10 @@ pub trait Operations: Send + Sync + 'static {
     fn status(&self) -> impl Future<Output = impl Serialize + Send> + Send;
     /// Writes a copy of the data directory to a new directory. The error is the reason why this failed.
     fn backup(&self, directory: PathBuf) -> impl Future<Output = Result<(), String>> + Send;
+    /// Removes the lost nodes with these names or ids from the cluster. The error is the reason why this was refused.
+    fn forget(&self, _nodes: Vec<String>) -> impl Future<Output = Result<(), String>> + Send {
+        async { Err("this node has no cluster".into()) }
+    }
     /// Drains the node, then shuts it down. Has no effect if a drain has already been requested.
     ///
     /// * `timeout`: longest duration of the drain. `None`: `sessions.drain_timeout`.
@@ -44,6 +49,12 @@ pub trait Operations: Send + Sync + 'static {
 #[derive(Deserialize)]
 struct BackupQuery {
     directory: PathBuf,
+}
+
+#[derive(Deserialize)]
+struct ForgetQuery {
+    /// Names or ids, separated by commas.
+    nodes: String,
 }
 
 #[derive(Deserialize)]
@@ -84,6 +95,19 @@ pub fn router<N: Operations>(metrics: Arc<Metrics>, node: Arc<N>) -> Router {
             }
         }
     };
+    let forget_node = node.clone();
+    let forget = move |headers: HeaderMap, Query(query): Query<ForgetQuery>| {
+        let node = forget_node.clone();
+        async move {
+            if let Some(refused) = refuse_browsers(&headers) {
+                return refused;
+            }
+            match node.forget(query.nodes.split(',').map(str::to_owned).collect()).await {
+                Ok(()) => (StatusCode::OK, "forgotten\n").into_response(),
+                Err(error) => (StatusCode::CONFLICT, format!("{error}\n")).into_response(),
+            }
+        }
+    };
     let drain = move |headers: HeaderMap, Query(query): Query<DrainQuery>| {
         let response = drain(&*node, &headers, query.timeout);
         async move { response }
@@ -94,6 +118,7 @@ pub fn router<N: Operations>(metrics: Arc<Metrics>, node: Arc<N>) -> Router {
         .route("/metrics", get(metrics))
         .route("/status", get(status))
         .route("/backup", post(backup))
+        .route("/forget", post(forget))
         .route("/drain", post(drain))
 }
 
@@ -211,9 +236,11 @@ mod tests {
             let mut request = post("/drain");
             request.headers_mut().insert(name, value.parse().unwrap());
             assert_eq!(send(&router, request).await.0, 403, "{name}: {value}");
-            let mut request = post("/backup?directory=/x");
-            request.headers_mut().insert(name, value.parse().unwrap());
-            assert_eq!(send(&router, request).await.0, 403, "{name}: {value}");
+            for path in ["/backup?directory=/x", "/forget?nodes=x"] {
+                let mut request = post(path);
+                request.headers_mut().insert(name, value.parse().unwrap());
+                assert_eq!(send(&router, request).await.0, 403, "{name}: {value}");
+            }
         }
         for invalid in ["/drain?timeout=3601", "/drain?timeout=-1", "/drain?timeout=soon"] {
             assert_eq!(send(&router, post(invalid)).await.0, 400, "{invalid}");

@@ -2,11 +2,14 @@
 //!
 //! Metrics are public fields of [`Metrics`]. They consist of atomics, so updates take no locks. Only label lookups do.
 
+mod peers;
 mod process;
 mod types;
 
+pub use peers::{PerPeer, Seconds};
 pub use types::{Counter, Family, Gauge, Histogram};
 
+use crate::mesh::{CloseReason, ConnectError, Lane};
 use std::time::SystemTime;
 use types::Text;
 
@@ -61,7 +64,7 @@ metrics! {
         "hongyan_outbox_overflows_total", "Sessions that were closed because of limits.outbox.";
     connections: Gauge = Gauge::new(),
         "hongyan_connections", "Open client connections.";
-    connections_refused: Family<Counter> = Family::new("limit"),
+    connections_refused: Family<Counter> = Family::with("limit", &["connections", "connections_per_address", "incoming"]),
         "hongyan_connections_refused_total", "Client connections that were refused or closed because of a limit, by its name.";
     frames_received: Counter = Counter::new(),
         "hongyan_frames_received_total", "Frames received from clients.";
@@ -139,24 +142,52 @@ metrics! {
         "hongyan_mesh_certificate_expires_timestamp_seconds", "When the certificate for other nodes expires, in seconds since 1970. 0 if mesh.listen is off.";
     mesh_links: Gauge = Gauge::new(),
         "hongyan_mesh_links", "Links to other nodes.";
-    mesh_links_ended: Family<Counter> = Family::new("reason"),
+    mesh_links_ended: Family<Counter> = Family::with("reason", &CloseReason::LABELS),
         "hongyan_mesh_links_ended_total", "Links to other nodes that have ended, by reason.";
-    mesh_links_refused: Family<Counter> = Family::new("reason"),
+    mesh_links_refused: Family<Counter> = Family::with("reason", &ConnectError::REFUSALS),
         "hongyan_mesh_links_refused_total", "Links to other nodes that were refused, by reason. An operator has to solve the problem.";
     mesh_members: Gauge = Gauge::new(),
         "hongyan_mesh_members", "Other nodes that the failure detector considers alive.";
-    mesh_frames_received: Family<Counter> = Family::new("lane"),
+    mesh_frames_received: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
         "hongyan_mesh_frames_received_total", "Frames received from other nodes, by lane.";
-    mesh_frames_sent: Family<Counter> = Family::new("lane"),
+    mesh_frames_sent: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
         "hongyan_mesh_frames_sent_total", "Frames sent to other nodes, by lane.";
-    mesh_received_bytes: Family<Counter> = Family::new("lane"),
+    mesh_received_bytes: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
         "hongyan_mesh_received_bytes_total", "Size of the frames received from other nodes, by lane.";
-    mesh_sent_bytes: Family<Counter> = Family::new("lane"),
+    mesh_sent_bytes: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
         "hongyan_mesh_sent_bytes_total", "Size of the frames sent to other nodes, by lane.";
-    mesh_queue_full: Family<Counter> = Family::new("lane"),
+    mesh_queue_full: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
         "hongyan_mesh_queue_full_total", "Attempts to send a frame to another node while the queue of its lane was full, by lane.";
     mesh_gossip_errors: Family<Counter> = Family::new("reason"),
         "hongyan_mesh_gossip_errors_total", "Messages of the failure detector that were dropped, by reason.";
+    mesh_relayed_bytes: Counter = Counter::new(),
+        "hongyan_mesh_relayed_bytes_total", "Size of the packets that this node has forwarded for nodes without a direct link.";
+    mesh_relay_dropped: Family<Counter> = Family::with("reason", &["no_route", "queue_full"]),
+        "hongyan_mesh_relay_dropped_total", "Packets of relayed links that this node has dropped, by reason. Their senders repeat them.";
+    link_up: PerPeer<Gauge> = PerPeer::default(),
+        "hongyan_link_up", "1 if there is a link with the peer, otherwise 0.";
+    link_relayed: PerPeer<Gauge> = PerPeer::default(),
+        "hongyan_link_relayed", "1 if other nodes carry the link with the peer.";
+    link_rtt: PerPeer<Seconds> = PerPeer::default(),
+        "hongyan_link_rtt_seconds", "Round trip time of the link with the peer. 0 without a link.";
+    link_sent_packets: PerPeer<Counter> = PerPeer::default(),
+        "hongyan_link_sent_packets_total", "Packets sent to the peer.";
+    link_lost_packets: PerPeer<Counter> = PerPeer::default(),
+        "hongyan_link_lost_packets_total", "Packets that were lost on their way to the peer.";
+    link_sent_bytes: PerPeer<Counter> = PerPeer::default(),
+        "hongyan_link_sent_bytes_total", "Size of the packets sent to the peer.";
+    link_received_bytes: PerPeer<Counter> = PerPeer::default(),
+        "hongyan_link_received_bytes_total", "Size of the packets received from the peer.";
+    link_backlog: PerPeer<Seconds> = PerPeer::default(),
+        "hongyan_link_backlog_seconds", "Age of the oldest item that the peer lacks, whether or not it is linked. 0 if it lacks none.";
+    link_backlog_items: PerPeer<Gauge> = PerPeer::default(),
+        "hongyan_link_backlog_items", "Items that the peer lacks among the newest 8,192 of this node.";
+    feature_level: Gauge = Gauge::new(),
+        "hongyan_feature_level", "The feature level of the cluster.";
+    epochs: Gauge = Gauge::new(),
+        "hongyan_epochs", "Epochs of all present and former nodes of the cluster.";
+    max_epochs: Gauge = Gauge::new(),
+        "hongyan_max_epochs", "The number of epochs that a cluster can have.";
 }
 
 #[cfg(test)]

@@ -10,6 +10,7 @@ mod check;
 mod demo;
 mod drain;
 mod files;
+mod forget;
 mod health;
 mod http;
 mod import;
@@ -60,6 +61,8 @@ enum Command {
     Status(status::Arguments),
     /// Drain the local node: move its users to other nodes, then shut down
     Drain(drain::Arguments),
+    /// Remove a lost or drained node from the whole cluster
+    Forget(forget::Arguments),
     /// Write a copy of the local node's data to a new directory, while the node runs
     Backup(backup::Arguments),
     /// Copy the messages of another store, for example from files to a database
@@ -165,6 +168,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Health => health::run(&loaded.config),
         Command::Status(arguments) => status::run(&arguments, &loaded.config),
         Command::Drain(arguments) => drain::run(&arguments, &loaded.config),
+        Command::Forget(arguments) => forget::run(&arguments, &loaded.config),
         Command::Backup(arguments) => backup::run(&arguments, &loaded.config),
         Command::Import(arguments) => import::run(&arguments, &loaded.config),
         Command::Repair(arguments) => repair::run(&arguments, &loaded.config),

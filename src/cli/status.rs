@@ -2,6 +2,9 @@
 //!
 //! Exit codes: 0 no problems; 1 there are problems, or the node cannot be reached.
 
+mod links;
+pub(super) mod notes;
+
 use super::{UsageError, http, output};
 use crate::{
     config::Config,
@@ -105,23 +108,8 @@ pub(super) fn fetch(address: SocketAddr) -> anyhow::Result<Status> {
 fn table(status: &Status) -> String {
     let mut lines = vec![heading(status), String::new()];
     lines.extend(aligned(&rows(status)));
-    let mut notes = Vec::new();
-    if status.address.is_empty() {
-        notes.push(format!("{} has no peers, because mesh.listen is off.", status.node));
-    }
-    match status.replicated {
-        Some(true) => notes.push(format!("Other nodes have all data of {}.", status.node)),
-        Some(false) => {
-            notes.push(format!("Some data of {} is on no other node yet. Do not delete it.", status.node));
-        }
-        None => {}
-    }
-    notes.extend(status.database.map(|database| database.to_string()));
-    if let Some(drain) = &status.drain {
-        notes.push(format!("{} is draining: {}.", status.node, super::drain::progress(drain)));
-    }
     let problems = status.problems.iter().map(|problem| format!("{} {problem}", output::red("!"))).collect();
-    for section in [notes, problems] {
+    for section in [links::table(status), notes::all(status), problems] {
         if !section.is_empty() {
             lines.push(String::new());
             lines.extend(section);
@@ -235,14 +223,17 @@ mod tests {
 
     fn status() -> Status {
         let us = json!({ "node": "us-1", "region": "us", "url": "", "address": "us:7400", "member": true, "link": "up",
-            "protocol": 1, "version": "0.1.0", "rtt_ms": 40.12, "state": "ready", "sessions": 4, "online": 3, "items": 900,
+            "protocol": 1, "version": "0.1.0", "rtt_ms": 40.12, "via": "hub", "loss": 0.012, "send_rate": 2_500_000,
+            "receive_rate": 800, "state": "ready", "sessions": 4, "online": 3, "items": 900,
             "lag": [{ "node": "eu-1", "items": 2 }] });
         let ap = json!({ "node": "ap-1", "region": "ap", "url": "", "address": "ap:7400", "member": false,
             "link": "refused", "error": "the clock of ap-1 is 3600 s ahead" });
         let lag = json!([{ "node": "us-1", "items": MAX_LAG }]);
+        let backlog = json!([{ "node": "ap-1", "items": 1, "more": false, "seconds": 65.0 },
+            { "node": "us-1", "items": MAX_LAG, "more": true, "seconds": 17.31 }]);
         let status = json!({ "node": "eu-1", "region": "eu", "url": "", "address": "eu:7400", "version": "0.1.0",
             "protocol": 1, "uptime": 4000, "state": "ready", "sessions": 12, "online": 5, "items": 12000, "lag": lag,
-            "replicated": false, "nodes": [ap, us],
+            "replicated": false, "nodes": [ap, us], "level": 0, "outdated": ["ap-1"], "epochs": 3, "backlog": backlog,
             "problems": ["link to ap-1 refused: the clock of ap-1 is 3600 s ahead"] });
         serde_json::from_value(status).unwrap()
     }
@@ -257,12 +248,42 @@ eu-1  eu      0.1.0    ready  local           5        12  12000      2
 ap-1  ap      –        down   refused         –         –      –      –
 us-1  us      0.1.0    ready  up, 40 ms       3         4    900  8192+
 
+LINK TO  PATH     LOSS   SENT      RECEIVED  BACKLOG
+us-1     via hub  1.2 %  2.5 MB/s  800 B/s   17.3 s
+
 Some data of eu-1 is on no other node yet. Do not delete it.
+ap-1 lacks 1 item, the oldest for 1 min 5 s.
+us-1 lacks more than 8192 items, the oldest for 17 s.
+Feature level 0. It cannot rise while these nodes run an older version or are not linked: ap-1.
+If a node is gone for good, remove it: hongyan forget ap-1
 
 ! link to ap-1 refused: the clock of ap-1 is 3600 s ahead";
         assert_eq!(table(&status()), expected);
-        let replicated = Status { replicated: Some(true), ..status() };
-        assert!(table(&replicated).contains("\nOther nodes have all data of eu-1.\n"));
+    }
+
+    #[test]
+    fn other_nodes_have_all_data_only_if_none_lacks_any() {
+        const ALL: &str = "\nOther nodes have all data of eu-1.\n";
+        let mut status = Status { replicated: Some(true), ..status() };
+        status.backlog[1].seconds = 0.4;
+        let text = table(&status);
+        assert!(
+            text.contains("at least one other node.\nap-1 lacks 1 item") && !text.contains(ALL),
+            "{text}"
+        );
+        assert!(!text.contains("us-1 lacks"), "its report is on the way: {text}");
+        status.backlog[0].items = None;
+        let text = table(&status);
+        assert!(text.contains("ap-1 has not reported") && !text.contains(ALL), "{text}");
+        status.backlog[0].items = Some(0);
+        assert!(table(&status).contains(ALL));
+    }
+
+    #[test]
+    fn half_of_the_epochs_cause_a_warning() {
+        let warns =
+            |epochs| table(&Status { epochs: Some(epochs), ..status() }).contains("of at most 1000 epochs");
+        assert_eq!([499, 500].map(warns), [false, true]);
     }
 
     #[test]

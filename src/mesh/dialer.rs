@@ -3,26 +3,36 @@
 //! There are two kinds of targets: *seeds*, which are configured addresses, and *nodes*, which are known members. The dialer
 //! never gives up on a target without a link, so the sides of a partition find each other however long it lasts.
 //!
-//! Delays between attempts follow exponential backoff with full jitter (Brooker, "Exponential Backoff and Jitter", 2015), from
-//! 100 ms to 5 s, or to 30 s for nodes that are down or were refused. Of two nodes, the one with the smaller id dials first.
+//! Delays between attempts grow from 100 ms to 2 s, or to 30 s for nodes that were refused or have been down for ten minutes. Of two
+//! nodes, the one with the smaller id dials first. A node without a link is also dialed through other nodes, if there is a route.
+//! Attempts at its address continue, because a direct link replaces a relayed one.
 //!
 //! The dialer does no I/O. The current time is an argument.
 
+mod backoff;
+mod seeds;
+#[cfg(test)]
+mod tests;
+
 use super::{error::ConnectError, member::Member};
 use crate::model::NodeId;
+use backoff::{Backoff, MAX_DELAY, MAX_QUICK_DELAY, MAX_SLOW_DELAY};
 use rand::{RngExt as _, SeedableRng as _, rngs::SmallRng};
+use seeds::{AddressBook, Seed, normalized};
 use std::{
-    collections::BTreeMap,
+    collections::{BTreeMap, BTreeSet},
+    net::SocketAddr,
     sync::Arc,
     time::{Duration, Instant},
 };
 
-const MIN_DELAY: Duration = Duration::from_millis(100);
-const MAX_DELAY: Duration = Duration::from_secs(5);
-/// Maximum delay for nodes that are down or were refused, and for the node's own address.
-const MAX_SLOW_DELAY: Duration = Duration::from_secs(30);
+/// How long a direct link can take before a relayed one is dialed. The failure detector declares a node dead that it cannot
+/// reach for 2.5 s.
+const RELAY_DELAY: Duration = Duration::from_millis(500);
 /// How long the node with the larger id waits for the other one to connect.
 const HEAD_START: Duration = Duration::from_millis(300);
+/// A node that has been down for this time is dialed less often.
+const LONG_DOWN: Duration = Duration::from_secs(600);
 /// A link that ends sooner counts as a failed attempt, because the cause may persist.
 const STABLE: Duration = Duration::from_secs(10);
 /// Maximum number of known nodes. The one that has been down for the longest time is removed first.
@@ -33,8 +43,10 @@ const MAX_NODES: usize = 2_048;
 pub(super) enum Target {
     /// A seed, by its index in the configuration.
     Seed(usize),
-    /// A known node.
+    /// A known node, at its address.
     Node(NodeId),
+    /// A known node, through other nodes.
+    Relayed(NodeId),
 }
 
 /// An attempt to connect.
@@ -56,144 +68,196 @@ pub(super) struct TargetStatus {
 }
 
 #[derive(Debug)]
-struct Backoff {
-    next: Instant,
-    failures: u32,
-    in_progress: bool,
-    last_error: Option<ConnectError>,
-}
-
-impl Backoff {
-    fn at(next: Instant) -> Self {
-        Self { next, failures: 0, in_progress: false, last_error: None }
-    }
-
-    fn delay(&self, max: Duration, random: &mut SmallRng) -> Duration {
-        // A node that has just restarted is refused until its previous link has ended, which does not take long.
-        let is_slow = |error: &ConnectError| {
-            (error.is_refusal() && *error != ConnectError::NameInUseAtPeer)
-                || *error == ConnectError::SelfConnection
-        };
-        let slow = self.last_error.as_ref().is_some_and(is_slow);
-        let max = if slow { MAX_SLOW_DELAY } else { max };
-        let limit = MIN_DELAY.saturating_mul(1 << self.failures.min(10)).min(max);
-        let limit = if slow { limit.max(MAX_DELAY) } else { limit };
-        MIN_DELAY / 4 + limit.mul_f64(random.random())
-    }
-}
-
-#[derive(Debug)]
-struct Seed {
-    address: Arc<str>,
-    /// The node that was last found at this address.
-    node: Option<NodeId>,
-    /// Its description, after it has left the cluster.
-    left: Option<Arc<Member>>,
-    backoff: Backoff,
-}
-
-#[derive(Debug)]
 struct Node {
     member: Arc<Member>,
     /// When it was declared down. `None` while it is up.
     down: Option<Instant>,
     backoff: Backoff,
+    /// Whether other nodes forward packets to it.
+    has_route: bool,
+    /// The attempts through other nodes.
+    relayed: Backoff,
 }
 
 #[derive(Debug)]
 pub(super) struct Dialer {
     me: NodeId,
     seeds: Vec<Seed>,
+    book: AddressBook,
     nodes: BTreeMap<NodeId, Node>,
     random: SmallRng,
 }
 
 impl Dialer {
     pub(super) fn new(me: NodeId, seeds: &[String], now: Instant, random: u64) -> Self {
-        let seed = |address: &String| Seed {
-            address: address.as_str().into(),
-            node: None,
-            left: None,
-            backoff: Backoff::at(now),
-        };
         Self {
             me,
-            seeds: seeds.iter().map(seed).collect(),
+            seeds: seeds.iter().map(|address| Seed::new(address, now)).collect(),
+            book: AddressBook::default(),
             nodes: BTreeMap::new(),
             random: SmallRng::seed_from_u64(random),
         }
     }
 
-    /// Returns the attempts to start now. Each target is skipped until [`Self::finished`].
-    pub(super) fn due(&mut self, now: Instant, linked: impl Fn(NodeId) -> bool) -> Vec<Attempt> {
-        let ready = |backoff: &Backoff| !backoff.in_progress && backoff.next <= now;
+    /// Returns the direct attempts to start now. Each target is skipped until [`Self::finished`].
+    ///
+    /// * `direct`: whether there is a direct link with a node.
+    pub(super) fn due(&mut self, now: Instant, direct: impl Fn(NodeId) -> bool) -> Vec<Attempt> {
         let mut due = Vec::new();
         for (index, seed) in self.seeds.iter_mut().enumerate() {
-            if ready(&seed.backoff) && !seed.node.is_some_and(&linked) {
-                seed.backoff.in_progress = true;
+            if !seed.found.is_some_and(&direct) && seed.backoff.begin(now) {
                 let (target, address) = (Target::Seed(index), seed.address.clone());
                 due.push(Attempt { target, address, expected: None });
             }
         }
         for (id, node) in &mut self.nodes {
-            if ready(&node.backoff) && !linked(*id) {
-                node.backoff.in_progress = true;
-                let (target, address) = (Target::Node(*id), node.member.address.clone());
-                due.push(Attempt { target, address, expected: Some(node.member.name.clone()) });
+            if !direct(*id) && node.backoff.begin(now) {
+                due.push(node.attempt(Target::Node(*id)));
             }
         }
         due
     }
 
     /// When to call [`Self::due`] again.
-    pub(super) fn deadline(&self, linked: impl Fn(NodeId) -> bool) -> Option<Instant> {
+    pub(super) fn deadline(&self, direct: impl Fn(NodeId) -> bool) -> Option<Instant> {
         let seeds =
-            self.seeds.iter().filter(|seed| !seed.node.is_some_and(&linked)).map(|seed| &seed.backoff);
-        let nodes = self.nodes.iter().filter(|(id, _)| !linked(**id)).map(|(_, node)| &node.backoff);
+            self.seeds.iter().filter(|seed| !seed.found.is_some_and(&direct)).map(|seed| &seed.backoff);
+        let nodes = self.nodes.iter().filter(|(id, _)| !direct(**id)).map(|(_, node)| &node.backoff);
         seeds.chain(nodes).filter(|backoff| !backoff.in_progress).map(|backoff| backoff.next).min()
+    }
+
+    /// Like [`Self::due`], for attempts through other nodes.
+    ///
+    /// * `linked`: whether there is any link with a node.
+    pub(super) fn due_relayed(&mut self, now: Instant, linked: impl Fn(NodeId) -> bool) -> Vec<Attempt> {
+        let wanted = self.nodes.iter_mut().filter(|(id, node)| node.has_route && !linked(**id));
+        wanted
+            .filter_map(|(id, node)| node.relayed.begin(now).then(|| node.attempt(Target::Relayed(*id))))
+            .collect()
+    }
+
+    /// When to call [`Self::due_relayed`] again.
+    pub(super) fn relay_deadline(&self, linked: impl Fn(NodeId) -> bool) -> Option<Instant> {
+        let wanted = self.nodes.iter().filter(|(id, node)| node.has_route && !linked(**id));
+        wanted.filter(|(_, node)| !node.relayed.in_progress).map(|(_, node)| node.relayed.next).min()
+    }
+
+    /// Records to which nodes there are routes.
+    pub(super) fn set_routes(&mut self, now: Instant, has_route: impl Fn(NodeId) -> bool) {
+        for (id, node) in &mut self.nodes {
+            let had_route = std::mem::replace(&mut node.has_route, has_route(*id));
+            if node.has_route && !had_route {
+                (node.relayed.next, node.relayed.failures) =
+                    (now + RELAY_DELAY + head_start(self.me, *id), 0);
+            }
+        }
     }
 
     fn backoff(&mut self, target: Target) -> Option<&mut Backoff> {
         match target {
             Target::Seed(index) => self.seeds.get_mut(index).map(|seed| &mut seed.backoff),
             Target::Node(node) => self.nodes.get_mut(&node).map(|node| &mut node.backoff),
+            Target::Relayed(node) => self.nodes.get_mut(&node).map(|node| &mut node.relayed),
         }
     }
 
-    /// An attempt has failed.
-    pub(super) fn failed(&mut self, now: Instant, target: Target, error: ConnectError) {
-        let down = match target {
-            Target::Seed(_) => false,
-            Target::Node(node) => self.nodes.get(&node).is_some_and(|node| node.down.is_some()),
+    fn seed(&mut self, target: Target) -> Option<&mut Seed> {
+        let Target::Seed(index) = target else { return None };
+        self.seeds.get_mut(index)
+    }
+
+    /// An attempt has failed. Returns whether to warn that the target cannot be reached.
+    ///
+    /// * `linked`: whether there is any link with a node.
+    pub(super) fn failed(
+        &mut self,
+        now: Instant,
+        target: Target,
+        error: ConnectError,
+        linked: impl Fn(NodeId) -> bool,
+    ) -> bool {
+        let (max, is_missed) = match target {
+            Target::Seed(index) => self.seeds.get(index).map_or((MAX_DELAY, false), |seed| {
+                let is_needed = !seed.forgotten && !seed.is_reached(self.me, &linked);
+                // A known node has a warning of its own.
+                let is_known =
+                    seed.left.is_some() || seed.node().is_some_and(|n| self.nodes.contains_key(&n));
+                (if is_needed { MAX_QUICK_DELAY } else { MAX_SLOW_DELAY }, is_needed && !is_known)
+            }),
+            Target::Node(node) if linked(node) => (MAX_DELAY, false),
+            Target::Node(node) => {
+                let down = self.nodes.get(&node).and_then(|node| node.down);
+                let is_slow = down.is_some_and(|since| now.duration_since(since) > LONG_DOWN);
+                (if is_slow { MAX_SLOW_DELAY } else { MAX_QUICK_DELAY }, true)
+            }
+            Target::Relayed(_) => (MAX_QUICK_DELAY, false),
         };
-        let max = if down { MAX_SLOW_DELAY } else { MAX_DELAY };
+        let is_unreachable = matches!(error, ConnectError::Unreachable(_) | ConnectError::Timeout);
         let mut random = SmallRng::seed_from_u64(self.random.random());
-        if let Some(backoff) = self.backoff(target) {
-            backoff.last_error = Some(error);
-            backoff.next = now + backoff.delay(max, &mut random);
-            backoff.failures = backoff.failures.saturating_add(1);
-        }
+        let Some(backoff) = self.backoff(target) else { return false };
+        backoff.last_error = Some(error);
+        backoff.next = now + backoff.delay(max, &mut random);
+        backoff.failures = backoff.failures.saturating_add(1);
+        is_missed && is_unreachable && backoff.warn(now)
     }
 
     /// An attempt has established a link with `node`.
     pub(super) fn linked(&mut self, target: Target, node: NodeId) {
-        if let Target::Seed(index) = target
-            && let Some(seed) = self.seeds.get_mut(index)
-        {
-            seed.node = Some(node);
-        }
+        self.identified(target, node);
         if let Some(backoff) = self.backoff(target) {
-            backoff.last_error = None;
+            (backoff.last_error, backoff.warn_at) = (None, None);
         }
     }
 
-    /// The address of a seed belongs to `node`, which already has a link.
+    /// The certificate at the address of a seed belongs to `node`.
     pub(super) fn identified(&mut self, target: Target, node: NodeId) {
-        if let Target::Seed(index) = target
-            && let Some(seed) = self.seeds.get_mut(index)
-        {
-            seed.node = Some(node);
+        if let Some(seed) = self.seed(target) {
+            (seed.found, seed.forgotten) = (Some(node), false);
         }
+    }
+
+    /// The host of a target has these addresses.
+    pub(super) fn resolved(&mut self, target: Target, addresses: &[SocketAddr]) {
+        if let Some(seed) = self.seed(target) {
+            seed.resolved = addresses.to_vec();
+            self.infer();
+        }
+    }
+
+    /// An address belongs to this node.
+    pub(super) fn add_own(&mut self, address: &str) {
+        self.book.add_own(address);
+        self.infer();
+    }
+
+    /// Replaces what peers say about addresses. If they disagree, the last entry counts.
+    pub(super) fn set_told(&mut self, told: impl Iterator<Item = (String, NodeId)>) {
+        self.book.told = told.map(|(address, node)| (normalized(&address), node)).collect();
+        self.infer();
+    }
+
+    fn infer(&mut self) {
+        self.seeds.iter_mut().for_each(|seed| seed.infer(self.me, &self.book));
+    }
+
+    /// The addresses of this node, and the seeds at which it has found a certificate.
+    pub(super) fn addresses(&self) -> Vec<(String, NodeId)> {
+        let mut all: Vec<_> = self.book.own.iter().map(|address| (address.clone(), self.me)).collect();
+        for (seed, node) in self.seeds.iter().filter_map(|seed| Some((seed, seed.found?))) {
+            all.push((seed.address.to_string(), node));
+            if let [only] = seed.resolved[..] {
+                all.push((only.to_string(), node));
+            }
+        }
+        all.sort();
+        all.dedup();
+        all
+    }
+
+    /// The number of other nodes among the seeds. A seed whose node is unknown counts as one.
+    pub(super) fn other_seeds(&self) -> usize {
+        let nodes = self.seeds.iter().map(|seed| seed.node().ok_or_else(|| normalized(&seed.address)));
+        nodes.filter(|node| *node != Ok(self.me)).collect::<BTreeSet<_>>().len()
     }
 
     /// An attempt has failed, or its link has ended.
@@ -205,17 +269,23 @@ impl Dialer {
 
     /// Adds a member, or updates it.
     pub(super) fn add(&mut self, now: Instant, member: &Arc<Member>) {
-        let next = now + self.head_start(member.node);
+        for seed in self.seeds.iter_mut().filter(|seed| seed.node() == Some(member.node)) {
+            seed.forgotten = false;
+        }
+        let next = now + head_start(self.me, member.node);
         let node = self.nodes.entry(member.node).or_insert_with(|| Node {
             member: member.clone(),
             down: None,
             backoff: Backoff::at(next),
+            has_route: false,
+            relayed: Backoff::at(next),
         });
         let is_back = node.down.take().is_some() || node.member != *member;
         node.member = member.clone();
         if is_back {
             node.backoff.failures = 0;
             node.backoff.next = node.backoff.next.min(next);
+            node.relayed.next = node.relayed.next.min(next + RELAY_DELAY);
         }
         if self.nodes.len() > MAX_NODES
             && let Some(oldest) =
@@ -230,11 +300,13 @@ impl Dialer {
     /// * `by`: the target of the attempt that had established it. `None` if the peer had connected to this node.
     /// * `uptime`: duration of the link. After a short one, the next attempt is delayed like after a failure.
     pub(super) fn link_ended(&mut self, now: Instant, node: NodeId, by: Option<Target>, uptime: Duration) {
-        let head_start = self.head_start(node);
+        let head_start = head_start(self.me, node);
         let mut random = SmallRng::seed_from_u64(self.random.random());
-        for target in [Some(Target::Node(node)), by.filter(|by| *by != Target::Node(node))] {
-            let Some(backoff) = target.and_then(|target| self.backoff(target)) else { continue };
-            backoff.next = now + head_start;
+        let seed = by.filter(|by| matches!(by, Target::Seed(_)));
+        for target in [Target::Node(node), Target::Relayed(node)].into_iter().chain(seed) {
+            let Some(backoff) = self.backoff(target) else { continue };
+            let wait = if target == Target::Relayed(node) { RELAY_DELAY } else { Duration::ZERO };
+            (backoff.next, backoff.warn_at) = (now + head_start + wait, None);
             if uptime < STABLE {
                 backoff.next += backoff.delay(MAX_DELAY, &mut random);
                 backoff.failures = backoff.failures.saturating_add(1);
@@ -244,7 +316,7 @@ impl Dialer {
         }
     }
 
-    /// A node is down. Attempts continue at longer intervals.
+    /// A node is down. Attempts continue.
     pub(super) fn mark_down(&mut self, now: Instant, node: NodeId) {
         if let Some(node) = self.nodes.get_mut(&node) {
             node.down = Some(now);
@@ -254,15 +326,23 @@ impl Dialer {
     /// A node has left the cluster. If it returns, it connects by itself.
     pub(super) fn remove(&mut self, node: NodeId) {
         let Some(Node { member, .. }) = self.nodes.remove(&node) else { return };
-        for seed in
-            self.seeds.iter_mut().filter(|seed| seed.node == Some(node) || seed.address == member.address)
-        {
-            (seed.node, seed.left) = (Some(node), Some(member.clone()));
+        let is_its = |seed: &&mut Seed| seed.node() == Some(node) || seed.address == member.address;
+        for seed in self.seeds.iter_mut().filter(is_its) {
+            (seed.found, seed.left) = (Some(node), Some(member.clone()));
         }
     }
 
-    fn head_start(&self, node: NodeId) -> Duration {
-        if self.me < node { Duration::ZERO } else { HEAD_START }
+    /// An operator has removed a node. Its seeds are still dialed, because another node can get the address.
+    pub(super) fn forget(&mut self, node: NodeId) {
+        self.remove(node);
+        for seed in self.seeds.iter_mut().filter(|seed| seed.node() == Some(node)) {
+            seed.forgotten = true;
+        }
+    }
+
+    /// The seeds of nodes that an operator has removed.
+    pub(super) fn forgotten_seeds(&self) -> Vec<Arc<str>> {
+        self.seeds.iter().filter(|seed| seed.forgotten).map(|seed| seed.address.clone()).collect()
     }
 
     /// The state of all targets without a link, nodes first.
@@ -272,12 +352,15 @@ impl Dialer {
             address: node.member.address.clone(),
             last_error: node.backoff.last_error.clone(),
         });
-        let seeds = self.seeds.iter().filter(|seed| match seed.node {
-            Some(node) => !linked(node) && !self.nodes.contains_key(&node),
-            None => seed.backoff.last_error != Some(ConnectError::SelfConnection),
+        let seeds = self.seeds.iter().filter(|seed| {
+            let is_refused = seed.backoff.last_error.as_ref().is_some_and(ConnectError::is_refusal);
+            let is_known = seed.node().is_some_and(|node| self.nodes.contains_key(&node));
+            // Whatever was inferred, something refuses this node at the address.
+            (is_refused && seed.found.is_none() && seed.is_reached(self.me, &linked))
+                || !(seed.forgotten || is_known || seed.is_reached(self.me, &linked))
         });
         let seeds = seeds.map(|seed| TargetStatus {
-            member: seed.left.clone().filter(|member| seed.node == Some(member.node)),
+            member: seed.left.clone().filter(|member| seed.found == Some(member.node)),
             address: seed.address.clone(),
             last_error: seed.backoff.last_error.clone(),
         });
@@ -285,133 +368,12 @@ impl Dialer {
     }
 }
 
-#[cfg(test)]
-mod tests {
-    use super::super::member::tests::identity;
-    use super::*;
-
-    fn member(name: &str) -> Arc<Member> {
-        identity(name, 1).member
+impl Node {
+    fn attempt(&self, target: Target) -> Attempt {
+        Attempt { target, address: self.member.address.clone(), expected: Some(self.member.name.clone()) }
     }
+}
 
-    fn unreachable() -> ConnectError {
-        ConnectError::Unreachable("no answer".into())
-    }
-
-    #[test]
-    fn a_seed_is_dialed_until_there_is_a_link_and_again_after_it_has_ended() {
-        let start = Instant::now();
-        let mut dialer = Dialer::new(NodeId(1), &["a:1".into()], start, 7);
-        let unlinked = |_| false;
-        let due = dialer.due(start, unlinked);
-        assert_eq!((due.len(), due[0].target), (1, Target::Seed(0)));
-        assert!(dialer.due(start, unlinked).is_empty(), "one attempt at a time");
-        let mut now = start;
-        for _ in 0..20 {
-            dialer.failed(now, Target::Seed(0), unreachable());
-            dialer.finished(Target::Seed(0));
-            let next = dialer.deadline(unlinked).unwrap();
-            assert!(next > now && next <= now + MAX_DELAY + MIN_DELAY, "{:?}", next - now);
-            now = next;
-            assert_eq!(dialer.due(now, unlinked).len(), 1);
-        }
-        dialer.linked(Target::Seed(0), NodeId(5));
-        dialer.finished(Target::Seed(0));
-        assert!(dialer.due(now, |node| node == NodeId(5)).is_empty());
-        assert_eq!(dialer.deadline(|_| true), None);
-        dialer.link_ended(now, NodeId(5), Some(Target::Seed(0)), STABLE);
-        assert_eq!(dialer.due(now + HEAD_START, unlinked).len(), 1);
-    }
-
-    #[test]
-    fn a_link_that_keeps_failing_is_delayed() {
-        let mut now = Instant::now();
-        let peer = member("us-1");
-        let mut dialer = Dialer::new(NodeId(1), &["a:1".into()], now, 7);
-        dialer.add(now, &peer);
-        let mut waits = Vec::new();
-        for _ in 0..40 {
-            let due = dialer.due(now, |_| false);
-            for attempt in &due {
-                dialer.linked(attempt.target, peer.node);
-                dialer.finished(attempt.target);
-            }
-            dialer.link_ended(now, peer.node, Some(Target::Seed(0)), Duration::from_millis(5));
-            let next = dialer.deadline(|_| false).unwrap();
-            waits.push(next - now);
-            now = next;
-        }
-        let late: Duration = waits[20..].iter().sum();
-        assert!(late > Duration::from_secs(10), "{waits:?}");
-        dialer.link_ended(now, peer.node, None, STABLE);
-        assert!(
-            dialer.deadline(|_| false).unwrap() <= now + HEAD_START,
-            "after a long uptime, there is no delay"
-        );
-    }
-
-    #[test]
-    fn the_node_with_the_smaller_id_dials_first() {
-        let now = Instant::now();
-        let (a, b) = (member("eu-1"), member("us-1"));
-        let (small, large) = if a.node < b.node { (a, b) } else { (b, a) };
-        let mut first = Dialer::new(small.node, &[], now, 7);
-        first.add(now, &large);
-        assert_eq!(first.due(now, |_| false)[0].expected.as_deref(), Some(&*large.name));
-        let mut second = Dialer::new(large.node, &[], now, 7);
-        second.add(now, &small);
-        assert!(second.due(now, |_| false).is_empty());
-        assert_eq!(second.due(now + HEAD_START, |_| false).len(), 1);
-    }
-
-    #[test]
-    fn a_node_that_is_down_is_dialed_until_it_leaves() {
-        let start = Instant::now();
-        let peer = member("us-1");
-        let mut dialer = Dialer::new(NodeId(1), &[], start, 7);
-        dialer.add(start, &peer);
-        dialer.mark_down(start, peer.node);
-        let mut now = start + HEAD_START;
-        for _ in 0..50 {
-            assert_eq!(dialer.due(now, |_| false).len(), 1);
-            dialer.failed(now, Target::Node(peer.node), unreachable());
-            dialer.finished(Target::Node(peer.node));
-            now = dialer.deadline(|_| false).unwrap();
-        }
-        assert!(now > start + Duration::from_secs(60), "attempts are slow");
-        dialer.add(now, &peer);
-        assert_eq!(dialer.due(now + HEAD_START, |_| false).len(), 1, "a node that is back is dialed soon");
-        dialer.remove(peer.node);
-        assert_eq!(dialer.deadline(|_| false), None);
-    }
-
-    #[test]
-    fn a_seed_keeps_its_name_after_it_has_left() {
-        let now = Instant::now();
-        let peer = member("us-1");
-        let mut dialer = Dialer::new(NodeId(1), &[peer.address.to_string(), "other:1".into()], now, 7);
-        dialer.add(now, &peer);
-        dialer.remove(peer.node);
-        let names: Vec<_> = dialer
-            .targets(|_| false)
-            .into_iter()
-            .map(|target| target.member.map(|m| m.name.clone()))
-            .collect();
-        assert_eq!(names, [Some("us-1".into()), None]);
-        // Another node now has this address.
-        dialer.linked(Target::Seed(0), NodeId(5));
-        assert!(dialer.targets(|_| false).iter().all(|target| target.member.is_none()));
-    }
-
-    #[test]
-    fn the_number_of_known_nodes_is_bounded() {
-        let now = Instant::now();
-        let mut dialer = Dialer::new(NodeId(1), &[], now, 7);
-        for i in 0..MAX_NODES + 100 {
-            let peer = member(&format!("n-{i}"));
-            dialer.add(now, &peer);
-            dialer.mark_down(now, peer.node);
-        }
-        assert!(dialer.nodes.len() <= MAX_NODES + 1);
-    }
+fn head_start(me: NodeId, node: NodeId) -> Duration {
+    if me < node { Duration::ZERO } else { HEAD_START }
 }

@@ -2,20 +2,20 @@
 
 use super::{
     admission::{HandshakeLimiter, HandshakePermit},
-    dialer::{Attempt, Target},
+    connect::{HANDSHAKE_TIMEOUT, link_ended, run_attempt},
     error::ConnectError,
     event::{Event, EventSender},
-    handshake::{Established, certified_name, establish},
+    handshake::{certified_name, establish},
     member::Member,
+    relay,
     shared::Shared,
     swim::{Swim, SwimInput},
     transport,
 };
 use crate::model::NodeId;
-use quinn::Incoming;
+use quinn::{Endpoint, Incoming};
 use std::{
     collections::BTreeMap,
-    net::SocketAddr,
     sync::{Arc, atomic::Ordering},
     time::{Duration, Instant},
 };
@@ -26,12 +26,8 @@ use tokio::{
 use tokio_util::sync::CancellationToken;
 use tracing::{debug, error, info, warn};
 
-/// Maximum time of a TLS handshake, and of a DNS lookup.
-const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
-/// Maximum number of addresses to try for a host name.
-const MAX_ADDRESSES: usize = 4;
-/// Server name in the TLS handshake. Nodes ignore it.
-const SERVER_NAME: &str = "node.hongyan";
+/// How long the direct links stay up for the close frames of the relayed ones.
+const RELAYED_CLOSE_TIME: Duration = Duration::from_millis(300);
 
 fn log_panic(ended: Result<(), JoinError>) {
     if let Err(error) = ended
@@ -49,13 +45,13 @@ async fn join_all(mut tasks: JoinSet<()>) {
 }
 
 /// Accepts connections of other nodes.
-pub(super) async fn accept(shared: Arc<Shared>, stop: CancellationToken) {
+pub(super) async fn accept(shared: Arc<Shared>, endpoint: Endpoint, stop: CancellationToken) {
     let mut connections = JoinSet::new();
     let limiter = Arc::new(HandshakeLimiter::default());
     loop {
         let incoming = tokio::select! {
             () = stop.cancelled() => break,
-            incoming = shared.endpoint.accept() => incoming,
+            incoming = endpoint.accept() => incoming,
             Some(ended) = connections.join_next() => {
                 log_panic(ended);
                 continue;
@@ -104,16 +100,13 @@ async fn accept_one(shared: Arc<Shared>, incoming: Incoming, permit: HandshakePe
         }
         Err((name, error)) => {
             // The port is omitted because it changes with every connection. Otherwise, each failure would be logged.
-            let peer = name.unwrap_or_else(|| format!("at {}", address.ip()));
-            shared.connect_failed(&peer, &address.to_string(), &error);
+            let (host, address) = match relay::node_at(address) {
+                Some(node) => (node.to_string(), "relayed".to_owned()),
+                None => (format!("at {}", address.ip()), address.to_string()),
+            };
+            shared.connect_failed(&name.unwrap_or(host), &address, &error);
         }
     }
-}
-
-fn link_ended(shared: &Shared, peer: NodeId, target: Option<Target>, start: Instant) {
-    let now = Instant::now();
-    shared.dialer.lock().link_ended(now, peer, target, now.duration_since(start));
-    shared.wake.notify_one();
 }
 
 /// Connects to the targets that the dialer selects.
@@ -122,11 +115,13 @@ pub(super) async fn dial(shared: Arc<Shared>, stop: CancellationToken) {
     loop {
         let now = Instant::now();
         let linked = |node| shared.links.get(node).is_some();
+        let direct = |node| shared.links.get(node).is_some_and(|link| !link.is_relayed);
         let (due, deadline) = if shared.is_leaving() {
             (Vec::new(), None)
         } else {
             let mut dialer = shared.dialer.lock();
-            (dialer.due(now, linked), dialer.deadline(linked))
+            let due = [dialer.due(now, direct), dialer.due_relayed(now, linked)].concat();
+            (due, dialer.deadline(direct).into_iter().chain(dialer.relay_deadline(linked)).min())
         };
         for attempt in due {
             attempts.spawn(run_attempt(shared.clone(), attempt));
@@ -140,84 +135,6 @@ pub(super) async fn dial(shared: Arc<Shared>, stop: CancellationToken) {
         }
     }
     join_all(attempts).await;
-}
-
-/// Tells the dialer when an attempt has ended, even if its task is cancelled.
-struct AttemptGuard<'a>(&'a Shared, Target);
-
-impl Drop for AttemptGuard<'_> {
-    fn drop(&mut self) {
-        self.0.dialer.lock().finished(self.1);
-        self.0.wake.notify_one();
-    }
-}
-
-/// Connects to a target, and runs the link until it ends.
-///
-/// A host name can have the addresses of several nodes, even of this one. They are tried until one yields a link.
-async fn run_attempt(shared: Arc<Shared>, attempt: Attempt) {
-    let Attempt { target, address, expected } = attempt;
-    let _guard = AttemptGuard(&shared, target);
-    let mut last = ConnectError::Unreachable(format!(
-        "{address} has no IPv4 address, but mesh.listen is an IPv4 address"
-    ));
-    let addresses = match resolve(&shared, &address).await {
-        Ok(addresses) => addresses,
-        Err(error) => {
-            last = error;
-            Vec::new()
-        }
-    };
-    let mut name = None;
-    for address in addresses {
-        match connect(&shared, address, expected.as_deref()).await {
-            Ok(established) => {
-                let (peer, start) = (established.peer(), Instant::now());
-                shared.dialer.lock().linked(target, peer);
-                established.run(shared.clone()).await;
-                link_ended(&shared, peer, Some(target), start);
-                return;
-            }
-            Err((actual, error)) => (name, last) = (actual, error),
-        }
-        if last == ConnectError::Duplicate {
-            break;
-        }
-    }
-    let peer = expected.as_deref().or(name.as_deref()).unwrap_or(&address);
-    shared.connect_failed(peer, &address, &last);
-    let mut dialer = shared.dialer.lock();
-    if let Some(name) = name.filter(|_| last == ConnectError::Duplicate) {
-        dialer.identified(target, NodeId::of(&name));
-    }
-    dialer.failed(Instant::now(), target, last);
-}
-
-/// Resolves a host name. Omits IPv6 addresses if this node only has an IPv4 socket.
-async fn resolve(shared: &Shared, address: &str) -> Result<Vec<SocketAddr>, ConnectError> {
-    let found = tokio::time::timeout(HANDSHAKE_TIMEOUT, tokio::net::lookup_host(address)).await;
-    let found =
-        found.map_err(|_| ConnectError::Unreachable(format!("the DNS lookup of {address} timed out")))?;
-    let found =
-        found.map_err(|error| ConnectError::Unreachable(format!("{address} cannot be resolved: {error}")))?;
-    let v4_only = shared.endpoint.local_addr().is_ok_and(|local| local.is_ipv4());
-    Ok(found.filter(|found| !v4_only || found.is_ipv4()).take(MAX_ADDRESSES).collect())
-}
-
-/// Connects to an address. An error includes the name in the peer's certificate, if it is known.
-async fn connect(
-    shared: &Arc<Shared>,
-    to: SocketAddr,
-    expected: Option<&str>,
-) -> Result<Established, (Option<String>, ConnectError)> {
-    let client = shared.client.read().clone();
-    let connecting = shared.endpoint.connect_with(client, to, SERVER_NAME);
-    let connecting = connecting.map_err(|error| (None, ConnectError::Unreachable(error.to_string())))?;
-    let connection = match tokio::time::timeout(HANDSHAKE_TIMEOUT, connecting).await {
-        Ok(connection) => connection.map_err(|error| (None, error.into()))?,
-        Err(_) => return Err((None, ConnectError::Timeout)),
-    };
-    establish(shared, &connection, expected).await.map_err(|error| (certified_name(&connection), error))
 }
 
 /// Runs the failure detector.
@@ -261,7 +178,7 @@ pub(super) async fn membership(
                 SwimInput::LinkUp(peer) => swim.link_up(now, peer),
                 SwimInput::LinkDown { node, left } => {
                     swim.link_down(now, node, left);
-                    if left && swim.has_left(node) {
+                    if left && !swim.members().contains_key(&node) {
                         // It can have been marked as down before the reason was known.
                         shared.dialer.lock().remove(node);
                     }
@@ -289,7 +206,7 @@ pub(super) async fn membership(
             members.clone_from(swim.members());
         }
         for reply in leave_requests {
-            close_links(&shared);
+            close_links(&shared).await;
             let _ = reply.send(());
         }
     }
@@ -324,15 +241,20 @@ fn update_members(shared: &Shared, swim: &Swim, before: &BTreeMap<NodeId, Arc<Me
         }
     }
     drop(dialer);
+    shared.router.changed.notify_one();
     shared.wake.notify_one();
 }
 
 /// Closes all links because this node leaves the cluster.
-fn close_links(shared: &Shared) {
+async fn close_links(shared: &Shared) {
     shared.leaving.store(true, Ordering::Release);
-    for link in shared.links.all() {
-        link.connection.close(ConnectError::Leaving.code(), &ConnectError::Leaving.reason());
+    let (code, reason) = (ConnectError::Leaving.code(), ConnectError::Leaving.reason());
+    let relayed: Vec<_> = shared.links.all().into_iter().filter(|link| link.is_relayed).collect();
+    relayed.iter().for_each(|link| link.connection.close(code, &reason));
+    if !relayed.is_empty() {
+        tokio::time::sleep(RELAYED_CLOSE_TIME).await;
     }
+    shared.links.all().iter().for_each(|link| link.connection.close(code, &reason));
 }
 
 /// Loads new certificates when the files have changed.
@@ -347,9 +269,10 @@ pub(super) async fn watch_certificates(shared: Arc<Shared>, interval: Duration, 
         match shared.tls.reload() {
             Ok(None) => {}
             Ok(Some(credentials)) => {
-                shared
-                    .endpoint
-                    .set_server_config(Some(transport::server(&credentials, shared.congestion_control)));
+                for endpoint in [&shared.endpoint, &shared.relayed] {
+                    endpoint
+                        .set_server_config(Some(transport::server(&credentials, shared.congestion_control)));
+                }
                 shared.metrics.mesh_certificate_expires.set(credentials.expires);
                 *shared.client.write() = transport::client(&credentials, shared.congestion_control);
                 last_error.clear();

@@ -10,6 +10,9 @@ use serde::Serialize;
 /// Longest reason in bytes. Longer ones are cut when they are sent or received.
 const MAX_REASON: usize = 256;
 
+/// The text of [`ConnectError::Unreachable`] if nothing was received.
+pub(super) const NO_ANSWER: &str = "no answer";
+
 /// Error codes of close frames.
 pub(super) mod code {
     pub(in crate::mesh) const REFUSED: u32 = 1;
@@ -20,6 +23,8 @@ pub(super) mod code {
     pub(in crate::mesh) const SHUTDOWN: u32 = 6;
     pub(in crate::mesh) const NAME_IN_USE: u32 = 7;
     pub(in crate::mesh) const SELF_CONNECTION: u32 = 8;
+    /// The peer has dialed this address for another node. This node has no problem to report.
+    pub(in crate::mesh) const OTHER_NODE: u32 = 9;
 }
 
 /// Why a mesh could not be started, or stopped running.
@@ -83,6 +88,16 @@ pub enum ConnectError {
         /// Lowest and highest version that the peer supports.
         theirs: (u16, u16),
     },
+    /// The peer does not support the feature level of the cluster.
+    #[error("{node} supports feature level {level}, but the cluster has level {required}; upgrade {node}")]
+    Outdated {
+        /// Name of the peer.
+        node: String,
+        /// The highest level that it supports.
+        level: u32,
+        /// The level of the cluster.
+        required: u32,
+    },
     /// The clocks differ by more than a minute.
     #[error("the clock of {node} is {} s {}, the limit is 60 s; synchronise the clocks of both nodes by NTP", ahead.unsigned_abs(), if *ahead > 0 { "ahead" } else { "behind" })]
     Clock {
@@ -133,6 +148,22 @@ pub enum ConnectError {
 }
 
 impl ConnectError {
+    /// The labels of all errors that are refusals.
+    pub const REFUSALS: [&str; 12] = [
+        "certificate",
+        "wrong_name",
+        "same_name",
+        "protocol",
+        "version",
+        "outdated",
+        "clock",
+        "name_in_use",
+        "name_in_use_at_peer",
+        "id_collision",
+        "violations",
+        "refused_by_peer",
+    ];
+
     /// The label of this error in metrics.
     #[must_use]
     pub const fn label(&self) -> &'static str {
@@ -143,6 +174,7 @@ impl ConnectError {
             Self::SelfConnection => "self_connection",
             Self::Protocol(_) => "protocol",
             Self::Version { .. } => "version",
+            Self::Outdated { .. } => "outdated",
             Self::Clock { .. } => "clock",
             Self::NameInUse(_) => "name_in_use",
             Self::NameInUseAtPeer => "name_in_use_at_peer",
@@ -205,7 +237,7 @@ impl From<ConnectionError> for ConnectError {
             ConnectionError::TransportError(error) if is_tls(error.code.into()) => {
                 Self::Certificate(truncated(&error.reason))
             }
-            ConnectionError::TimedOut => Self::Unreachable("no answer".into()),
+            ConnectionError::TimedOut => Self::Unreachable(NO_ANSWER.into()),
             other => Self::Unreachable(truncated(&other.to_string())),
         }
     }
@@ -249,6 +281,10 @@ pub enum CloseReason {
 }
 
 impl CloseReason {
+    /// The labels of all reasons.
+    pub const LABELS: [&str; 6] =
+        ["timed_out", "closed_by_peer", "peer_left", "replaced", "protocol_error", "shutdown"];
+
     /// The label of this reason in metrics.
     #[must_use]
     pub const fn label(&self) -> &'static str {

@@ -13,18 +13,22 @@
 //! It does not matter which side has dialed. To refuse the connection, a node closes it with a reason.
 
 use super::{
-    error::ConnectError,
+    error::{ConnectError, code},
     event::PeerInfo,
     hello::{FEATURES, Hello, MAGIC, Welcome, body_length, encode},
     lanes::Lane,
-    link::{Link, Queues, read_error, read_preamble},
+    link::{Link, Queues},
     member::Member,
     shared::Shared,
+    streams::{read_error, read_preamble},
 };
 use crate::{mesh::certs::node_of, model::NodeId};
 use quinn::{Connection, RecvStream, SendStream, WriteError};
 use rustls::pki_types::CertificateDer;
-use std::{sync::Arc, time::Duration};
+use std::{
+    sync::{Arc, atomic::Ordering::Relaxed},
+    time::Duration,
+};
 
 /// Maximum time from the end of the TLS handshake to the link.
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
@@ -65,24 +69,23 @@ pub(super) async fn establish(
     connection: &Connection,
     expected: Option<&str>,
 ) -> Result<Established, ConnectError> {
-    let result = match tokio::time::timeout(HANDSHAKE_TIMEOUT, negotiate(shared, connection, expected)).await
+    if let Some((expected, actual)) = expected.zip(certified_name(connection))
+        && expected != actual
     {
+        let error = ConnectError::WrongName { expected: expected.to_owned(), actual };
+        connection.close(code::OTHER_NODE.into(), &error.reason());
+        return Err(error);
+    }
+    let result = match tokio::time::timeout(HANDSHAKE_TIMEOUT, negotiate(shared, connection)).await {
         Ok(result) => result,
         Err(_) => Err(ConnectError::Timeout),
     };
     result.inspect_err(|error| connection.close(error.code(), &error.reason()))
 }
 
-async fn negotiate(
-    shared: &Arc<Shared>,
-    connection: &Connection,
-    expected: Option<&str>,
-) -> Result<Established, ConnectError> {
+async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Established, ConnectError> {
     let name = certified_name(connection)
         .ok_or_else(|| ConnectError::Certificate("the certificate contains no node name".into()))?;
-    if let Some(expected) = expected.filter(|expected| **expected != name) {
-        return Err(ConnectError::WrongName { expected: expected.to_owned(), actual: name });
-    }
     if shared.is_leaving() {
         return Err(ConnectError::Leaving);
     }
@@ -102,6 +105,10 @@ async fn negotiate(
         let same_process = hello.incarnation == me.incarnation;
         return Err(if same_process { ConnectError::SelfConnection } else { ConnectError::SameName(name) });
     }
+    let (level, required) = (hello.features.trailing_ones(), shared.level.load(Relaxed));
+    if level < required {
+        return Err(ConnectError::Outdated { node: name, level, required });
+    }
     let node = NodeId::of(&name);
     if let Some(other) = shared.name_of(node).filter(|other| **other != *name) {
         return Err(ConnectError::IdCollision { node: name, other: other.to_string() });
@@ -117,7 +124,7 @@ async fn negotiate(
     });
     let known = shared.members.read().get(&node).cloned();
     let linked = shared.links.check_peer(&member, known.as_deref())?;
-    let (features, level) = (features & FEATURES, features.trailing_ones());
+    let features = features & FEATURES;
     let info = PeerInfo { member, version, features, level, software: software.into() };
     let (link, queues) = Link::new(shared, info, connection.clone());
     let welcome = Welcome { version, linked };

@@ -8,7 +8,10 @@
 //! first, so nodes of any version can tell each other that they are incompatible.
 
 use super::error::ConnectError;
-use crate::config::{is_name, keys};
+use crate::{
+    config::{is_name, keys},
+    replica::LEVEL,
+};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::ops::RangeInclusive;
 
@@ -22,11 +25,15 @@ pub(super) const MAX_HELLO: usize = 2_048;
 pub(super) const MAX_SKEW_US: u64 = 60_000_000;
 /// Lane number of a stream for a single gossip message that is too long for a datagram.
 pub(super) const GOSSIP_STREAM: u8 = 16;
+/// Lane number of the stream that carries relayed links. Only direct links with [`RELAY`] have it.
+pub(super) const RELAY_STREAM: u8 = 17;
 
 /// Supported protocol versions. Builds before the first release had version 1.
 pub const PROTOCOL: RangeInclusive<u16> = 2..=2;
 /// The feature level of this version, as nodes announce it: level n sets the n lowest bits.
-pub const FEATURES: u64 = 0b1;
+pub const FEATURES: u64 = (1 << LEVEL) - 1;
+/// The bit of nodes that have relayed links and carry those of others.
+pub(super) const RELAY: u64 = 0b1;
 
 /// Introduces a node to its peer.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

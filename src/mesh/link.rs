@@ -4,16 +4,20 @@
 //! arrive together. If one of the tasks ends, the whole link ends.
 
 use super::{
-    error::{CloseReason, ConnectError},
+    error::CloseReason,
     event::{Event, PeerInfo},
-    hello::{GOSSIP_STREAM, MAGIC, PREAMBLE, preamble},
+    hello::{GOSSIP_STREAM, MAGIC, RELAY, RELAY_STREAM},
     lanes::{FrameReader, Lane, encode_frames},
+    meter::{self, Meter},
     queue::{LaneQueue, SendError},
+    relay,
     shared::Shared,
+    streams::{next_frames, read_preamble, write_failed},
     swim::{MAX_PACKET, SwimInput},
 };
 use bytes::{Bytes, BytesMut};
-use quinn::{Connection, ReadError, ReadExactError, RecvStream, SendStream, WriteError};
+use parking_lot::Mutex;
+use quinn::{Connection, RecvStream, SendStream};
 use std::{
     sync::{
         Arc, OnceLock,
@@ -27,12 +31,8 @@ use tracing::{debug, info, warn};
 
 /// Maximum number of frames that a writer takes from its queue at once.
 const MAX_FRAMES: usize = 256;
-/// Maximum number of chunks that a reader takes from its stream at once. A chunk is the content of one datagram.
-const MAX_CHUNKS: usize = 32;
-/// How long a reader waits for the end of the connection after its stream has ended.
-const CLOSE_TIMEOUT: Duration = Duration::from_millis(500);
-/// Maximum time between the opening of a stream and its first bytes.
-const PREAMBLE_TIMEOUT: Duration = Duration::from_secs(5);
+/// Maximum time for reading a gossip message from its stream.
+const GOSSIP_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// A link.
 pub(super) struct Link {
@@ -41,6 +41,9 @@ pub(super) struct Link {
     pub(super) generation: OnceLock<u64>,
     pub(super) created: Instant,
     pub(super) connection: Connection,
+    /// Whether other nodes carry it, see [`relay`].
+    pub(super) is_relayed: bool,
+    pub(super) meter: Mutex<Meter>,
     /// Why [`Self::abort`] has been called.
     abort_reason: OnceLock<String>,
     /// Wall time of its creation, in microseconds since 1970.
@@ -68,7 +71,9 @@ impl Link {
             peer,
             generation: OnceLock::new(),
             created: Instant::now(),
+            is_relayed: relay::node_at(connection.remote_address()).is_some(),
             connection,
+            meter: Mutex::default(),
             abort_reason: OnceLock::new(),
             since: shared.clock.now(),
             lanes,
@@ -84,6 +89,11 @@ impl Link {
 
     pub(super) fn is_alive(&self) -> bool {
         self.connection.close_reason().is_none()
+    }
+
+    /// Whether it has a stream for relayed links.
+    const fn carries(&self) -> bool {
+        !self.is_relayed && self.peer.features & RELAY != 0
     }
 
     /// Closes the link because the peer sent something invalid.
@@ -126,8 +136,12 @@ impl Link {
         }
         shared.connect_succeeded(&peer.name);
         shared.metrics.mesh_links.inc();
-        let address = self.connection.remote_address();
-        info!(peer = %peer.name, %address, version = self.peer.version, "link up");
+        let (address, version) = (self.connection.remote_address(), self.peer.version);
+        match shared.via(&self) {
+            Some(via) => info!(peer = %peer.name, %via, version, "link up"),
+            None => info!(peer = %peer.name, %address, version, "link up"),
+        }
+        shared.router.changed.notify_one();
         let up = Event::LinkUp { peer: self.peer.clone(), generation: self.generation() };
         let reported = shared.events.send(up).await.is_ok()
             && shared.swim.send(SwimInput::LinkUp(peer.clone())).await.is_ok();
@@ -172,6 +186,10 @@ impl Link {
             let stream = control_out.take();
             tasks.spawn(write(self.clone(), shared.clone(), lane, queue, stream));
         }
+        if self.carries() {
+            tasks.spawn(relay::stream::write(self.clone(), shared.router.attach(self)));
+        }
+        tasks.spawn(meter::run(self.clone(), shared.clone()));
         tasks.spawn(read(self.clone(), shared.clone(), Lane::Control, control_in));
         tasks.spawn(accept(self.clone(), shared.clone()));
         tasks.spawn(read_datagrams(self.clone(), shared.clone()));
@@ -243,10 +261,7 @@ async fn write(
     mut queue: mpsc::Receiver<Bytes>,
     stream: Option<SendStream>,
 ) -> CloseReason {
-    let failed = |error: WriteError| match error {
-        WriteError::ConnectionLost(error) => error.into(),
-        other => CloseReason::ProtocolError(format!("lane {lane}: {other}")),
-    };
+    let failed = |error| write_failed(lane.name(), error);
     let mut stream = match stream {
         Some(stream) => stream,
         None => match link.connection.open_uni().await {
@@ -293,30 +308,11 @@ async fn read(link: Arc<Link>, shared: Arc<Shared>, lane: Lane, mut stream: Recv
         shared.metrics.mesh_received_bytes.get(lane.name()),
     );
     let mut reader = FrameReader::new(lane.max_frame());
-    let mut chunks = vec![Bytes::new(); MAX_CHUNKS];
     loop {
-        let count = match stream.read_chunks(&mut chunks).await {
-            Ok(Some(count)) => count,
-            Ok(None) => {
-                // A peer that closes the link can drop its streams shortly before the connection.
-                let closed = tokio::time::timeout(CLOSE_TIMEOUT, link.connection.closed()).await;
-                return closed.map_or_else(
-                    |_| CloseReason::ProtocolError(format!("lane {lane} ended")),
-                    CloseReason::from,
-                );
-            }
-            Err(ReadError::ConnectionLost(error)) => return error.into(),
-            Err(error) => return CloseReason::ProtocolError(format!("lane {lane}: {error}")),
+        let frames = match next_frames(&link.connection, lane.name(), &mut stream, &mut reader).await {
+            Ok(frames) => frames,
+            Err(reason) => return reason,
         };
-        let mut frames = Vec::new();
-        for chunk in &mut chunks[..count] {
-            if let Err(error) = reader.push(std::mem::take(chunk), &mut frames) {
-                return CloseReason::ProtocolError(format!("lane {lane}: {error}"));
-            }
-        }
-        if frames.is_empty() {
-            continue;
-        }
         let bytes: usize = frames.iter().map(Bytes::len).sum();
         counts.received_frames.fetch_add(frames.len() as u64, Relaxed);
         counts.received_bytes.fetch_add(bytes as u64, Relaxed);
@@ -358,41 +354,31 @@ async fn serve_stream(
     seen: Arc<AtomicUsize>,
     mut stream: RecvStream,
 ) -> Option<CloseReason> {
-    let first = tokio::time::timeout(PREAMBLE_TIMEOUT, read_preamble(&mut stream)).await;
-    let number = match first.unwrap_or(Err(ConnectError::Timeout)) {
+    // No timeout: on a full link, the first bytes of a lane with a low priority can wait for long. The number of streams is limited.
+    let number = match read_preamble(&mut stream).await {
         Ok(number) => number,
         Err(error) => return Some(CloseReason::ProtocolError(error.to_string())),
     };
     if number == GOSSIP_STREAM {
         // The failure detector tolerates lost messages.
         let message =
-            tokio::time::timeout(PREAMBLE_TIMEOUT, stream.read_to_end(MAX_PACKET)).await.ok()?.ok()?;
+            tokio::time::timeout(GOSSIP_TIMEOUT, stream.read_to_end(MAX_PACKET)).await.ok()?.ok()?;
         forward_gossip(&link, &shared, message.into());
         return None;
     }
-    let Some(lane) = Lane::from_number(number) else {
+    let lane = Lane::from_number(number);
+    if lane.is_none() && !(number == RELAY_STREAM && link.carries()) {
         return Some(CloseReason::ProtocolError(format!("unknown lane {number}")));
-    };
+    }
     let bit = 1 << number;
     if seen.fetch_or(bit, Relaxed) & bit != 0 {
-        return Some(CloseReason::ProtocolError(format!("lane {lane} opened twice")));
+        let name = lane.map_or(relay::stream::NAME, Lane::name);
+        return Some(CloseReason::ProtocolError(format!("lane {name} opened twice")));
     }
-    Some(read(link, shared, lane, stream).await)
-}
-
-/// Reads the preamble of a stream. Returns the number of its lane.
-pub(super) async fn read_preamble(stream: &mut RecvStream) -> Result<u8, ConnectError> {
-    let mut bytes = [0; PREAMBLE];
-    stream.read_exact(&mut bytes).await.map_err(read_error)?;
-    preamble(bytes)
-}
-
-/// Converts the error of an incomplete read.
-pub(super) fn read_error(error: ReadExactError) -> ConnectError {
-    match error {
-        ReadExactError::ReadError(ReadError::ConnectionLost(error)) => error.into(),
-        _ => ConnectError::Protocol("incomplete message"),
-    }
+    Some(match lane {
+        Some(lane) => read(link, shared, lane, stream).await,
+        None => relay::stream::read(&link, &shared, stream).await,
+    })
 }
 
 /// Receives datagrams, which contain gossip.

@@ -1,7 +1,8 @@
 //! The table of links: at most one per node.
 //!
 //! Two nodes can connect to each other at the same time. The one with the smaller id, the *arbiter*, selects the connection
-//! that becomes the link, and the other one follows its decision. There is thus always exactly one link.
+//! that becomes the link, and the other one follows its decision. There is thus always exactly one link. A direct link replaces a
+//! relayed one.
 //!
 //! If two processes use the same name, the one that is a live member keeps it. The other one is accepted after the first has
 //! closed its link or sent a stateless reset, which means that it has restarted, or after it has been declared dead, which
@@ -89,7 +90,8 @@ impl Links {
         let node = link.peer.member.node;
         let alive = links.get(&node).filter(|link| link.is_alive());
         check_peer(alive.map(Arc::as_ref), &link.peer.member)?;
-        if alive.is_some_and(|alive| linked || alive.created.elapsed() < SETTLE_TIME) {
+        let stays = alive.filter(|alive| linked || alive.created.elapsed() < SETTLE_TIME);
+        if stays.is_some_and(|alive| link.is_relayed || !alive.is_relayed) {
             return Err(ConnectError::Duplicate);
         }
         Ok(self.insert(&mut links, link))
@@ -99,7 +101,12 @@ impl Links {
     pub(super) fn follow(&self, link: &Arc<Link>) -> Result<Option<Arc<Link>>, ConnectError> {
         let mut links = self.links.write();
         let node = link.peer.member.node;
-        check_peer(links.get(&node).filter(|link| link.is_alive()).map(Arc::as_ref), &link.peer.member)?;
+        let alive = links.get(&node).filter(|link| link.is_alive());
+        check_peer(alive.map(Arc::as_ref), &link.peer.member)?;
+        // The welcome of a direct link can overtake that of the relayed link which it replaces.
+        if link.is_relayed && alive.is_some_and(|alive| !alive.is_relayed) {
+            return Err(ConnectError::Duplicate);
+        }
         Ok(self.insert(&mut links, link))
     }
 

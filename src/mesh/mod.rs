@@ -1,7 +1,8 @@
 //! Links to the other nodes of the cluster, and the list of its members.
 //!
-//! A node has at most one QUIC link with each peer. Certificates authenticate both sides. The lanes of a link are separate
-//! streams and do not delay each other. A failure detector removes dead nodes from the list of members within about 5 s.
+//! A node has at most one QUIC link with each peer, directly or through other nodes. Certificates authenticate both sides.
+//! The lanes of a link are separate streams and do not delay each other. A failure detector removes dead nodes from the list of
+//! members within about 5 s.
 //!
 //! [`Mesh::bind`] loads the certificates and opens the socket, and [`Mesh::run`] runs the mesh until it is stopped.
 //! [`MeshHandle::send`] queues a frame and never waits. Received frames arrive as [`Events`]. All queues are bounded.
@@ -10,17 +11,20 @@
 //! | --- | --- |
 //! | [`certs`], `tls`, `transport` | certificates, TLS, QUIC |
 //! | `hello`, `handshake`, `links` | handshake, and the table of links |
-//! | `lanes`, `queue`, `link` | transfer of frames |
-//! | `dialer` | when to connect to which node |
+//! | `lanes`, `queue`, `link`, `streams` | transfer of frames |
+//! | `dialer`, `connect` | when to connect to which node, and how |
+//! | `relay`, `discovery` | links through other nodes; routes and addresses |
 //! | `driver`, `admission` | the tasks, and the limit of concurrent handshakes |
 //! | `member`, `swim` | members and failure detector |
-//! | `event`, `status`, `error` | events, the state of all links, errors |
+//! | `event`, `status`, `meter`, `error` | events, the state of all links, errors |
 //!
 //! Invariants: frames are lost only if their link ends. An invalid frame ends only the link on which it was received.
 
 mod admission;
 pub mod certs;
+mod connect;
 mod dialer;
+mod discovery;
 mod driver;
 mod error;
 mod event;
@@ -30,10 +34,13 @@ mod lanes;
 mod link;
 mod links;
 mod member;
+mod meter;
 mod options;
 mod queue;
+mod relay;
 mod shared;
 mod status;
+mod streams;
 mod swim;
 mod tls;
 mod transport;
@@ -43,8 +50,10 @@ pub use event::{Event, Events, PeerInfo};
 pub use hello::{FEATURES, Hello, PROTOCOL, Welcome, fuzz_hello};
 pub use lanes::{FrameReader, Lane, TooLong, fuzz_frames};
 pub use member::Member;
+pub use meter::Traffic;
 pub use options::{MeshOptions, WallClock};
 pub use queue::SendError;
+pub use relay::fuzz_relay;
 pub use status::{LaneStatus, PeerState, PeerStatus};
 pub use swim::fuzz_swim;
 pub use tls::TlsError;
@@ -56,7 +65,10 @@ use parking_lot::{Mutex, RwLock};
 use shared::Shared;
 use std::{
     net::SocketAddr,
-    sync::{Arc, atomic::AtomicBool},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, AtomicU32, Ordering::Relaxed},
+    },
     time::{Duration, Instant},
 };
 use swim::{Swim, SwimInput};
@@ -124,7 +136,14 @@ impl Mesh {
         let (events, receiver) = event::queue(options.events, options.event_bytes);
         let (swim_inputs, inputs) = mpsc::channel(SWIM_QUEUE);
         let swim = Swim::new(me.clone(), now, getrandom::u64()?);
-        let dialer = Dialer::new(me.node, &options.seeds, now, getrandom::u64()?);
+        let mut dialer = Dialer::new(me.node, &options.seeds, now, getrandom::u64()?);
+        dialer.add_own(&me.address);
+        let (router, relayed) = relay::bind(
+            me.node,
+            options.metrics.clone(),
+            &credentials,
+            transport::server(&credentials, options.congestion_control),
+        )?;
         let shared = Shared {
             me,
             protocol: options.protocol,
@@ -133,6 +152,8 @@ impl Mesh {
             client: RwLock::new(transport::client(&credentials, options.congestion_control)),
             congestion_control: options.congestion_control,
             endpoint,
+            relayed,
+            router,
             tls,
             links: links::Links::default(),
             events,
@@ -141,6 +162,7 @@ impl Mesh {
             wake: Notify::new(),
             members: RwLock::default(),
             refusals: Mutex::default(),
+            level: AtomicU32::new(0),
             leaving: AtomicBool::new(false),
             lane: (options.lane_frames, options.lane_bytes),
         };
@@ -168,7 +190,11 @@ impl Mesh {
         let mut detector = JoinSet::new();
         detector.spawn(driver::membership(shared.clone(), swim, inputs, swim_stop.clone()));
         let mut tasks = JoinSet::new();
-        tasks.spawn(driver::accept(shared.clone(), tasks_stop.clone()));
+        for endpoint in [&shared.endpoint, &shared.relayed] {
+            tasks.spawn(driver::accept(shared.clone(), endpoint.clone(), tasks_stop.clone()));
+        }
+        tasks.spawn(discovery::exchange(shared.clone(), tasks_stop.clone()));
+        tasks.spawn(discovery::resolve_own_address(shared.clone(), tasks_stop.clone()));
         tasks.spawn(driver::dial(shared.clone(), tasks_stop.clone()));
         tasks.spawn(driver::watch_certificates(shared.clone(), certs_interval, tasks_stop.clone()));
         let first = tokio::select! {
@@ -178,6 +204,7 @@ impl Mesh {
         };
         tasks_stop.cancel();
         let (code, reason) = CloseReason::Shutdown.close_frame();
+        shared.relayed.close(code, reason.as_bytes());
         shared.endpoint.close(code, reason.as_bytes());
         let ended = async { while tasks.join_next().await.is_some() {} };
         let _ = tokio::time::timeout(SHUTDOWN_TIMEOUT, ended).await;
@@ -261,6 +288,30 @@ impl MeshHandle {
     #[must_use]
     pub fn members(&self) -> Vec<Arc<Member>> {
         self.shared.members.read().values().cloned().collect()
+    }
+
+    /// The number of other nodes among the seeds, however their addresses are spelled. A seed whose node is unknown counts as one.
+    #[must_use]
+    pub fn other_seeds(&self) -> usize {
+        self.shared.dialer.lock().other_seeds()
+    }
+
+    /// Refuses new links with nodes that do not support this feature level.
+    pub fn require_level(&self, level: u32) {
+        self.shared.level.fetch_max(level, Relaxed);
+    }
+
+    /// Stops dialing and reporting a lost node. Has no effect while it is linked or a member. If it returns, it joins again.
+    pub fn forget(&self, node: NodeId) {
+        if self.shared.name_of(node).is_none() {
+            self.shared.dialer.lock().forget(node);
+        }
+    }
+
+    /// The seeds whose nodes have been forgotten.
+    #[must_use]
+    pub fn forgotten_seeds(&self) -> Vec<Arc<str>> {
+        self.shared.dialer.lock().forgotten_seeds()
     }
 
     /// Leaves the cluster: informs the peers, closes all links and refuses new ones. Queued frames are lost, so drain the

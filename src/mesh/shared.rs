@@ -5,9 +5,11 @@ use super::{
     error::ConnectError,
     event::EventSender,
     hello::{FEATURES, Hello},
+    link::Link,
     links::Links,
     member::Member,
     options::WallClock,
+    relay::Router,
     swim::SwimInput,
     tls::Tls,
 };
@@ -19,7 +21,7 @@ use std::{
     ops::RangeInclusive,
     sync::{
         Arc,
-        atomic::{AtomicBool, Ordering},
+        atomic::{AtomicBool, AtomicU32, Ordering},
     },
     time::{Duration, Instant},
 };
@@ -38,6 +40,9 @@ pub(super) struct Shared {
     pub(super) clock: WallClock,
     pub(super) metrics: Arc<Metrics>,
     pub(super) endpoint: Endpoint,
+    /// The endpoint of relayed links.
+    pub(super) relayed: Endpoint,
+    pub(super) router: Arc<Router>,
     pub(super) tls: Tls,
     /// Configuration for outgoing connections. Replaced when new certificates are loaded.
     pub(super) client: RwLock<ClientConfig>,
@@ -50,6 +55,8 @@ pub(super) struct Shared {
     pub(super) members: RwLock<BTreeMap<NodeId, Arc<Member>>>,
     /// The last refusal of each peer, by name or, if that is unknown, by address.
     pub(super) refusals: Mutex<BTreeMap<String, Refusal>>,
+    /// The feature level of the cluster.
+    pub(super) level: AtomicU32,
     pub(super) leaving: AtomicBool,
     /// Maximum number of frames and bytes in the queue of a lane.
     pub(super) lane: (usize, usize),
@@ -96,6 +103,12 @@ impl Shared {
             return Some(self.me.name.clone());
         }
         self.links.member(node).or_else(|| self.members.read().get(&node).cloned()).map(|m| m.name.clone())
+    }
+
+    /// The name of the first node that carries a relayed link. Empty while there is no route. `None` for a direct link.
+    pub(super) fn via(&self, link: &Link) -> Option<Arc<str>> {
+        let name = || self.name_of(self.router.next_hop(link.peer.member.node)?);
+        link.is_relayed.then(|| name().unwrap_or_default())
     }
 
     /// Records a failed connection. Logs a warning if an operator has to act.

@@ -1,6 +1,6 @@
 //! The state of all peers and their links, for `hongyan status`.
 
-use super::{lanes::Lane, member::Member, shared::Shared};
+use super::{lanes::Lane, member::Member, meter::Traffic, shared::Shared};
 use crate::model::NodeId;
 use serde::Serialize;
 use std::{
@@ -35,6 +35,10 @@ pub struct PeerStatus {
     pub software: Arc<str>,
     /// Round trip time according to QUIC.
     pub rtt: Option<Duration>,
+    /// The first node that carries the link, if it is relayed.
+    pub via: Option<Arc<str>>,
+    /// Loss and rates of the link.
+    pub traffic: Traffic,
     /// When the link was created or refused, in microseconds since 1970. 0 if unknown.
     pub since: u64,
     /// The lanes of the link. Empty without a link.
@@ -93,6 +97,8 @@ impl PeerStatus {
             features: 0,
             software: "".into(),
             rtt: None,
+            via: None,
+            traffic: Traffic::default(),
             since: 0,
             lanes: Vec::new(),
         }
@@ -127,6 +133,8 @@ impl Shared {
                 features: link.peer.features,
                 software: link.peer.software.clone(),
                 rtt: Some(link.connection.rtt()),
+                via: self.via(&link),
+                traffic: link.meter.lock().traffic(),
                 since: link.since,
                 lanes: Lane::ALL.map(lane).to_vec(),
                 ..PeerStatus::without_link(

@@ -144,6 +144,13 @@ impl<T: Default> Family<T> {
         Self { label, members: RwLock::new(BTreeMap::new()) }
     }
 
+    /// A family whose metrics with these label values start at 0. Prometheus misses the first increase of a counter that
+    /// appears only then.
+    #[must_use]
+    pub fn with(label: &'static str, values: &[&'static str]) -> Self {
+        Self { label, members: RwLock::new(values.iter().map(|value| (*value, Arc::default())).collect()) }
+    }
+
     /// The metric with this label value. Keep the result if it is used often.
     pub fn get(&self, value: &'static str) -> Arc<T> {
         if let Some(member) = self.members.read().get(value) {
@@ -208,7 +215,7 @@ impl<T: Render> Render for Family<T> {
 }
 
 /// Escapes a label value.
-fn escaped(value: &str) -> String {
+pub(super) fn escaped(value: &str) -> String {
     value.replace('\\', "\\\\").replace('"', "\\\"").replace('\n', "\\n")
 }
 
@@ -241,7 +248,7 @@ impl Text {
         let _ = writeln!(self.0, "# HELP {name} {help}\n# TYPE {name} {metric_type}");
     }
 
-    fn sample(&mut self, name: &str, labels: &str, value: impl std::fmt::Display) {
+    pub(super) fn sample(&mut self, name: &str, labels: &str, value: impl std::fmt::Display) {
         let _ = writeln!(self.0, "{name}{labels} {value}");
     }
 

@@ -3,9 +3,10 @@
 use super::{
     collector::Collector,
     database::{Commits, Database},
+    status::{Link, Peer, Status},
     storage::Storage,
 };
-use crate::{admin::Operations as _, hub::Hub};
+use crate::{admin::Operations as _, hub::Hub, log::MAX_ENTRIES, metrics::Metrics};
 use hongyan_store::Usage;
 use std::{sync::Arc, time::Duration};
 use tracing::{error, info, warn};
@@ -19,6 +20,7 @@ const DISK_TIMEOUT: Duration = Duration::from_secs(5);
 pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage) {
     let metrics = hub.metrics();
     let mut commits = Commits::default();
+    metrics.max_epochs.set(MAX_ENTRIES);
     loop {
         if let Some(usage) = check_disk(&hub, &collector, &store).await {
             metrics.store_size.set(usage.used as usize);
@@ -40,9 +42,29 @@ pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage) {
             metrics.oldest_missing.set(age as usize);
             metrics.users_online.set(status.online);
             metrics.store_items.set(status.items as usize);
+            metrics.feature_level.set(status.level as usize);
+            metrics.epochs.set(status.epochs);
+            update_links(metrics, &collector.collect().await);
             metrics.clock_errors.add(status.skewed.saturating_sub(metrics.clock_errors.get()));
         }
         tokio::time::sleep(INTERVAL).await;
+    }
+}
+
+/// Updates the gauges of each peer, and removes the metrics of nodes that are forgotten.
+fn update_links(metrics: &Metrics, status: &Status) {
+    let known = status.backlog.iter().map(|backlog| backlog.node.as_str());
+    let labels = status.nodes.iter().map(Peer::label).chain(known).collect();
+    metrics.set_peers(&labels);
+    for label in labels {
+        let link = status.nodes.iter().find(|peer| peer.node == label && peer.link == Link::Up);
+        metrics.link_up.get(label).set(link.is_some().into());
+        metrics.link_relayed.get(label).set(link.is_some_and(|peer| peer.via.is_some()).into());
+        let rtt_ms = link.and_then(|peer| peer.rtt_ms).unwrap_or_default();
+        metrics.link_rtt.get(label).set(Duration::from_secs_f64(rtt_ms / 1e3));
+        let backlog = status.backlog_of(label);
+        metrics.link_backlog.get(label).set(Duration::from_secs_f64(backlog.map_or(0.0, |b| b.seconds)));
+        metrics.link_backlog_items.get(label).set(backlog.and_then(|b| b.items).unwrap_or_default() as usize);
     }
 }
 

@@ -1,24 +1,29 @@
 //! Connects the mesh with the state machine and the edge.
 //!
 //! One task forwards the events of the mesh in order. It decodes the next ones while the hub processes the last ones, but no more,
-//! which slows the links down.
+//! which slows the links down. The same task tells the mesh what the cluster has decided, and the hub what the mesh has found out.
 
+use super::status::MANY_EPOCHS;
 use crate::{
     edge::{
         Edge,
         peers::{PeerLinks, PeerNode},
     },
     hub::{Hub, Links, PeerEvent, Unsent, read_chunk},
+    log::MAX_ENTRIES,
     mesh::{Event, Events, Lane, MeshHandle, SendError},
     model::NodeId,
     replica,
 };
 use bytes::Bytes;
 use parking_lot::RwLock;
-use std::{collections::HashMap, sync::Arc};
+use std::{collections::HashMap, sync::Arc, time::Duration};
+use tracing::warn;
 
 /// Maximum number of events that are passed on together.
 const BATCH: usize = 256;
+/// How often the mesh and the hub get each other's view of the cluster.
+const CLUSTER_INTERVAL: Duration = Duration::from_millis(500);
 
 /// The mesh, as the hub and the edge use it.
 pub(super) struct Peers {
@@ -33,14 +38,44 @@ impl Peers {
     }
 
     /// Passes events on until the mesh or the hub stops.
-    pub(super) async fn run(self: Arc<Self>, mut events: Events, hub: Hub, edge: Arc<Edge>) {
+    pub(super) async fn run(self: Arc<Self>, events: Events, hub: Hub, edge: Arc<Edge>) {
+        tokio::select! {
+            () = self.forward(events, &hub, &edge) => {}
+            () = self.follow_cluster(&hub) => {}
+        }
+    }
+
+    /// Exchanges the number of founders, the feature level and the forgotten nodes, and warns of many epochs. Never returns.
+    async fn follow_cluster(&self, hub: &Hub) {
+        let (mut founders, mut epochs) = (None, 0);
+        loop {
+            let seeds = self.mesh.other_seeds();
+            if founders.replace(seeds) != Some(seeds) {
+                hub.set_founders(seeds).await;
+            }
+            if let Some(status) = hub.status().await {
+                self.mesh.require_level(status.level);
+                status.forgotten.iter().for_each(|(node, _)| self.mesh.forget(*node));
+                if std::mem::replace(&mut epochs, status.epochs) < status.epochs && epochs >= MANY_EPOCHS {
+                    warn!(
+                        epochs,
+                        limit = MAX_ENTRIES,
+                        "the cluster is running out of epochs, see docs/operations.md"
+                    );
+                }
+            }
+            tokio::time::sleep(CLUSTER_INTERVAL).await;
+        }
+    }
+
+    async fn forward(&self, mut events: Events, hub: &Hub, edge: &Arc<Edge>) {
         let (mut batch, mut decoded) = (Vec::with_capacity(BATCH), Vec::new());
         loop {
             let next = async {
                 let count = events.recv_many(&mut batch, BATCH).await;
                 let mut decoded = Vec::with_capacity(count);
                 for event in batch.drain(..) {
-                    decoded.extend(self.handle(event, &edge));
+                    decoded.extend(self.handle(event, edge));
                     // Decoding can take long.
                     tokio::task::yield_now().await;
                 }

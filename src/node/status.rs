@@ -9,6 +9,8 @@ use serde::{Deserialize, Serialize};
 
 /// Nodes compare their newest 8,192 items. A node with this lag can lack more items.
 pub const MAX_LAG: u64 = 8_192;
+/// From this number of epochs on, the status and the log warn of their limit.
+pub const MANY_EPOCHS: usize = 500;
 
 /// The state of a node and of its peers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -42,6 +44,21 @@ pub struct Status {
     /// The progress of the drain, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drain: Option<Drain>,
+    /// The feature level of the cluster.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub level: Option<u32>,
+    /// The nodes that keep the level from rising, because they run an older version or are not linked: their names or ids.
+    #[serde(default)]
+    pub outdated: Vec<String>,
+    /// Epochs of all present and former nodes. The limit is 1,000.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub epochs: Option<usize>,
+    /// What each node of the cluster lacks, whether it is linked or not. Sorted by name.
+    #[serde(default)]
+    pub backlog: Vec<Backlog>,
+    /// Entries of `mesh.seeds` that belong to forgotten nodes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub forgotten_seeds: Vec<String>,
     /// The other nodes, sorted by name.
     pub nodes: Vec<Peer>,
     /// One sentence for each problem.
@@ -86,6 +103,39 @@ pub struct Lag {
     pub items: u64,
 }
 
+/// What another node lacks, according to its last report.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Backlog {
+    /// Its name, or its id if the name is unknown.
+    pub node: String,
+    /// Missing items among the newest 8,192. Omitted if it has not reported since this node started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub items: Option<u64>,
+    /// Whether it also lacks older items.
+    pub more: bool,
+    /// For how long it has lacked the oldest one, at least.
+    pub seconds: f64,
+}
+
+impl Backlog {
+    /// Whether the node is known to lack something.
+    #[must_use]
+    pub fn lacks(&self) -> bool {
+        self.more || self.items > Some(0)
+    }
+
+    /// What it lacks, such as `3 items`.
+    #[must_use]
+    pub fn amount(&self) -> String {
+        match (self.items.unwrap_or_default(), self.more) {
+            (0, true) => "older items".into(),
+            (1, false) => "1 item".into(),
+            (items, false) => format!("{items} items"),
+            (items, true) => format!("more than {items} items"),
+        }
+    }
+}
+
 /// The state of a link.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -125,6 +175,18 @@ pub struct Peer {
     /// Round trip time in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rtt_ms: Option<f64>,
+    /// The first node that carries the link, if there is no direct one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub via: Option<String>,
+    /// Share of the packets to it that were lost during the last 30 s, from 0 to 1.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub loss: Option<f64>,
+    /// Bytes per second sent to it during the last 5 s.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub send_rate: Option<u64>,
+    /// Bytes per second received from it during the last 5 s.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub receive_rate: Option<u64>,
     /// Its last report. Omitted if it is older than a few seconds.
     #[serde(flatten)]
     pub summary: Option<Summary>,
@@ -139,6 +201,18 @@ impl Peer {
 }
 
 impl Status {
+    /// Whether there is a link with the node `name`.
+    #[must_use]
+    pub fn is_linked(&self, name: &str) -> bool {
+        self.nodes.iter().any(|peer| peer.node == name && peer.link == Link::Up)
+    }
+
+    /// What the node `name` lacks.
+    #[must_use]
+    pub fn backlog_of(&self, name: &str) -> Option<&Backlog> {
+        self.backlog.iter().find(|backlog| backlog.node == name)
+    }
+
     /// The largest lag that any node reports for the node `name`, and the nodes that report it.
     #[must_use]
     pub fn lag(&self, name: &str) -> (u64, Vec<&str>) {

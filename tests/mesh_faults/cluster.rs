@@ -19,7 +19,8 @@ use tempfile::TempDir;
 /// Address for clients. The same in each namespace.
 pub const CLIENT_ADDRESS: SocketAddr =
     SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 8_080);
-const ADMIN_ADDRESS: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 9_090);
+pub const ADMIN_ADDRESS: SocketAddr =
+    SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 9_090);
 /// Names of the nodes, and of a rogue peer.
 pub const NAMES: [&str; 4] = ["north", "south", "west", "rogue"];
 
@@ -56,6 +57,8 @@ pub struct Node {
     pub namespace: Namespace,
     /// The program that [`Self::start`] runs.
     pub program: PathBuf,
+    /// A file that replaces `/etc/hosts` for the node.
+    pub hosts: Option<PathBuf>,
     dir: PathBuf,
     child: Option<Child>,
     starts: usize,
@@ -89,9 +92,14 @@ impl Node {
             certs.display(),
             url(number),
         );
+        Self::with_settings(number, namespace, dir, &settings)
+    }
+
+    /// The same with a complete configuration file.
+    pub fn with_settings(number: usize, namespace: Namespace, dir: PathBuf, settings: &str) -> Self {
         fs::create_dir_all(&dir).expect("a directory");
         fs::write(dir.join("hongyan.toml"), settings).expect("a file");
-        Self { number, namespace, program: binary(), dir, child: None, starts: 0 }
+        Self { number, namespace, program: binary(), hosts: None, dir, child: None, starts: 0 }
     }
 
     /// Starts the node.
@@ -99,10 +107,36 @@ impl Node {
         assert!(self.child.is_none(), "already started");
         self.starts += 1;
         let log = fs::File::create(self.log_file()).expect("a log");
-        let mut command = Command::new(&self.program);
-        command.current_dir(&self.dir).env_clear().args(["--config", "hongyan.toml"]);
+        let mut command = self.command();
         command.stdin(Stdio::null()).stdout(Stdio::null()).stderr(log);
         self.child = Some(self.namespace.run(|| command.spawn()).expect("the program runs"));
+    }
+
+    /// The program with the configuration of this node.
+    fn command(&self) -> Command {
+        let mut command = Command::new(&self.program);
+        if let Some(hosts) = &self.hosts {
+            command = Command::new("unshare");
+            command.args(["--mount", "sh", "-c", r#"mount --bind "$0" /etc/hosts && exec "$@""#]);
+            command.arg(hosts).arg(&self.program);
+        }
+        command.current_dir(&self.dir).env_clear().args(["--config", "hongyan.toml"]);
+        command
+    }
+
+    /// Runs a command of the program next to the node. Returns whether it has succeeded, and its output.
+    pub fn run(&self, arguments: &[&str]) -> (bool, String) {
+        let output =
+            self.namespace.run(|| self.command().args(arguments).output()).expect("the program runs");
+        (
+            output.status.success(),
+            String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
+        )
+    }
+
+    /// The JSON of its status. `null` if it does not respond.
+    pub async fn status(&self) -> Value {
+        self.admin("/status").await.map_or(Value::Null, |response| response.json())
     }
 
     fn log_file(&self) -> PathBuf {

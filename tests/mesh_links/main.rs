@@ -5,5 +5,6 @@ mod links;
 mod membership;
 mod proxy;
 mod refusals;
+mod relay;
 mod rogue;
 mod throughput;

@@ -5,7 +5,7 @@ use crate::{
     rogue,
 };
 use hongyan::{
-    mesh::{CloseReason, Event, MeshOptions, PeerState, WallClock},
+    mesh::{CloseReason, Event, Hello, MeshOptions, PeerState, WallClock},
     model::NodeId,
 };
 use std::{collections::HashMap, time::Duration};
@@ -89,6 +89,19 @@ async fn a_node_without_a_common_version_is_refused() {
     let mut options = pair.cluster.options("c", &[&pair.a]);
     options.protocol = 3..=4;
     pair.refused(options, "no common version", "no common version").await;
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_node_below_the_feature_level_of_the_cluster_is_refused() {
+    let mut pair = Pair::new(&["c"]).await;
+    pair.a.handle.require_level(1);
+    let to = pair.a.handle.local_addr().unwrap();
+    let (_endpoint, connection) = rogue::connect(to, pair.cluster.certs(), Some("c")).await;
+    let _control = rogue::send_hello(&connection, &Hello { features: 0, ..rogue::hello("c") }).await;
+    let reason = "c supports feature level 0, but the cluster has level 1; upgrade c";
+    assert_eq!(rogue::close_reason(&connection).await, reason);
+    pair.a.wait_for_refusal(reason).await;
+    pair.assert_unaffected().await;
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
@@ -185,7 +198,9 @@ async fn an_invalid_frame_or_stream_ends_the_link() {
     let mut pair = Pair::new(&["c"]).await;
     let (to, node) = (pair.a.handle.local_addr().unwrap(), pair.a.id());
     let too_long = ((2_u32 << 20) + 1).to_be_bytes();
-    let cases: [(u8, &[u8], &str); 5] = [
+    let cases: [(u8, &[u8], &str); 7] = [
+        (17, b"\0\0\0\x02\0a", "lane relay: malformed packet"),
+        (17, &too_long, "lane relay: frame is 2097153 bytes, the limit is 65536"),
         (1, &too_long, "lane chat: frame is 2097153 bytes, the limit is 2097152"),
         (2, &[0xff; 4], "lane bulk: frame is 4294967295 bytes"),
         (9, b"", "unknown lane 9"),

@@ -119,14 +119,23 @@ fn with_length(body: Vec<u8>) -> Vec<u8> {
 
 /// Performs a valid handshake, so that a link is established.
 pub async fn handshake(connection: &Connection, name: &str, node: NodeId) -> (SendStream, RecvStream) {
-    let mut out = send_hello(connection, &hello(name)).await;
+    handshake_with(connection, &hello(name), node).await
+}
+
+/// Like [`handshake`], with this hello.
+pub async fn handshake_with(
+    connection: &Connection,
+    hello: &Hello,
+    node: NodeId,
+) -> (SendStream, RecvStream) {
+    let mut out = send_hello(connection, hello).await;
     let mut control = connection.accept_uni().await.unwrap();
     control.read_exact(&mut [0; 5]).await.unwrap();
     read_body(&mut control).await;
     let welcome =
         with_length(postcard::to_stdvec(&Welcome { version: *PROTOCOL.end(), linked: false }).unwrap());
     // The follower, which has the larger id, sends its welcome first.
-    if NodeId::of(name) > node {
+    if NodeId::of(&hello.node) > node {
         out.write_all(&welcome).await.unwrap();
         read_body(&mut control).await;
     } else {

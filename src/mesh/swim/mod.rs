@@ -7,6 +7,8 @@
 //! With up to 50 nodes and 3 % packet loss, no live node was declared dead, and dead nodes were detected after 3.4 s (median)
 //! and 5.5 s (maximum). foca's custom broadcasts are not used because they accumulate.
 //!
+//! A member stays one while its link is up. A full link loses and delays datagrams, but it ends only if nothing arrives.
+//!
 //! A live node that has been declared dead rejoins with a renewed identity. The sender of a message has to be the peer of the
 //! link, but nodes trust each other's gossip about third nodes.
 //!
@@ -37,9 +39,6 @@ pub(super) const MAX_PACKET: usize = 1_400;
 const MAX_MEMBERS: usize = 1_024;
 /// How often this node announces itself to a linked peer that is not a member.
 const ANNOUNCE_INTERVAL: Duration = Duration::from_secs(5);
-/// How long the report of a dead member is delayed if it still has a link. If it has left the cluster, its close
-/// frame says so, but gossip can arrive first.
-const LEAVE_TIMEOUT: Duration = Duration::from_millis(300);
 /// How long a dead member is remembered.
 const REMEMBER_DOWN: Duration = Duration::from_secs(3_600);
 
@@ -79,8 +78,6 @@ pub(super) struct Swim {
     /// Members that have been reported as up.
     reported: BTreeMap<NodeId, Arc<Member>>,
     left: BTreeSet<NodeId>,
-    /// Dead members that still have a link, and when they are reported at the latest.
-    awaiting_leave: BTreeMap<NodeId, Instant>,
     leaving: bool,
     defunct: bool,
 }
@@ -120,7 +117,6 @@ impl Swim {
             up: BTreeMap::new(),
             reported: BTreeMap::new(),
             left: BTreeSet::new(),
-            awaiting_leave: BTreeMap::new(),
             leaving: false,
             defunct: false,
         }
@@ -209,21 +205,18 @@ impl Swim {
     /// * `left`: whether the peer leaves the cluster.
     pub(super) fn link_down(&mut self, now: Instant, node: NodeId, left: bool) {
         self.linked.remove(&node);
-        self.awaiting_leave.remove(&node);
-        if !left || self.leaving {
-            return;
-        }
-        if self.reported.contains_key(&node) && !self.up.contains_key(&node) {
-            // Gossip was faster than the close frame.
-            self.left.insert(node);
-        }
-        let identity = self.foca.iter_members().map(foca::Member::id).find(|id| id.node() == node).cloned();
-        if let Some(identity) = identity {
-            self.left.insert(node);
-            let down = std::iter::once(foca::Member::down(identity));
+        if left && !self.leaving {
+            // Gossip can have been faster than the close frame.
+            if self.up.contains_key(&node) || self.reported.contains_key(&node) {
+                self.left.insert(node);
+            }
+            let identity =
+                self.foca.iter_members().map(foca::Member::id).find(|id| id.node() == node).cloned();
+            let down = identity.into_iter().map(foca::Member::down);
             let _ = self.foca.apply_many(down, true, &mut self.runtime);
             self.process_output(now);
         }
+        self.update_members();
     }
 
     /// This node leaves the cluster. Informs some members, which inform the others.
@@ -239,7 +232,6 @@ impl Swim {
         if self.leaving {
             return;
         }
-        self.awaiting_leave.retain(|_, until| *until > now);
         while let Some(entry) = self.timers.first_entry().filter(|entry| entry.key().0 <= now) {
             let timer = entry.remove();
             // The error means that the last probe is incomplete. The next one starts anyway.
@@ -248,8 +240,9 @@ impl Swim {
         }
         if self.next_announce <= now {
             self.next_announce = now + ANNOUNCE_INTERVAL;
+            let alive: BTreeSet<_> = self.foca.iter_members().map(|member| member.id().node()).collect();
             let not_members: Vec<_> =
-                self.linked.values().filter(|peer| !self.up.contains_key(&peer.node)).cloned().collect();
+                self.linked.values().filter(|peer| !alive.contains(&peer.node)).cloned().collect();
             for peer in not_members {
                 self.announce_to(now, peer);
             }
@@ -263,7 +256,7 @@ impl Swim {
             return self.next_announce + REMEMBER_DOWN;
         }
         let timer = self.timers.first_key_value().map(|((at, _), _)| at);
-        self.awaiting_leave.values().chain(timer).copied().fold(self.next_announce, Instant::min)
+        timer.map_or(self.next_announce, |at| self.next_announce.min(*at))
     }
 
     /// Collects timers, messages and notifications of foca.
@@ -281,18 +274,18 @@ impl Swim {
             self.defunct = matches!(notification, foca::OwnedNotification::Defunct) && !self.leaving;
         }
         if changed {
-            let before = std::mem::take(&mut self.up);
-            self.up = self
-                .foca
-                .iter_members()
-                .map(|member| (member.id().node(), member.id().member.clone()))
-                .collect();
-            self.left.retain(|node| !self.up.contains_key(node));
-            self.awaiting_leave.retain(|node, _| !self.up.contains_key(node));
-            let dead = before.into_keys().filter(|node| !self.up.contains_key(node));
-            let linked = dead.filter(|node| self.linked.contains_key(node) && !self.left.contains(node));
-            self.awaiting_leave.extend(linked.map(|node| (node, now + LEAVE_TIMEOUT)));
+            self.update_members();
         }
+    }
+
+    fn update_members(&mut self) {
+        let is_linked = |member: &Member| {
+            self.linked.get(&member.node).is_some_and(|peer| peer.incarnation == member.incarnation)
+        };
+        self.up.retain(|_, member| is_linked(member));
+        let alive = self.foca.iter_members().map(|member| (member.id().node(), member.id().member.clone()));
+        self.up.extend(alive);
+        self.left.retain(|node| !self.up.contains_key(node));
     }
 
     /// Returns the messages to send.
@@ -326,7 +319,7 @@ impl Swim {
 
     /// A dead member that has not been reported as such.
     fn next_down(&self) -> Option<NodeId> {
-        let down = |node: &&NodeId| !self.up.contains_key(node) && !self.awaiting_leave.contains_key(node);
+        let down = |node: &&NodeId| !self.up.contains_key(node);
         self.reported.keys().find(down).copied()
     }
 

@@ -174,7 +174,7 @@ fn a_node_that_leaves_is_removed_immediately() {
     assert_eq!(cluster.events("a"), [Event::MemberLeft { node: NodeId::of("b") }]);
     // Gossip can arrive before the close frame.
     cluster.advance(Duration::from_millis(250));
-    assert!(cluster.nodes[&NodeId::of("c")].up.len() == 1);
+    assert_eq!(cluster.nodes[&NodeId::of("c")].foca.num_members(), 1);
     assert_eq!(cluster.events("c"), []);
     cluster.nodes.get_mut(&NodeId::of("c")).unwrap().link_down(now, NodeId::of("b"), true);
     assert_eq!(cluster.events("c"), [Event::MemberLeft { node: NodeId::of("b") }]);
@@ -182,20 +182,19 @@ fn a_node_that_leaves_is_removed_immediately() {
 }
 
 #[test]
-fn a_dead_node_whose_link_does_not_end_is_reported_after_a_timeout() {
-    let mut cluster = TestCluster::new(&["a", "b", "c"]);
-    for (a, b) in [("a", "b"), ("b", "c"), ("a", "c")] {
-        cluster.link(a, b);
-    }
+fn a_member_whose_link_loses_all_gossip_is_dead_only_when_the_link_ends() {
+    let mut cluster = TestCluster::new(&["a", "b"]);
+    cluster.link("a", "b");
     cluster.advance(Duration::from_secs(2));
-    cluster.events("c");
-    let now = cluster.now;
-    cluster.nodes.get_mut(&NodeId::of("b")).unwrap().leave(now);
-    cluster.deliver();
-    let c = cluster.nodes.get_mut(&NodeId::of("c")).unwrap();
-    assert_eq!((c.next_event(), c.deadline() <= now + LEAVE_TIMEOUT), (None, true));
-    cluster.advance(LEAVE_TIMEOUT);
-    assert_eq!(cluster.events("c"), [Event::MemberDown { node: NodeId::of("b") }]);
+    cluster.events("a");
+    let members = |cluster: &TestCluster| cluster.nodes[&NodeId::of("a")].foca.num_members();
+    for (loss, expected) in [(1_000, 0), (0, 1), (1_000, 0)] {
+        cluster.loss = loss;
+        cluster.advance(Duration::from_secs(20));
+        assert_eq!((members(&cluster), cluster.events("a")), (expected, vec![]));
+    }
+    cluster.unlink("a", "b", false);
+    assert_eq!(cluster.events("a"), [Event::MemberDown { node: NodeId::of("b") }]);
 }
 
 #[test]
@@ -253,6 +252,34 @@ fn messages_with_a_wrong_sender_are_rejected() {
     assert_eq!(receiver.receive(now, NodeId(99), &message), Err("no_link"));
     assert_eq!(receiver.receive(now, a, &message), Ok(()));
     assert_eq!(receiver.receive(now, a, b"nonsense"), Err("malformed"));
+}
+
+#[test]
+fn gossip_of_link_protocol_2_is_understood() {
+    let member = |name: &str| {
+        let (region, address, url) = ("".into(), "127.0.0.1:1".into(), "".into());
+        Arc::new(Member { node: NodeId::of(name), name: name.into(), region, address, url, incarnation: 1 })
+    };
+    // From b to a.
+    let header = "0162000b3132372e302e302e313a31000100000161000b3132372e302e302e313a31000100";
+    let bytes = |hex: String| {
+        (0..hex.len())
+            .step_by(2)
+            .map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap())
+            .collect::<Vec<_>>()
+    };
+    let now = Instant::now();
+    let mut swim = Swim::new(member("a"), now, 1);
+    swim.link_up(now, member("b"));
+    // Announce, ping, and gossip that c is alive.
+    for message in ["06", "0001", "0800010163000b3132372e302e302e313a310001000000"] {
+        assert_eq!(
+            swim.receive(now, NodeId::of("b"), &bytes(format!("{header}{message}"))),
+            Ok(()),
+            "{message}"
+        );
+    }
+    assert!(swim.foca.iter_members().any(|known| known.id().node() == NodeId::of("c")));
 }
 
 /// A valid gossip message of `a` to `b`.

@@ -1,0 +1,37 @@
+//! `hongyan forget`: remove lost nodes from the whole cluster.
+
+use super::{http, output, status};
+use crate::config::Config;
+use anyhow::{Context as _, bail};
+use clap::Args;
+use std::time::Duration;
+
+/// The node responds after a write to its store.
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Options of `hongyan forget`.
+#[derive(Debug, Args)]
+pub(super) struct Arguments {
+    /// Name of the node, or the id that `hongyan status` shows
+    #[arg(value_name = "NODE", required = true)]
+    nodes: Vec<String>,
+}
+
+pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
+    let address = status::admin_address(config)?;
+    let path = format!("/forget?nodes={}", http::percent_encode(&arguments.nodes.join(",")));
+    let response = http::post_within(Some(TIMEOUT), address, &path, &[], &[]).with_context(|| {
+        format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
+    })?;
+    let nodes = arguments.nodes.join(", ");
+    match response.status {
+        200 => {}
+        404 => bail!("cannot forget {nodes}: the node at {address} runs an older version. Upgrade it first"),
+        _ => bail!("cannot forget {nodes}: {}", response.body.trim()),
+    }
+    output::line(&format!("The cluster has forgotten {nodes}. A forgotten node that returns joins again."))?;
+    if let Ok(status) = status::fetch(address) {
+        status::notes::forgotten_seeds(&status).try_for_each(|note| output::line(&note))?;
+    }
+    Ok(())
+}

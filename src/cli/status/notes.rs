@@ -1,0 +1,66 @@
+//! The sentences of `hongyan status` that are no problems.
+
+use super::duration;
+use crate::{
+    log::MAX_ENTRIES,
+    node::status::{Backlog, MANY_EPOCHS, Status},
+};
+
+/// A linked node reports every second what it has, so it may seem to lack items of this age, in seconds.
+const REPORT_TIME: f64 = 1.5;
+
+pub(super) fn all(status: &Status) -> Vec<String> {
+    let mut notes = Vec::new();
+    if status.address.is_empty() {
+        notes.push(format!("{} has no peers, because mesh.listen is off.", status.node));
+    }
+    notes.extend(replication(status));
+    notes.extend(status.level.map(|level| match status.outdated.join(", ") {
+        nodes if nodes.is_empty() => format!("Feature level {level}."),
+        nodes => format!(
+            "Feature level {level}. It cannot rise while these nodes run an older version or are not linked: {nodes}."
+        ),
+    }));
+    let is_alive =
+        |node: &str| status.is_linked(node) || status.nodes.iter().any(|p| p.node == node && p.member);
+    if let Some(absent) = status.backlog.iter().find(|backlog| !is_alive(&backlog.node)) {
+        notes.push(format!("If a node is gone for good, remove it: hongyan forget {}", absent.node));
+    }
+    notes.extend(forgotten_seeds(status));
+    if let Some(epochs) = status.epochs.filter(|epochs| *epochs >= MANY_EPOCHS) {
+        notes.push(format!(
+            "Warning: the cluster has {epochs} of at most {MAX_ENTRIES} epochs, see docs/operations.md."
+        ));
+    }
+    notes.extend(status.database.map(|database| database.to_string()));
+    if let Some(drain) = &status.drain {
+        notes.push(format!("{} is draining: {}.", status.node, crate::cli::drain::progress(drain)));
+    }
+    notes
+}
+
+/// Whether the data of this node is safe, and who lacks what.
+fn replication(status: &Status) -> Vec<String> {
+    let (this, Some(replicated)) = (&status.node, status.replicated) else { return Vec::new() };
+    let describe = |backlog: &Backlog| {
+        let node = &backlog.node;
+        if backlog.items.is_none() {
+            return Some(format!("{node} has not reported what it has since {this} started."));
+        }
+        let is_behind = backlog.lacks() && (backlog.seconds >= REPORT_TIME || !status.is_linked(node));
+        let time = duration(backlog.seconds as u64);
+        is_behind.then(|| format!("{node} lacks {}, the oldest for {time}.", backlog.amount()))
+    };
+    let lacking: Vec<_> = status.backlog.iter().filter_map(describe).collect();
+    let summary = match (replicated, lacking.is_empty()) {
+        (true, true) => format!("Other nodes have all data of {this}."),
+        (true, false) => format!("All data of {this} is on at least one other node."),
+        (false, _) => format!("Some data of {this} is on no other node yet. Do not delete it."),
+    };
+    [summary].into_iter().chain(lacking).collect()
+}
+
+pub(in crate::cli) fn forgotten_seeds(status: &Status) -> impl Iterator<Item = String> {
+    let note = |seed| format!("{seed} belongs to a forgotten node. Remove it from mesh.seeds on all nodes.");
+    status.forgotten_seeds.iter().map(note)
+}

@@ -1,0 +1,87 @@
+//! Removes lost nodes from the cluster at an operator's request.
+
+use super::{Collector, names::Names};
+use crate::{hub::HubStatus, model::NodeId, replica::Refused};
+use tracing::info;
+
+impl Collector {
+    /// Forgets the nodes with these names or ids. The error says why not.
+    pub(super) async fn forget_nodes(&self, nodes: &[String]) -> Result<(), String> {
+        let Some(mesh) = &self.mesh else {
+            return Err(format!("{} has no peers, because mesh.listen is off", self.node));
+        };
+        let hub = self.hub_status().await.ok_or("the node is overloaded or shuts down. Try again")?;
+        let (members, peers) = (mesh.members(), mesh.peers());
+        let names = self.names(&members, &peers, Some(&hub));
+        let mut lost = Vec::new();
+        for text in nodes {
+            let node = find(text, &hub, &names)?;
+            if node == mesh.me().node {
+                return Err(format!("{text} is this node. Drain it, then run the command on another node"));
+            }
+            if mesh.is_linked(node) || members.iter().any(|member| member.node == node) {
+                return Err(format!(
+                    "{text} is running. Drain or stop it first. A lost node counts as running for about 5 s"
+                ));
+            }
+            if !lost.contains(&node) && !hub.forgotten.iter().any(|(forgotten, _)| *forgotten == node) {
+                lost.push(node);
+            }
+        }
+        for node in &lost {
+            self.hub.forget(*node).await.map_err(|why| explain(why, &names))?;
+        }
+        for node in lost {
+            mesh.forget(node);
+            info!(node = names.get(node), "node forgotten");
+        }
+        Ok(())
+    }
+}
+
+/// The known or forgotten node with this name or id.
+fn find(text: &str, hub: &HubStatus, names: &Names) -> Result<NodeId, String> {
+    let known = || hub.backlog.iter().map(|(node, _)| *node);
+    let is_known = |node: &NodeId| {
+        names.contains(*node) || known().chain(hub.forgotten.iter().map(|(n, _)| *n)).any(|n| n == *node)
+    };
+    let id = u32::from_str_radix(text, 16).ok().filter(|_| text.len() == 8).map(NodeId);
+    [NodeId::of(text)].into_iter().chain(id).find(is_known).ok_or_else(|| {
+        let mut others: Vec<_> = known().map(|node| names.get(node)).collect();
+        others.sort();
+        let others = if others.is_empty() { "none".into() } else { others.join(", ") };
+        format!(
+            "the cluster has no node {text:?}. Use a name or an id, not an address. Other nodes: {others}"
+        )
+    })
+}
+
+fn explain(why: Refused, names: &Names) -> String {
+    let Refused::Outdated(node) = why else { return why.to_string() };
+    format!(
+        "{} runs an older version or is not linked. Upgrade or start it first. If it is lost as well, name it in the same command",
+        names.get(node)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::model::Timestamp;
+
+    #[test]
+    fn a_node_is_found_by_its_name_or_id_even_if_only_the_id_is_known() {
+        let [lost, hex, gone] = ["eu-2", "deadbeef", "eu-3"].map(NodeId::of);
+        let (backlog, forgotten) = (vec![(lost, None), (hex, None)], vec![(gone, Timestamp(1))]);
+        let hub = HubStatus { backlog, forgotten, ..HubStatus::default() };
+        let find = |text: &str| find(text, &hub, &Names::default());
+        assert_eq!(
+            ["eu-2", &lost.to_string(), "deadbeef", "eu-3"].map(find),
+            [lost, lost, hex, gone].map(Ok)
+        );
+        for unknown in ["eu-9", "", "00000001", "10.0.0.1:7400"] {
+            let error = find(unknown).unwrap_err();
+            assert!(error.contains(&lost.to_string()) && !error.contains(&gone.to_string()), "{error}");
+        }
+    }
+}

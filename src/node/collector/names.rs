@@ -1,0 +1,54 @@
+//! Names of nodes. The log contains only their ids, so a name is known only if its node was a peer since this one started.
+
+use crate::{
+    hub::HubStatus,
+    mesh::{Member, PeerStatus},
+    model::{NodeId, Timestamp},
+    node::status::{Backlog, Lag},
+};
+use std::{collections::HashMap, sync::Arc};
+
+/// Names of nodes by id.
+#[derive(Clone, Default)]
+pub(super) struct Names(HashMap<NodeId, String>);
+
+impl Names {
+    pub fn of<'a>(members: impl Iterator<Item = &'a Arc<Member>>, peers: &[PeerStatus]) -> Self {
+        let peers =
+            peers.iter().filter(|peer| !peer.name.is_empty()).map(|peer| (peer.node, peer.name.to_string()));
+        Self(peers.chain(members.map(|member| (member.node, member.name.to_string()))).collect())
+    }
+
+    /// Adds the names that the mesh knows. Of the others, keeps those of nodes that still belong to the cluster.
+    pub fn update(&mut self, current: Self, hub: Option<&HubStatus>) {
+        self.0.retain(|node, _| hub.is_none_or(|hub| hub.backlog.iter().any(|(known, _)| known == node)));
+        self.0.extend(current.0);
+    }
+
+    pub fn contains(&self, node: NodeId) -> bool {
+        self.0.contains_key(&node)
+    }
+
+    /// The name of a node, or its id if the name is unknown.
+    pub fn get(&self, node: NodeId) -> String {
+        self.0.get(&node).cloned().unwrap_or_else(|| node.to_string())
+    }
+
+    pub fn lag(&self, lag: impl Iterator<Item = (NodeId, u64)>) -> Vec<Lag> {
+        let mut all: Vec<_> = lag.map(|(node, items)| Lag { node: self.get(node), items }).collect();
+        all.sort_by(|a, b| a.node.cmp(&b.node));
+        all
+    }
+
+    pub fn backlog(&self, hub: &HubStatus, now: Timestamp) -> Vec<Backlog> {
+        let all = hub.backlog.iter().map(|(node, backlog)| Backlog {
+            node: self.get(*node),
+            items: backlog.map(|backlog| backlog.items as u64),
+            more: backlog.is_some_and(|backlog| backlog.more),
+            seconds: backlog.and_then(|b| b.since).map_or(0.0, |at| (now.since(at) / 1_000) as f64 / 1e3),
+        });
+        let mut all: Vec<_> = all.collect();
+        all.sort_by(|a, b| a.node.cmp(&b.node));
+        all
+    }
+}

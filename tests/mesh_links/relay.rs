@@ -1,0 +1,145 @@
+//! Tests of relayed links.
+
+use crate::{
+    cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked},
+    proxy::Proxy,
+    rogue,
+};
+use bytes::Bytes;
+use hongyan::mesh::{Event, Hello, Lane, MeshOptions, PeerState};
+use std::time::Duration;
+
+/// Starts a node that only dials out: it advertises the address of a proxy.
+fn office(cluster: &Cluster, name: &str, seeds: &[&Node], address: &Proxy) -> Node {
+    Node::start(MeshOptions { advertise: Some(address.address.to_string()), ..cluster.options(name, seeds) })
+}
+
+/// The first node that carries the link with `peer`.
+fn via(node: &Node, peer: &Node) -> Option<String> {
+    let status = node.handle.peers().into_iter().find(|status| status.node == peer.id()).unwrap();
+    assert_eq!(status.state, PeerState::Up);
+    status.via.map(|via| via.to_string())
+}
+
+fn assert_nobody_was_dead(node: &Node) {
+    let is_down = |event: &&Event| matches!(event, Event::MemberDown { .. });
+    assert_eq!(node.seen.iter().find(is_down), None, "{}", node.name());
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_third_node_carries_a_link_until_a_direct_one_is_possible() {
+    let cluster = Cluster::new(&["hub", "a", "b"]);
+    let (to_a, to_b) = (Proxy::new().await, Proxy::new().await);
+    let mut hub = cluster.start("hub", &[]);
+    let (mut a, mut b) = (office(&cluster, "a", &[&hub], &to_a), office(&cluster, "b", &[&hub], &to_b));
+    wait_until_linked([&mut hub, &mut a, &mut b]).await;
+    exchange_frames(&mut a, &mut b).await;
+    assert_eq!([via(&a, &b), via(&b, &a), via(&a, &hub)], [Some("hub".into()), Some("hub".into()), None]);
+
+    // More than the queues and windows of the hub hold.
+    let frames: Vec<_> = (0..24).map(|number| Bytes::from(vec![number; 1 << 20])).collect();
+    frames.iter().for_each(|frame| a.handle.send(b.id(), Lane::Bulk, frame.clone()).unwrap());
+    let mut received = Vec::new();
+    while received.len() < frames.len() {
+        let bulk = |event: &Event| match event {
+            Event::Frames { lane: Lane::Bulk, frames, .. } => Some(frames.clone()),
+            _ => None,
+        };
+        received.extend(b.wait_for("frames", bulk).await);
+    }
+    b.seen.retain(|event| !matches!(event, Event::Frames { .. }));
+    assert!(received == frames, "frames are changed or out of order");
+    assert!(hub.options.metrics.mesh_relayed_bytes.get() > 24 << 20);
+
+    to_b.set_target(b.handle.local_addr().unwrap());
+    tokio::join!(a.wait_for_link("b"), b.wait_for_link("a"));
+    exchange_frames(&mut a, &mut b).await;
+    assert_eq!([via(&a, &b), via(&b, &a)], [None, None]);
+    assert_eq!((a.links_with(b.id()), b.links_with(a.id())), (1, 1));
+    [&a, &b].into_iter().for_each(assert_nobody_was_dead);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_relayed_link_outlasts_its_carrier_and_ends_when_the_peer_leaves() {
+    let cluster = Cluster::new(&["x", "y", "a", "b"]);
+    let nowhere = Proxy::new().await;
+    let [mut x, mut y] = cluster.linked(["x", "y"], |_| {}).await;
+    let [mut a, mut b] = ["a", "b"].map(|name| office(&cluster, name, &[&x, &y], &nowhere));
+    wait_until_linked([&mut x, &mut y, &mut a, &mut b]).await;
+    let (carrier, other) = if via(&a, &b).as_deref() == Some("x") { (x, "y") } else { (y, "x") };
+    carrier.handle.leave().await;
+    exchange_frames(&mut a, &mut b).await;
+    assert_eq!(via(&a, &b).as_deref(), Some(other));
+    let ended = |event: &&Event| matches!(event, Event::LinkDown { peer, .. } if *peer == b.id());
+    assert_eq!(a.seen.iter().find(ended), None);
+
+    b.handle.leave().await;
+    assert!(a.wait_for_member_end(b.id()).await, "b has left, and is not lost");
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_link_can_cross_two_other_nodes() {
+    let cluster = Cluster::new(&["x", "y", "a", "b"]);
+    let (nowhere, to_x, to_y) = (Proxy::new().await, Proxy::new().await, Proxy::new().await);
+    // Nobody reaches an advertised address, so each node has direct links only with its seeds.
+    let start = |name, seed: Option<&Proxy>| {
+        let seeds = seed.iter().map(|seed| seed.address.to_string()).collect();
+        Node::start(MeshOptions {
+            seeds,
+            advertise: Some(nowhere.address.to_string()),
+            ..cluster.options(name, &[])
+        })
+    };
+    let (mut x, mut y) = (start("x", None), start("y", Some(&to_x)));
+    to_x.set_target(x.handle.local_addr().unwrap());
+    to_y.set_target(y.handle.local_addr().unwrap());
+    let (mut a, mut b) = (start("a", Some(&to_x)), start("b", Some(&to_y)));
+    wait_until_linked([&mut x, &mut y, &mut a, &mut b]).await;
+    exchange_frames(&mut a, &mut b).await;
+    assert_eq!([via(&a, &b), via(&b, &a)], [Some("x".into()), Some("y".into())]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn offices_can_use_the_same_private_address() {
+    let cluster = Cluster::new(&["hub", "a", "b"]);
+    let mut hub = cluster.start("hub", &[]);
+    let private = Proxy::new().await;
+    let mut a = office(&cluster, "a", &[&hub], &private);
+    wait_until_linked([&mut hub, &mut a]).await;
+    let mut b = office(&cluster, "b", &[&hub], &private);
+    wait_until_linked([&mut hub, &mut a, &mut b]).await;
+    // For both offices, the address leads to another machine than the one that they dial.
+    private.set_target(hub.handle.local_addr().unwrap());
+    tokio::join!(a.collect_events(Duration::from_secs(4)), b.collect_events(Duration::from_secs(4)));
+    exchange_frames(&mut a, &mut b).await;
+    for node in [&hub, &a, &b] {
+        assert!(
+            node.handle.peers().iter().all(|peer| peer.state == PeerState::Up),
+            "{:#?}",
+            node.handle.peers()
+        );
+        assert_eq!(node.refusals("wrong_name") + node.refusals("refused_by_peer"), 0, "{}", node.name());
+    }
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn only_peers_that_support_relayed_links_get_their_stream() {
+    let cluster = Cluster::new(&["a", "old", "new"]);
+    let a = cluster.start("a", &[]);
+    for (name, features, expected) in [("old", 0, &[1, 2, 3, 4][..]), ("new", 1, &[1, 2, 3, 4, 17])] {
+        let to = a.handle.local_addr().unwrap();
+        let (_endpoint, connection) = rogue::connect(to, cluster.certs(), Some(name)).await;
+        let hello = Hello { features, ..rogue::hello(name) };
+        let _control = rogue::handshake_with(&connection, &hello, a.id()).await;
+        let (mut lanes, mut streams) = (Vec::new(), Vec::new());
+        let wait = |count| if count < expected.len() { TIMEOUT } else { Duration::from_millis(300) };
+        while let Ok(stream) = tokio::time::timeout(wait(lanes.len()), connection.accept_uni()).await {
+            let (mut stream, mut preamble) = (stream.unwrap(), [0; 5]);
+            stream.read_exact(&mut preamble).await.unwrap();
+            lanes.push(preamble[4]);
+            streams.push(stream);
+        }
+        lanes.sort_unstable();
+        assert_eq!(lanes, expected, "{name}");
+    }
+}
