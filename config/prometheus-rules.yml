@@ -62,11 +62,25 @@ groups:
         annotations:
           summary: "One of 100 writes of {{ $labels.instance }} takes more than 250 ms"
       - alert: HongyanNodeLost
-        expr: hongyan_mesh_members < max_over_time(hongyan_mesh_members[1d])
+        expr: hongyan_link_up == 0
         for: 5m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} does not reach a node that was there during the last day"
+          summary: "{{ $labels.instance }} has no link with {{ $labels.peer }}"
+      - alert: HongyanLinkLosesPackets
+        expr: rate(hongyan_link_lost_packets_total[5m]) / rate(hongyan_link_sent_packets_total[5m]) > 0.05
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the packets from {{ $labels.instance }} to {{ $labels.peer }} are lost"
+      - alert: HongyanLinkBacklog
+        expr: hongyan_link_backlog_seconds > 10 and hongyan_link_up == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.peer }} is linked, but {{ $value | humanizeDuration }} behind {{ $labels.instance }}"
+          description: >-
+            The link sends {{ with printf "rate(hongyan_link_sent_bytes_total{instance=%q,peer=%q}[5m])" $labels.instance $labels.peer | query }}{{ . | first | value | humanize }}B/s{{ end }}.
       - alert: HongyanLinkRefused
         expr: increase(hongyan_mesh_links_refused_total[5m]) > 0
         for: 5m
@@ -79,6 +93,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A node has lacked data of {{ $labels.instance }} for {{ $value | humanizeDuration }}"
+      - alert: HongyanManyEpochs
+        expr: hongyan_epochs / (hongyan_max_epochs > 0) >= 0.5
+        labels: { severity: warning }
+        annotations:
+          summary: "The cluster of {{ $labels.instance }} has used {{ $value | humanizePercentage }} of its epochs"
       - alert: HongyanWrongClock
         expr: increase(hongyan_clock_errors_total[10m]) > 0
         labels: { severity: warning }
