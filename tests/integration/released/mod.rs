@@ -1,6 +1,7 @@
 //! What released versions have stored, answered and offered still works. `tests/fixtures/README.md` describes the recordings.
 
 mod contents;
+mod link;
 mod names;
 #[allow(dead_code, clippy::duplicate_mod, reason = "these tests only start a server")]
 #[path = "../../../crates/store/tests/integration/postgres_server.rs"]
@@ -60,9 +61,28 @@ fn restore(server: &Server, name: &str, recording: &Path) -> String {
     url
 }
 
+/// The exchanges of a recording, with the right values in place of wrong results of that version.
+fn exchanges(recording: &Path) -> Value {
+    let mut exchanges = read_json(&recording.join("exchanges.json"));
+    let file = recording.with_file_name("corrections.json");
+    let corrections = if file.exists() { read_json(&file) } else { Value::Array(Vec::new()) };
+    for correction in corrections.as_array().unwrap() {
+        let parts = exchanges.as_object_mut().unwrap().values_mut();
+        let steps = parts.flat_map(|part| part.as_array_mut().unwrap());
+        let selector = correction["step"].as_object().unwrap();
+        let selected: Vec<_> =
+            steps.filter(|step| selector.iter().all(|(key, value)| step[key] == *value)).collect();
+        assert!(!selected.is_empty(), "no step for {correction}");
+        for step in selected {
+            *step.pointer_mut(correction["field"].as_str().unwrap()).unwrap() = correction["value"].clone();
+        }
+    }
+    exchanges
+}
+
 /// Opens the data and replays the exchanges. The reads are repeated after a restart, which opens the migrated data.
 async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
-    let (directory, exchanges) = (unpack(recording), read_json(&recording.join("exchanges.json")));
+    let (directory, exchanges) = (unpack(recording), exchanges(recording));
     let node = TestNode::with_config(|config| {
         (config.node, config.data, config.store.url) = ("east".into(), directory.path().join("data"), url);
     })
