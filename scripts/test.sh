@@ -29,13 +29,16 @@ install_packages() {
     { command -v cc && command -v make; } >/dev/null || missing+=(build-essential)
     # tests/mesh_faults runs nodes in network namespaces.
     command -v ip >/dev/null || missing+=(iproute2)
+    command -v nft >/dev/null || [ -x /usr/sbin/nft ] || missing+=(nftables)
+    command -v mount >/dev/null || missing+=(mount)
     command -v unshare >/dev/null || missing+=(util-linux)
     # The tests start servers of their own.
     { command -v initdb || ls /usr/lib/postgresql/*/bin/initdb; } >/dev/null 2>&1 || missing+=(postgresql)
     { command -v psql || ls /usr/lib/postgresql/*/bin/psql; } >/dev/null 2>&1 || missing+=(postgresql-client)
     command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] || missing+=(pgbouncer)
-    # The examples of the README.
-    command -v php >/dev/null || missing+=(php-cli)
+    # The examples of the README, and tests/vendor.
+    php -r 'exit(extension_loaded("curl") ? 0 : 1);' >/dev/null 2>&1 || missing+=(php-cli php-curl)
+    python3 -m pip --version >/dev/null 2>&1 || missing+=(python3-pip)
     command -v curl >/dev/null || missing+=(curl)
     command -v openssl >/dev/null || missing+=(openssl)
     # The failover test runs only as root.
@@ -59,8 +62,9 @@ install_packages() {
 
 node_packages() {
     local directory
-    node -e 'if (parseInt(process.versions.node) < 20) { console.error(`Node.js 20 or later is required, found ${process.version}`); process.exit(1); }'
-    for directory in sdk/js tests/browser scripts/lint; do
+    node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
+        if (major * 1000 + minor < 20019) { console.error(`Node.js 20.19 or later is required, found ${process.version}`); process.exit(1); }'
+    for directory in sdk/js tests/browser tests/vendor scripts/lint; do
         (cd "$directory" && npm ci --no-audit --no-fund --silent)
     done
 }
@@ -94,6 +98,10 @@ page_tests() {
     node --test web/test/
 }
 
+vendor_tests() {
+    (cd tests/vendor && npm run --silent python-packages && HONGYAN_BIN="$binary" npm test --silent)
+}
+
 browser_tests() {
     (cd tests/browser && HONGYAN_BIN="$binary" npm test --silent)
 }
@@ -107,6 +115,7 @@ step "tests, simulation, short fuzzing" rust_tests
 step "documentation" docs
 step "types of SDK and page" types
 step "SDK and page" page_tests
+step "RongCloud's server SDKs" vendor_tests
 step "browser" browser_tests
 
 printf '\nAll steps passed in %d s.\n%d passed, 0 failed\n' "$((SECONDS - started))" "$steps"
