@@ -23,15 +23,15 @@ const SECOND: Duration = Duration::from_secs(1);
 /// Users with a second device at another node.
 const TWO_DEVICES: &[usize] = &[0, 4, 8];
 /// Address of the database in the namespace of each node.
-const DATABASE: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 5_432);
+pub const DATABASE: SocketAddr = SocketAddr::new(std::net::IpAddr::V4(std::net::Ipv4Addr::LOCALHOST), 5_432);
 
 /// The connection of a node's namespace with the database.
-struct Link {
+pub struct Link {
     is_up: Arc<watch::Sender<bool>>,
 }
 
 impl Link {
-    fn new(namespace: &Namespace, port: u16) -> Self {
+    pub fn new(namespace: &Namespace, port: u16) -> Self {
         let listener = namespace.run(|| StdListener::bind(DATABASE)).expect("the address is free");
         listener.set_nonblocking(true).expect("a socket");
         let listener = TcpListener::from_std(listener).expect("a socket");
