@@ -43,14 +43,21 @@ const MAX_INCOMING: usize = 256;
 const MAX_DATAGRAM: u16 = 6_500;
 /// Initial congestion window of Cubic: ten datagrams of maximum size (RFC 9002, 7.2). With quinn's default of 14,720 bytes, two large
 /// datagrams fill the window, which delays even the close frame.
-const INITIAL_WINDOW: u64 = 10 * MAX_DATAGRAM as u64;
+const CUBIC_INITIAL_WINDOW: u64 = 10 * MAX_DATAGRAM as u64;
+/// Initial congestion window of BBR. With quinn's default of 240,000 bytes, a new long link needs about 2 s until it keeps up with
+/// 10 MB/s. A narrow link is as fast with either size.
+const BBR_INITIAL_WINDOW: u64 = 1 << 20;
 
 fn controller(congestion: CongestionControl) -> Arc<dyn ControllerFactory + Send + Sync> {
     match congestion {
-        CongestionControl::Bbr => Arc::new(BbrConfig::default()),
+        CongestionControl::Bbr => {
+            let mut config = BbrConfig::default();
+            config.initial_window(BBR_INITIAL_WINDOW);
+            Arc::new(config)
+        }
         CongestionControl::Cubic => {
             let mut config = CubicConfig::default();
-            config.initial_window(INITIAL_WINDOW);
+            config.initial_window(CUBIC_INITIAL_WINDOW);
             Arc::new(config)
         }
     }

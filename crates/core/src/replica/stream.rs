@@ -14,6 +14,7 @@ use std::{
 };
 
 /// Maximum number of items in flight per stream: sent, but not reported as stored. The others are read from disk later.
+/// Sufficient for 50,000 items a second with a round trip of 160 ms. Part of the link protocol: peers refuse twice as much.
 pub(super) const WINDOW_ITEMS: usize = crate::small_in_tests(8_192, 16);
 /// The same in bytes.
 pub(super) const WINDOW_BYTES: usize = 16 << 20;
