@@ -87,6 +87,10 @@ impl Service {
         let shared = sessions.shared.clone();
         let arrived = || pairs.iter().map(|pair| pair.borrow().arrived()).sum::<u64>();
         let arrived_before = arrived();
+        if let Some(network) = &network {
+            // Only the traffic of this round counts.
+            network.take_traffic();
+        }
         pairs.iter().for_each(|pair| pair.borrow_mut().pace.restart(shared.now()));
         shared.enter(Phase::Warming);
         sessions.watch(plan.load.warmup).await?;
