@@ -20,4 +20,4 @@ pub mod metrics;
 pub mod node;
 pub mod token;
 
-pub use hongyan_core::{discussion, log, model, read, replica, store};
+pub use hongyan_core::{access, discussion, log, model, read, replica, store};

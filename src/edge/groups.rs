@@ -10,9 +10,8 @@ use crate::{
     discussion::{Change, Discussion},
     log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
     model::{Conversation, Kind, MessageId, UserKey},
-    read,
+    read::{self, FindFrom},
     replica::{Answer, Refused, Request},
-    store::What,
 };
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -25,6 +24,8 @@ const MAX_SILENT: usize = 1_000;
 const MAX_READERS: usize = 3_000;
 /// Members are counted up to this number.
 const MAX_COUNTED: usize = 10_000;
+/// Size of a group in a list without its id and name, in bytes.
+const GROUP_BYTES: usize = 40;
 
 type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
 
@@ -48,10 +49,6 @@ pub(super) async fn create(
     users: Vec<UserKey>,
 ) -> Result {
     let (hub, user) = (&session.hub, &session.client.user);
-    let max = session.edge.config.groups.max_members;
-    if users.len() >= max {
-        return Err((&Refused::Full { what: "members", max }).into());
-    }
     let notice = hub.new_id();
     let id = cid.map_or(notice, |cid| MessageId::of(user, cid));
     let target: Arc<str> = format!("d-{id}").into();
@@ -63,9 +60,36 @@ pub(super) async fn create(
             return Ok(Response::Created(target));
         }
     }
-    let requests = Discussion::new(key, name).create(user, users, notice);
-    call(&session, requests.map_err(|why| ClientError::from(&why))?).await?;
+    let discussion = Discussion::new(key, name);
+    let others = discussion.new_members(users).into_iter().filter(|other| other != user).collect::<Vec<_>>();
+    let requests = discussion.create(user, others.clone(), notice).map_err(|why| ClientError::from(&why))?;
+    call(&session, vec![(user.clone(), Request::MayJoin)]).await?;
+    invite(&session, &discussion, others, 1).await?;
+    call(&session, requests).await?;
     Ok(Response::Created(target))
+}
+
+/// Checks the limits for inviting `users` to a discussion of `members` members, and counts the invitations.
+async fn invite(
+    session: &Session,
+    discussion: &Discussion,
+    users: Vec<UserKey>,
+    members: usize,
+) -> Result<()> {
+    let (hub, max) = (&session.hub, session.edge.config.groups.max_members);
+    if members + users.len() > max && !users.is_empty() {
+        return Err((&Refused::Full { what: "members in a group (groups.max_members)", max }).into());
+    }
+    let (discussion, by, now) = (discussion.clone(), session.client.user.clone(), hub.now());
+    let requests = hub.read(move |view| Ok(discussion.invitations(view, &by, &users, now))).await?;
+    for answer in hub.call_all(requests.map_err(|why| ClientError::from(&why))?).await {
+        match answer {
+            // During an upgrade, invitations are not counted.
+            Ok(_) | Err(Refused::Outdated(_)) => {}
+            Err(why) => return Err((&why).into()),
+        }
+    }
+    Ok(())
 }
 
 /// Changes a discussion.
@@ -80,14 +104,12 @@ pub(super) async fn change(session: Arc<Session>, group: Conversation, changes: 
     for change in changes {
         let key = key.clone();
         let discussion = session.hub.read(move |view| Discussion::read(view, key)).await?;
-        let max = session.edge.config.groups.max_members;
-        if let Change::Add(users) = &change
-            && discussion.members.len() + users.len() > max
-        {
-            return Err((&Refused::Full { what: "members", max }).into());
-        }
+        let new =
+            if let Change::Add(users) = &change { discussion.new_members(users.clone()) } else { Vec::new() };
         let requests = discussion.change(&session.client.user, change, session.hub.new_id());
-        call(&session, requests.map_err(|why| ClientError::from(&why))?).await?;
+        let requests = requests.map_err(|why| ClientError::from(&why))?;
+        invite(&session, &discussion, new, discussion.members.len()).await?;
+        call(&session, requests).await?;
     }
     Ok(Response::Answer(Answer::Done))
 }
@@ -125,19 +147,42 @@ async fn join_or_leave(session: &Session, key: &GroupKey, users: &[UserKey], joi
         let why = "users cannot join or leave groups themselves (groups.client_join)";
         return Err(ClientError::new(Code::NotAllowed, why));
     }
-    let (group, of) = (key.clone(), user.clone());
-    let is_member =
-        session.hub.read(move |view| Ok(view.store.member(group.conversation(), of.id())?.is_member()));
-    if is_member.await? == joined {
-        return Ok(Response::Answer(Answer::Done));
+    if joined {
+        call(session, vec![(user.clone(), Request::MayJoin)]).await?;
+        session.hub.add_members(key, users.to_vec(), session.edge.config.groups.max_members).await?;
+    } else {
+        session.hub.remove_members(key, users.to_vec()).await?;
     }
-    let request = Request::Member { kind: key.kind, group: key.key.id().into(), joined };
-    call(session, vec![(user.clone(), request)]).await
+    Ok(Response::Answer(Answer::Done))
 }
 
-pub(super) async fn groups(session: Arc<Session>) -> Result {
+/// A page of the user's groups, or all of them without a `limit`.
+pub(super) async fn groups(
+    session: Arc<Session>,
+    after: Option<Conversation>,
+    limit: Option<usize>,
+) -> Result {
     let user = session.client.user.clone();
-    Ok(Response::Groups(session.hub.read(move |view| read::groups(view, &user)).await?))
+    let page = session.hub.read(move |view| match limit {
+        Some(limit) => read::groups_after(view, &user, after.as_ref(), limit),
+        None => Ok((read::groups(view, &user)?, false)),
+    });
+    let (mut groups, mut more) = page.await?;
+    // A larger response could end the session.
+    let mut room = session.edge.config.limits.outbox.saturating_mul(if limit.is_some() { 1 } else { 3 });
+    let too_many = groups.iter().position(|(group, name)| {
+        room = room.saturating_sub(GROUP_BYTES + group.target.len() + name.len());
+        room == 0
+    });
+    if let Some(count) = too_many {
+        if limit.is_none() {
+            let why = "the list of groups exceeds three times limits.outbox. Read it in pages, with limit and after";
+            return Err(ClientError::new(Code::TooLarge, why));
+        }
+        groups.truncate(count);
+        more = true;
+    }
+    Ok(Response::Groups(groups, more))
 }
 
 pub(super) async fn members(
@@ -154,15 +199,17 @@ pub(super) async fn members(
         let (members, more) = read::members(view, &key, &after, limit)?;
         let discussion =
             (key.kind == Kind::Discussion).then(|| Discussion::read(view, key.clone())).transpose()?;
-        let total = match &discussion {
-            Some(discussion) => discussion.members.len(),
-            None if after.is_empty() && !more => members.len(),
-            None => read::members(view, &key, "", MAX_COUNTED)?.0.len(),
+        let (total, total_capped) = match &discussion {
+            Some(discussion) => (discussion.members.len(), false),
+            None if after.is_empty() && !more => (members.len(), false),
+            None => {
+                read::members(view, &key, "", MAX_COUNTED).map(|(counted, more)| (counted.len(), more))?
+            }
         };
         let name = read::group_name(view, &key)?.unwrap_or_default();
         let admin = discussion.map(|of| (of.admin().cloned().unwrap_or_default(), of.open));
         let users = members.into_iter().map(|(user, _)| user).collect();
-        Ok(Some(Response::Members { users, more, total, name, admin }))
+        Ok(Some(Response::Members { users, more, total, total_capped, name, admin }))
     });
     page.await?.ok_or_else(not_member)
 }
@@ -198,12 +245,8 @@ pub(super) async fn set(
 pub(super) async fn readers(session: Arc<Session>, group: Conversation, id: MessageId) -> Result {
     let (user, key) = (session.client.user.clone(), key(&session, &group)?);
     let readers = session.hub.read(move |view| {
-        let rows = view.store.history(key.conversation(), id..=id, false, view.end.seq, 16)?;
-        let row = rows
-            .into_iter()
-            .map(|(_, row)| row)
-            .filter(|row| row.what == What::Message)
-            .min_by_key(|row| row.item);
+        let rows = view.store.messages(key.conversation(), id..=id, false, view.end.seq, 16)?;
+        let row = rows.into_iter().map(|(_, row)| row).min_by_key(|row| row.item);
         let Some(row) = row else { return Ok(Err(Code::NotFound)) };
         match view.store.items(&[row.seq])?.pop().flatten() {
             Some(item) if item.message().is_some_and(|message| message.from == user) => {
@@ -225,25 +268,12 @@ pub(super) async fn readers(session: Arc<Session>, group: Conversation, id: Mess
 }
 
 /// Finds users by name.
-pub(super) async fn find(session: Arc<Session>, text: Arc<str>, limit: usize) -> Result {
+pub(super) async fn find(session: Arc<Session>, text: Arc<str>, from: FindFrom, limit: usize) -> Result {
     if !session.edge.config.user_search_on() {
         let why = "users cannot search for others on this server (groups.user_search)";
         return Err(ClientError::new(Code::NotAllowed, why));
     }
     let app = session.client.user.app().to_owned();
-    let found = session.hub.read(move |view| read::find_users(view, &app, text.trim(), limit));
-    Ok(Response::Users(found.await?))
-}
-
-/// The part of a group's history that the user can read.
-pub(super) fn readable(
-    view: read::View<'_>,
-    group: &GroupKey,
-    user: &UserKey,
-) -> std::result::Result<Option<crate::log::Changes>, crate::store::StoreError> {
-    if group.kind == Kind::Chatroom {
-        let exists = read::group_setting(view, group, GroupSetting::Created)?.is_some();
-        return Ok(exists.then(crate::log::Changes::always));
-    }
-    read::readable(view, group, user.id())
+    let found = session.hub.read(move |view| read::find_users(view, &app, text.trim(), from, limit));
+    Ok(Response::Found(found.await?))
 }

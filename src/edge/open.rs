@@ -38,7 +38,7 @@ pub async fn open(
         Some(window) if (1..=1_024).contains(&window) => window,
         Some(_) => return Err(ClientError::field("window", "must be 1 to 1024")),
     };
-    let Hello { token, device, cursor, delivered, .. } = hello;
+    let Hello { token, device, cursor, delivered, cursor_deltas, parts, .. } = hello;
     let apps = edge.apps.now();
     let claims =
         token::verify(&token, edge.hub.now(), |app| apps.secret(app)).map_err(|error| match error {
@@ -46,8 +46,17 @@ pub async fn open(
             _ => ClientError::new(Code::BadToken, error.to_string()),
         })?;
     let user = claims.user;
-    let client =
-        Client { user: user.clone(), device: device.clone(), transport, codec, address, window, delivered };
+    let client = Client {
+        user: user.clone(),
+        device: device.clone(),
+        transport,
+        codec,
+        address,
+        window,
+        delivered,
+        cursor_deltas,
+        parts,
+    };
     let session = Session::new(edge, client);
     session.quota.frames.lock().open().map_err(|wait| {
         ClientError::new(Code::RateLimited, "the user opens too many sessions").retry_after(wait)

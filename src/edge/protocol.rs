@@ -6,7 +6,10 @@ use super::{errors::ClientError, nodes::Node};
 use crate::{
     log::{ConversationSetting, Item, Vector},
     model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
-    read::{Attribute, Entry, HistoryPage, Listed, Member, NotResumed, Profile},
+    read::{
+        Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
+        Unread, UsersPage,
+    },
     replica::{Answer, RoomEnd},
 };
 use std::sync::Arc;
@@ -24,6 +27,10 @@ pub struct Hello {
     pub window: Option<u32>,
     /// Whether the client has requested delivery receipts.
     pub delivered: bool,
+    /// Whether it has asked for only the changes of its cursor.
+    pub cursor_deltas: bool,
+    /// Whether a WebSocket sends large messages in parts.
+    pub parts: bool,
 }
 
 /// A later frame of a client.
@@ -103,15 +110,22 @@ pub enum ClientRequest {
         before: Option<MessageId>,
         /// Maximum number of conversations.
         limit: Option<u64>,
+        /// Whether large contents are shortened.
+        preview: bool,
     },
-    /// One conversation.
-    Conversation(Conversation),
+    /// One conversation, and whether a large content is shortened.
+    Conversation(Conversation, bool),
     /// The number of unread messages.
     Unread,
     /// Names and portraits.
     Users(Vec<Arc<str>>),
     /// The groups of which the user is a member.
-    Groups,
+    Groups {
+        /// Return groups after this one.
+        after: Option<Conversation>,
+        /// Maximum number of groups. `None`: all.
+        limit: Option<u64>,
+    },
     /// A page of a group's members.
     Members {
         /// The group.
@@ -162,7 +176,7 @@ pub enum ClientRequest {
     /// Who has read one of the user's messages in a group.
     Readers(Conversation, MessageId),
     /// Find users by name.
-    Find(Arc<str>, Option<u64>),
+    Find(Arc<str>, FindFrom, Option<u64>),
     /// Enter a chatroom.
     EnterRoom {
         /// The room.
@@ -236,6 +250,8 @@ pub enum ServerFrame<'a> {
     Entry(&'a Entry),
     /// The number of entries that were sent so far, and the cursor that covers them.
     Cursor(u64, &'a Vector),
+    /// The same with only the entries of the cursor that have changed.
+    CursorDelta(u64, &'a Vector),
     /// The device has received everything that it had missed.
     Live,
     /// A message that is not stored.
@@ -250,6 +266,8 @@ pub enum ServerFrame<'a> {
     RoomAttribute(&'a str, &'a Attribute),
     /// The user is no longer in this chatroom.
     RoomEnded(&'a str, RoomEnd),
+    /// Messages of this chatroom are dropped, because the client reads too slowly.
+    RoomMissed(&'a str),
     /// The user has changed a setting of a conversation.
     Setting(&'a Conversation, ConversationSetting, bool),
     /// The client should connect to another node after this many milliseconds.
@@ -302,16 +320,18 @@ pub enum Response {
     IsBlocked(bool),
     /// To [`ClientRequest::History`].
     History(HistoryPage),
-    /// To [`ClientRequest::Conversations`], and whether there are more.
-    Conversations(Vec<Listed>, bool),
+    /// To [`ClientRequest::Conversations`].
+    Conversations(ListPage),
     /// To [`ClientRequest::Conversation`].
     Conversation(Option<Listed>),
     /// To [`ClientRequest::Unread`].
-    Unread(usize),
+    Unread(Unread),
     /// To [`ClientRequest::Users`].
     Users(Vec<(UserKey, Profile)>),
-    /// To [`ClientRequest::Groups`], with their names.
-    Groups(Vec<(Conversation, Arc<str>)>),
+    /// To [`ClientRequest::Find`].
+    Found(UsersPage),
+    /// To [`ClientRequest::Groups`], and whether there are more.
+    Groups(Vec<Named>, bool),
     /// To [`ClientRequest::Members`].
     Members {
         /// Their ids.
@@ -320,6 +340,8 @@ pub enum Response {
         more: bool,
         /// Number of all members. Counting stops at 10,000.
         total: usize,
+        /// Whether counting has stopped.
+        total_capped: bool,
         /// The name of the group.
         name: Arc<str>,
         /// The admin of a discussion, and whether all members can invite others.
@@ -333,6 +355,8 @@ pub enum Response {
     RoomEntered {
         /// The newest messages.
         messages: Vec<Arc<Item>>,
+        /// Whether there are fewer than requested, although the history may have more.
+        more: bool,
         /// Number of members.
         total: usize,
         /// The attributes.

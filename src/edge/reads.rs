@@ -2,24 +2,33 @@
 
 use super::{
     errors::{ClientError, Code},
-    groups,
     protocol::Response,
     session::Session,
 };
 use crate::{
+    access::Reader,
     log::{FactKey, FactValue, GroupKey},
     model::{Conversation, MessageId, UserKey},
-    read::{self, Direction},
+    read::{self, Direction, ListRequest, Order},
     replica::{Answer, Caller, Input, Request},
 };
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
+use tokio_util::task::AbortOnDropHandle;
 
 /// Maximum number of users that a user can block.
 const MAX_BLOCKS: usize = 3_000;
 /// Soft limit for the size of a page, in bytes: the page ends with the message that exceeds it. `limits.outbox` can lower it.
 const PAGE_BYTES: usize = 256 << 10;
+/// How long a session keeps the order of its conversation list for the next page.
+const KEEP_ORDER: Duration = Duration::from_secs(10);
 
 type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
+
+/// The rest of a conversation list, and the task that drops it after [`KEEP_ORDER`].
+pub(super) struct KeptOrder {
+    order: Order,
+    _expiry: AbortOnDropHandle<()>,
+}
 
 pub(super) async fn block(session: Arc<Session>, other: Arc<str>, block: bool) -> Result {
     let known = blocked_users(&session, Some(&other)).await?;
@@ -89,18 +98,19 @@ pub(super) async fn history(
 ) -> Result {
     let user = session.client.user.clone();
     let bytes = PAGE_BYTES.min(session.edge.config.limits.outbox);
+    let now = session.hub.now();
     let page = session.hub.read(move |view| {
         let id = conversation.id(&user);
         let member = match (conversation.kind.is_between_two(), user.sibling(&conversation.target)) {
             (true, _) => None,
             (false, Ok(key)) => {
                 let group = GroupKey::new(conversation.kind, key);
-                let Some(member) = groups::readable(view, &group, &user)? else { return Ok(None) };
+                let Some(member) = read::readable(view, &group, user.id(), now)? else { return Ok(None) };
                 Some(member)
             }
             (false, Err(_)) => return Ok(None),
         };
-        read::history(view, id, &user, member.as_ref(), direction, limit, bytes).map(Some)
+        read::history(view, id, Reader::new(&user, member.as_ref()), direction, limit, bytes).map(Some)
     });
     page.await?.map(Response::History).ok_or_else(not_member)
 }
@@ -109,23 +119,44 @@ pub(super) fn not_member() -> ClientError {
     ClientError::new(Code::NotMember, "the user is not a member of the group")
 }
 
-pub(super) async fn conversations(session: Arc<Session>, before: MessageId, limit: usize) -> Result {
+pub(super) async fn conversations(
+    session: Arc<Session>,
+    before: MessageId,
+    limit: usize,
+    preview: bool,
+) -> Result {
     let user = session.client.user.clone();
-    let bytes = PAGE_BYTES.min(session.edge.config.limits.outbox);
-    let page = session.hub.read(move |view| read::conversations(view, &user, before, limit, bytes));
-    let (conversations, more) = page.await?;
-    Ok(Response::Conversations(conversations, more))
+    let request =
+        ListRequest { before, limit, bytes: PAGE_BYTES.min(session.edge.config.limits.outbox), preview };
+    let mut order = session.order.lock().take().map(|kept| kept.order);
+    let page =
+        session.hub.read(move |view| Ok((read::conversation_page(view, &user, request, &mut order)?, order)));
+    let (page, order) = page.await?;
+    // Most clients read only the first page.
+    if let Some(order) = order.filter(|_| before != MessageId::MAX) {
+        let owner = Arc::downgrade(&session);
+        let expiry = session.edge.tracker.spawn(async move {
+            tokio::time::sleep(KEEP_ORDER).await;
+            owner.upgrade().inspect(|session| *session.order.lock() = None);
+        });
+        *session.order.lock() = Some(Box::new(KeptOrder { order, _expiry: AbortOnDropHandle::new(expiry) }));
+    }
+    Ok(Response::Conversations(page))
 }
 
-pub(super) async fn conversation(session: Arc<Session>, which: Conversation) -> Result {
+pub(super) async fn conversation(session: Arc<Session>, which: Conversation, preview: bool) -> Result {
     let user = session.client.user.clone();
-    let listed = session.hub.read(move |view| read::conversation(view, &user, &which));
+    let listed = session.hub.read(move |view| {
+        let mut listed = read::conversation(view, &user, &which)?;
+        listed.iter_mut().filter(|_| preview).for_each(read::Listed::shorten);
+        Ok(listed)
+    });
     Ok(Response::Conversation(listed.await?))
 }
 
 pub(super) async fn unread(session: Arc<Session>) -> Result {
     let user = session.client.user.clone();
-    Ok(Response::Unread(session.hub.read(move |view| read::total_unread(view, &user)).await?))
+    Ok(Response::Unread(session.hub.read(move |view| read::all_unread(view, &user)).await?))
 }
 
 pub(super) async fn users(session: Arc<Session>, users: Vec<UserKey>) -> Result {

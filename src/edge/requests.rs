@@ -199,15 +199,19 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             let (conversation, limit) = (supported(conversation)?, page_size(limit, 20, 100)?);
             return read(session, r, reads::history(session.clone(), conversation, direction, limit));
         }
-        ClientRequest::Conversations { before, limit } => {
+        ClientRequest::Conversations { before, limit, preview } => {
             let (before, limit) = (before.unwrap_or(MessageId::MAX), page_size(limit, 100, 500)?);
-            return read(session, r, reads::conversations(session.clone(), before, limit));
+            return read(session, r, reads::conversations(session.clone(), before, limit, preview));
         }
-        ClientRequest::Conversation(which) => {
-            return read(session, r, reads::conversation(session.clone(), supported(which)?));
+        ClientRequest::Conversation(which, preview) => {
+            return read(session, r, reads::conversation(session.clone(), supported(which)?, preview));
         }
         ClientRequest::Unread => return read(session, r, reads::unread(session.clone())),
-        ClientRequest::Groups => return read(session, r, groups::groups(session.clone())),
+        ClientRequest::Groups { after, limit } => {
+            let limit =
+                (limit.is_some() || after.is_some()).then(|| page_size(limit, 1_000, 1_000)).transpose()?;
+            return read(session, r, groups::groups(session.clone(), after, limit));
+        }
         ClientRequest::Members { group, after, limit } => {
             let (group, limit) = (supported(group)?, page_size(limit, 100, 1_000)?);
             return read(session, r, groups::members(session.clone(), group, after, limit));
@@ -240,11 +244,11 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
         ClientRequest::Readers(group, id) => {
             return read(session, r, groups::readers(session.clone(), managed(group)?, id));
         }
-        ClientRequest::Find(text, limit) => {
+        ClientRequest::Find(text, from, limit) => {
             if text.trim().is_empty() || text.len() > MAX_SEARCH {
                 return Err(ClientError::field("text", format_args!("must be 1 to {MAX_SEARCH} bytes")));
             }
-            return read(session, r, groups::find(session.clone(), text, page_size(limit, 20, 50)?));
+            return read(session, r, groups::find(session.clone(), text, from, page_size(limit, 20, 50)?));
         }
         ClientRequest::EnterRoom { room, count, create } => {
             let count = match count {

@@ -6,7 +6,8 @@ use super::{
     session::Session,
 };
 use crate::{
-    log::{Changes, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
+    access::Reader,
+    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
     model::{Kind, MessageId, Timestamp},
     read::{self, Direction, View},
     replica::{Answer, Refused, Request},
@@ -16,9 +17,9 @@ use std::sync::Arc;
 
 /// Maximum number of attributes of a room.
 pub const MAX_ATTRIBUTES: usize = 100;
-/// Longest key and value of an attribute, in bytes.
+/// Longest key of an attribute, in bytes.
 pub const MAX_KEY: usize = 128;
-/// See [`MAX_KEY`].
+/// Longest value of an attribute, in characters.
 pub const MAX_VALUE: usize = 4_096;
 /// Soft limit for the size of the messages that a new member gets, in bytes.
 const MESSAGE_BYTES: usize = 256 << 10;
@@ -44,10 +45,9 @@ struct Door {
 
 impl Door {
     fn read(view: View<'_>, room: &GroupKey, user: &str, now: Timestamp) -> Result<Self, StoreError> {
-        let banned = read::member_setting(view, room, MemberSetting::Banned, user)?;
         Ok(Self {
             exists: read::group_setting(view, room, GroupSetting::Created)?.is_some(),
-            banned: banned.and_then(|fact| fact.time()).is_some_and(|until| until > now),
+            banned: read::is_banned(view, room, user, now)?,
             stays: read::member_setting(view, room, MemberSetting::Stays, user)?.is_some(),
         })
     }
@@ -63,7 +63,11 @@ pub(super) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, c
     if !first.exists && !create {
         return Err(ClientError::new(Code::NotFound, "there is no such chatroom"));
     }
-    if !first.exists && !first.banned {
+    let banned = || ClientError::new(Code::Banned, "the user is banned from this chatroom");
+    if first.banned {
+        return Err(banned());
+    }
+    if !first.exists {
         let created = FactKey::Group(GroupSetting::Created, key.clone());
         hub.set(vec![(created, Some(FactValue::Time(hub.now())))]).await?;
     }
@@ -74,7 +78,7 @@ pub(super) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, c
     if door.banned || !door.exists {
         call(&session, Request::LeaveRoom(session.id, key)).await?;
         return Err(match door.banned {
-            true => ClientError::new(Code::Banned, "the user is banned from this chatroom"),
+            true => banned(),
             false => ClientError::new(Code::NotFound, "there is no such chatroom"),
         });
     }
@@ -83,17 +87,20 @@ pub(super) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, c
     else {
         return Err(ClientError::new(Code::Internal, "wrong answer"));
     };
-    let reader = user.clone();
+    let (user, now) = (user.clone(), hub.now());
     let found = hub.read(move |view| {
-        let (newest, all) = (Direction::Before(MessageId::MAX), Changes::always());
-        let page = match count {
-            0 => read::HistoryPage::default(),
-            _ => read::history(view, key.conversation(), &reader, Some(&all), newest, count, MESSAGE_BYTES)?,
+        let page = match read::readable(view, &key, user.id(), now)?.filter(|_| count > 0) {
+            None => read::HistoryPage::default(),
+            Some(access) => {
+                let (reader, newest) = (Reader::new(&user, Some(&access)), Direction::Before(MessageId::MAX));
+                read::history(view, key.conversation(), reader, newest, count, MESSAGE_BYTES)?
+            }
         };
-        Ok::<_, StoreError>((page.messages, read::attributes(view, &key)?))
+        Ok::<_, StoreError>((page, read::attributes(view, &key)?))
     });
-    let (messages, attributes) = found.await?;
-    Ok(Response::RoomEntered { messages, total, attributes })
+    let (read::HistoryPage { messages, next }, attributes) = found.await?;
+    let more = next.is_some() && messages.len() < count;
+    Ok(Response::RoomEntered { messages, more, total, attributes })
 }
 
 pub(super) async fn leave(session: Arc<Session>, room: Arc<str>) -> Result {
@@ -139,8 +146,8 @@ pub(super) async fn set(session: Arc<Session>, room: Arc<str>, change: SetAttrib
         let why = format_args!("must be 1 to {MAX_KEY} bytes without control characters");
         return Err(ClientError::field("key", why));
     }
-    if value.as_ref().is_some_and(|value| value.len() > MAX_VALUE) {
-        return Err(ClientError::new(Code::TooLarge, format!("the value exceeds {MAX_VALUE} bytes")));
+    if value.as_ref().is_some_and(|value| value.chars().count() > MAX_VALUE) {
+        return Err(ClientError::new(Code::TooLarge, format!("the value exceeds {MAX_VALUE} characters")));
     }
     let of = room.clone();
     let known = hub.read(move |view| read::attributes(view, &of)).await?;

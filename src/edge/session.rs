@@ -11,10 +11,11 @@ use super::{
     outbox::Outbox,
     protocol::{self, Response, ServerFrame},
     rate::Quota,
+    reads::KeptOrder,
 };
 use crate::{
     hub::{Encoded, Hub, Port, ReadQuota},
-    log::{ConversationSetting, Item, Vector},
+    log::{Body, ConversationSetting, Item, Recall, Vector},
     model::{Conversation, DeviceId, Message, MessageId, UserKey},
     read::{Attribute, Entry},
     replica::{Answer, Kick, Refused, RoomEnd, SessionId, Welcome},
@@ -103,12 +104,20 @@ pub struct Client {
     pub window: u32,
     /// Whether it has requested delivery receipts.
     pub delivered: bool,
+    /// Whether it has asked for only the changes of its cursor.
+    pub cursor_deltas: bool,
+    /// Whether a WebSocket sends large messages in parts.
+    pub parts: bool,
 }
 
 struct State {
     outbox: Outbox,
     welcomed: bool,
     end: Option<End>,
+    /// The last cursor, if the client gets only its changes.
+    cursor: Option<Vector>,
+    /// The chatrooms whose messages are being dropped. The client has been told.
+    missed: Vec<Arc<str>>,
 }
 
 /// See the module documentation.
@@ -129,6 +138,8 @@ pub struct Session {
     pub(super) reads: AtomicU32,
     /// How many `watch` requests were received. Each replaces the previous one.
     pub(super) watches: Mutex<u32>,
+    /// The rest of the conversation list, while the client reads it page by page.
+    pub(super) order: Mutex<Option<Box<KeptOrder>>>,
     /// When something was last received, in seconds since the edge started.
     last_received: AtomicU32,
     /// Since when the transport has taken nothing from a non-empty outbox, in the same unit. 0: the outbox is empty.
@@ -149,12 +160,15 @@ impl Session {
                 outbox: Outbox::new(edge.outgoing.clone()),
                 welcomed: false,
                 end: None,
+                cursor: None,
+                missed: Vec::new(),
             }),
             hub: edge.hub.with_quota(quota.reads.clone()),
             quota,
             waker: AtomicWaker::new(),
             reads: AtomicU32::new(0),
             watches: Mutex::new(0),
+            order: Mutex::new(None),
             last_received: AtomicU32::new(edge.seconds()),
             waiting_since: AtomicU32::new(0),
             aborted: AtomicBool::new(false),
@@ -165,6 +179,14 @@ impl Session {
     /// Something was received from the client.
     pub fn mark_active(&self) {
         self.last_received.store(self.edge.seconds(), Ordering::Relaxed);
+    }
+
+    /// The client has received a part of what is being sent to it.
+    pub fn mark_reading(&self) {
+        let now = self.edge.seconds().max(1);
+        let _ = self
+            .waiting_since
+            .fetch_update(Ordering::Relaxed, Ordering::Relaxed, |since| (since > 0).then_some(now));
     }
 
     /// Seconds since the last frame from the client, and seconds for which the client has read none of the waiting frames.
@@ -375,7 +397,14 @@ impl Port for Session {
     }
 
     fn cursor(&self, n: u64, cursor: &Vector) {
-        self.queue(&ServerFrame::Cursor(n, cursor));
+        let mut state = self.state.lock();
+        match state.cursor.as_ref().and_then(|last| cursor.changes_since(last)) {
+            Some(changes) => self.push(&mut state, &ServerFrame::CursorDelta(n, &changes)),
+            None => self.push(&mut state, &ServerFrame::Cursor(n, cursor)),
+        }
+        if self.client.cursor_deltas {
+            state.cursor = Some(cursor.clone());
+        }
     }
 
     fn live(&self) {
@@ -399,7 +428,13 @@ impl Port for Session {
     fn room_item(&self, item: &Item, encoded: &Encoded) {
         let mut state = self.state.lock();
         if state.outbox.bytes() <= self.edge.config.limits.outbox {
+            state.missed.clear();
             self.push_shared(&mut state, item, &ServerFrame::RoomItem(item), encoded);
+        } else if let Body::Message(Message { to, .. }) | Body::Recall(Recall { to, .. }) = &item.body
+            && !state.missed.contains(to)
+        {
+            state.missed.push(to.clone());
+            self.push(&mut state, &ServerFrame::RoomMissed(to));
         }
     }
 
@@ -421,6 +456,7 @@ impl Port for Session {
             Kick::Banned(_) => (Code::Banned, "the user is banned"),
             Kick::TokenRevoked => (Code::TokenExpired, "the token was revoked"),
             Kick::Failed => (Code::Internal, "the server cannot read its store"),
+            Kick::Stale => (Code::Busy, "the user's groups have changed; connect again"),
         };
         self.edge.hub.metrics().requests_refused.get(code.word()).inc();
         // The client continues from its cursor, so it does not need what is still waiting.

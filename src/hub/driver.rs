@@ -13,7 +13,7 @@ use crate::{
     log::{Item, Vector},
     metrics::Metrics,
     read::{self, Entry, GroupLimits, Position, View},
-    replica::{Answer, Caller, Effect, Input, LEVEL, Problem, Query, Replica, SessionId, Turn},
+    replica::{Answer, Caller, Effect, Input, Problem, Query, Replica, SessionId, Turn},
     store::{Store, StoreError},
 };
 use hongyan_core::hash::{Map, map};
@@ -130,12 +130,6 @@ impl Driver {
             replica.authorize();
         }
         replica.load(begin, &cluster);
-        if replica.level() > LEVEL {
-            return Err(StoreError::Failed(format!(
-                "its data has feature level {}, but this version of Hongyan supports only levels up to {LEVEL}. Install a newer version",
-                replica.level()
-            )));
-        }
         let position = Arc::new(RwLock::new(replica.position()));
         Ok(Self {
             reads: Reads::new(store, position.clone()),

@@ -14,7 +14,7 @@ use std::sync::Arc;
 const PAGE: usize = 1_000;
 
 impl Hub {
-    /// Adds members to a group. Nothing is stored for users who are members already.
+    /// Adds members to a group. Nothing is stored for users who are members already. Returns the number of members.
     ///
     /// Concurrent calls, and calls on both sides of a partition, can together exceed `max`.
     ///
@@ -25,15 +25,15 @@ impl Hub {
         group: &GroupKey,
         users: Vec<UserKey>,
         max: usize,
-    ) -> Result<(), NotRegistered> {
-        let users = self.changing(group, users, true).await?;
-        let (key, new) = (group.clone(), users.len());
-        let is_full =
-            move |view: read::View<'_>| Ok(new > max || read::members(view, &key, "", max - new)?.1);
-        if new > 0 && self.read(is_full).await? {
+    ) -> Result<usize, NotRegistered> {
+        let (users, key) = (self.changing(group, users, true).await?, group.clone());
+        let total =
+            users.len() + self.read(move |view| read::members(view, &key, "", usize::MAX)).await?.0.len();
+        if total > max && !users.is_empty() {
             return Err(Refused::Full { what: "members in a group (groups.max_members)", max }.into());
         }
-        self.change(group, users, true).await
+        self.change(group, users, true).await?;
+        Ok(total)
     }
 
     /// Removes members from a group. Nothing is stored for other users.

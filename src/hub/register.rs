@@ -20,6 +20,15 @@ pub enum NotRegistered {
     Refused(#[from] Refused),
 }
 
+impl From<NotRegistered> for Refused {
+    fn from(why: NotRegistered) -> Self {
+        match why {
+            NotRegistered::Store(error) => error.into(),
+            NotRegistered::Refused(why) => why,
+        }
+    }
+}
+
 impl Hub {
     /// Sets facts and returns when they are on disk. Skips unchanged names, pictures and registrations. Other facts are always
     /// written, because another node may have changed them without this node knowing it yet.
@@ -48,11 +57,18 @@ impl Hub {
     /// # Errors
     /// If the node is linked, or another one is too old for this.
     pub async fn forget(&self, node: NodeId) -> Result<(), Refused> {
-        let fact = (FactKey::Forgotten(node), Some(FactValue::Time(self.now())));
-        self.set(vec![fact]).await.map_err(|why| match why {
-            NotRegistered::Store(error) => error.into(),
-            NotRegistered::Refused(why) => why,
-        })
+        self.forget_all(&[node]).await
+    }
+
+    /// The same for several nodes. None of them keeps the feature level from rising.
+    ///
+    /// # Errors
+    /// If one of them is linked, or another node is too old for this.
+    pub async fn forget_all(&self, nodes: &[NodeId]) -> Result<(), Refused> {
+        let Some(key) = nodes.first().map(|node| FactKey::Forgotten(*node)) else { return Ok(()) };
+        self.call(key.user().clone(), Request::Level { level: key.level(), without: nodes.to_vec() }).await?;
+        let fact = |node: &NodeId| (FactKey::Forgotten(*node), Some(FactValue::Time(self.now())));
+        Ok(self.set(nodes.iter().map(fact).collect()).await?)
     }
 
     /// Registers a user, unless this has already been done, and sets the name and picture that are given.

@@ -6,15 +6,17 @@
 
 use crate::{
     log::{FactKey, FactValue, GroupKey, GroupSetting},
-    model::{Content, Flags, MessageId, Timestamp, UserKey, class_flags},
+    model::{Content, ConversationId, Flags, MessageId, Timestamp, UserKey, class_flags},
     read::{self, Member, View},
     replica::{Outgoing, Refused, Request},
     store::Result as StoreResult,
 };
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 /// Largest number of members.
 pub const MAX_MEMBERS: usize = 3_000;
+/// Maximum number of discussions that a user is in because of invitations from one other user.
+pub const MAX_INVITATIONS: usize = crate::small_in_tests(500, 2);
 
 /// The state of a discussion.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -63,7 +65,8 @@ impl Discussion {
     pub fn read(view: View<'_>, key: GroupKey) -> StoreResult<Self> {
         let name = read::group_name(view, &key)?.unwrap_or_default();
         let open = read::group_setting(view, &key, GroupSetting::InvitationsClosed)?.is_none();
-        let (members, _) = read::members(view, &key, "", MAX_MEMBERS)?;
+        // Invitations on both sides of a partition can exceed `MAX_MEMBERS`.
+        let (members, _) = read::members(view, &key, "", usize::MAX)?;
         Ok(Self { key, name, open, members })
     }
 
@@ -80,7 +83,54 @@ impl Discussion {
     }
 
     fn has(&self, user: &str) -> bool {
-        self.members.iter().any(|(id, _)| **id == *user)
+        self.members.binary_search_by(|(id, _)| (**id).cmp(user)).is_ok()
+    }
+
+    /// Those of `users` who are not members, each once.
+    #[must_use]
+    pub fn new_members(&self, mut users: Vec<UserKey>) -> Vec<UserKey> {
+        let mut seen = BTreeSet::new();
+        users.retain(|user| !self.has(user.id()) && seen.insert(user.clone()));
+        users
+    }
+
+    /// The requests that count invitations to this discussion against the user `by`. They need feature level 1.
+    ///
+    /// # Errors
+    /// If `by` has invited one of the users to [`MAX_INVITATIONS`] discussions that the user has not left, or the store cannot be read.
+    pub fn invitations(
+        &self,
+        view: View<'_>,
+        by: &UserKey,
+        users: &[UserKey],
+        now: Timestamp,
+    ) -> Result<Requests, Refused> {
+        let mut requests = Vec::new();
+        for user in users.iter().filter(|user| *user != by) {
+            let mut set = |discussion, value| {
+                let key = FactKey::Invited(by.clone(), user.id().into(), discussion);
+                requests.push((by.clone(), Request::Set { key, value, replaces: Timestamp::ZERO }));
+            };
+            let earlier = read::invitations(view, by, user.id())?;
+            if earlier.len() >= MAX_INVITATIONS {
+                let mut count = earlier.len();
+                for discussion in earlier {
+                    let id = ConversationId::of(self.key.kind, by.app(), "", &discussion);
+                    if !view.store.member(id, user.id())?.is_member() {
+                        count -= 1;
+                        set(discussion, None);
+                    }
+                }
+                if count >= MAX_INVITATIONS {
+                    return Err(Refused::Full {
+                        what: "discussions to which a user has invited the same person",
+                        max: MAX_INVITATIONS,
+                    });
+                }
+            }
+            set(self.key.key.id().into(), Some(FactValue::Time(now)));
+        }
+        Ok(requests)
     }
 
     /// The requests that create the discussion with these members. `cid` is the id of the notice.
@@ -112,12 +162,12 @@ impl Discussion {
         let is_admin = self.admin().is_some_and(|admin| **admin == *by.id());
         let notice = |notice, extension: &str| self.notice(by, notice, extension, cid);
         Ok(match change {
-            Change::Add(mut users) => {
-                users.retain(|user| !self.has(user.id()));
+            Change::Add(users) => {
+                let users = self.new_members(users);
                 if !self.open && !is_admin {
                     return Err(Refused::NotAllowed("only the admin can invite others to this discussion"));
                 }
-                if self.members.len() + users.len() > MAX_MEMBERS {
+                if self.members.len() + users.len() > MAX_MEMBERS && !users.is_empty() {
                     return Err(Refused::Full { what: "members", max: MAX_MEMBERS });
                 }
                 if users.is_empty() {
@@ -127,7 +177,8 @@ impl Discussion {
                 joins.chain([notice(Notice::Joined, &ids(&users))]).collect()
             }
             Change::Remove(mut users) => {
-                users.retain(|user| self.has(user.id()));
+                let mut seen = BTreeSet::new();
+                users.retain(|user| self.has(user.id()) && seen.insert(user.clone()));
                 let leaves = users.iter().map(|user| self.member(user, false));
                 match &users[..] {
                     [] => Vec::new(),

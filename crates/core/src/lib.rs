@@ -6,6 +6,7 @@
 //! | --- | --- |
 //! | [`model`] | users, conversations, messages, time |
 //! | [`log`] | items, version vectors, facts |
+//! | [`access`] | who sees which message |
 //! | [`store`] | the storage interface, and a store in memory |
 //! | [`read`] | history, unread counts, conversation lists, and what a returning device lacks |
 //! | [`discussion`] | what members can change in a discussion |
@@ -14,6 +15,7 @@
 //! This crate does no I/O and uses neither a clock nor random numbers. The simulator in `sim` runs whole clusters of it and
 //! replays any run from its seed.
 
+pub mod access;
 pub mod discussion;
 pub mod hash;
 pub mod log;

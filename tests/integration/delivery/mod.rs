@@ -1,8 +1,11 @@
 //! Messages, read marks and sessions, tested with a complete node and its clients.
 
+mod access;
 mod backend;
+mod cursors;
 mod discussions;
 mod groups;
+mod limits;
 mod lists;
 mod messages;
 mod resume;

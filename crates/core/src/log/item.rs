@@ -14,6 +14,8 @@ use std::sync::Arc;
 
 /// Largest encoded item, in bytes: the largest content that can be configured, and all other fields.
 pub const MAX_ITEM: usize = 2 << 20;
+/// Longest key of a chatroom's attribute, in bytes: 128 characters.
+const MAX_ATTRIBUTE_KEY: usize = 512;
 
 /// The payload of an item.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -225,6 +227,9 @@ fn is_valid(id: ItemId, body: &Body) -> bool {
         Body::Message(message) => Some(&message.to),
         Body::Read(mark) => Some(&mark.conversation.target),
         Body::Recall(recall) => Some(&recall.to),
+        Body::Fact(FactKey::Attribute(_, key), _) => {
+            return id.series.facts && (1..=MAX_ATTRIBUTE_KEY).contains(&key.len()) && !key.contains('\0');
+        }
         Body::Fact(key, _) => key.other(),
         Body::Membership(change) => Some(&change.group),
         Body::Unreadable => None,

@@ -58,13 +58,6 @@ impl Changes {
         before > 0 && self.0[before - 1].1
     }
 
-    /// The same, as if the user had been a member from the beginning until the last leave.
-    #[must_use]
-    pub fn from_the_beginning(&self) -> Self {
-        let start = (Timestamp::ZERO, true);
-        Self(std::iter::once(start).chain(self.0.last().copied().filter(|(_, joined)| !joined)).collect())
-    }
-
     /// The latest change: its time, and whether it is a join.
     #[must_use]
     pub fn last(&self) -> Option<(Timestamp, bool)> {

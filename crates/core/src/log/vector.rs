@@ -160,6 +160,21 @@ impl Vector {
         kept.into_iter().for_each(|item| self.add(item));
     }
 
+    /// The entries that differ from those of `earlier`. `None` if merging them into `earlier` would not result in this vector.
+    #[must_use]
+    pub fn changes_since(&self, earlier: &Self) -> Option<Self> {
+        let mut old = earlier.0.iter().peekable();
+        let mut changes = Vec::new();
+        for (epoch, numbers) in &self.0 {
+            match old.next_if(|(of, _)| of == epoch) {
+                Some((_, before)) if before == numbers => {}
+                Some((_, before)) if before[0] > numbers[0] || before[1] > numbers[1] => return None,
+                _ => changes.push((*epoch, *numbers)),
+            }
+        }
+        old.next().is_none().then_some(Self(changes))
+    }
+
     /// Removes epochs that `known` does not contain.
     pub fn retain_known(&mut self, known: &Self) {
         self.0.retain(|(epoch, _)| known.0.binary_search_by_key(epoch, |(epoch, _)| *epoch).is_ok());

@@ -2,7 +2,8 @@
 
 use super::{Content, Conversation, ConversationId, Kind, MessageId, Timestamp, UserKey};
 use serde::{Deserialize, Serialize};
-use std::{borrow::Cow, sync::Arc};
+use serde_json::Value;
+use std::sync::Arc;
 
 /// Properties of a message.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -74,19 +75,9 @@ pub struct Message {
 /// What a content says about mentions.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
-struct Mentions<'a> {
-    #[serde(borrow)]
-    mentioned_info: Option<MentionedInfo<'a>>,
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase")]
-struct MentionedInfo<'a> {
-    /// 1: all members. 2: those in the list.
-    #[serde(rename = "type", default)]
-    kind: u8,
-    #[serde(borrow, default)]
-    user_id_list: Vec<Cow<'a, str>>,
+struct Mentions {
+    /// `type` is 1 for all members, or 2 for those in `userIdList`. Back ends write both as numbers or as strings.
+    mentioned_info: Value,
 }
 
 /// Whether a user can see a message that is directed at `only`.
@@ -99,11 +90,14 @@ impl Message {
     /// Whether the content mentions this user, or everybody.
     #[must_use]
     pub fn mentions(&self, user: &str) -> bool {
-        let mentions = serde_json::from_slice::<Mentions<'_>>(self.content.json());
+        let is = |value: &Value, text: &str| match value {
+            Value::Number(number) => number.to_string() == text,
+            value => value == text,
+        };
         self.flags.has(Flags::MENTIONED)
-            && mentions.ok().and_then(|found| found.mentioned_info).is_some_and(|info| match info.kind {
-                1 => true,
-                _ => info.user_id_list.iter().any(|id| *id == *user),
+            && serde_json::from_slice(self.content.json()).is_ok_and(|Mentions { mentioned_info: info }| {
+                is(&info["type"], "1")
+                    || info["userIdList"].as_array().is_some_and(|ids| ids.iter().any(|id| is(id, user)))
             })
     }
 

@@ -7,6 +7,7 @@ mod conversation;
 mod ids;
 mod message;
 mod node;
+mod preview;
 
 pub use class::{ClassFlags, class_flags};
 pub use clock::{Clock, Timestamp};

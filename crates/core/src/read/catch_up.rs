@@ -7,27 +7,32 @@
 //! messages after this checkpoint and counts the others as a gap. [`CatchUp::next`] then reads the user's inbox page by page,
 //! inserts the selected group messages at their positions in the log, and omits what the cursor covers.
 
-use super::{Position, View, summarize, unread::oldest_after};
+use super::{
+    Joined, Memberships, Position, View,
+    rows::{StoredAfter, copies, oldest_after},
+    summaries::Summaries,
+};
 use crate::{
-    hash::{Map, Set, map, set},
-    log::{Changes, Item, Vector},
+    access::Reader,
+    hash::{Map, map, set},
+    log::{Item, Vector},
     model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
     store::{Checkpoint, Result, Row, Seq, What},
 };
-use std::sync::Arc;
+use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
 
 /// A device without a cursor gets the unread messages of this period, in microseconds: seven days.
 const NEW_DEVICE: u64 = 7 * 86_400 * 1_000_000;
 const ROWS: usize = crate::small_in_tests(256, 3);
-/// Maximum number of groups per user that a catch-up reads.
-const MAX_GROUPS: usize = 1_000;
+/// Items that are loaded at a time.
+const ITEMS: usize = crate::small_in_tests(64, 2);
 
 /// Limits for the group messages of a catch-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct GroupLimits {
     /// Maximum number of messages per group. The newest ones are sent.
     pub each: usize,
-    /// Maximum number of messages of all groups together.
+    /// Once all groups together have this many messages, each further group gets only its newest one.
     pub all: usize,
     /// Up to this number, the other messages of a group are counted.
     pub counted: usize,
@@ -64,7 +69,7 @@ pub struct Gap {
     pub conversation: Conversation,
     /// How many messages. Counting stops at 10,000.
     pub missed: usize,
-    /// The oldest of them. The client's cached history is incomplete from this message on.
+    /// The oldest of them, or a lower id if counting has stopped. The client's cached history is incomplete from this message on.
     pub since: MessageId,
 }
 
@@ -100,10 +105,30 @@ pub struct CatchUp {
     end: Position,
     /// Messages of groups that are still to be sent.
     groups: Vec<Row>,
-    /// For a device without a cursor: what the user has read in each conversation. Only unread messages are sent.
-    read: Option<Map<ConversationId, Vector>>,
+    /// For a device without a cursor, which gets only unread messages.
+    summaries: Option<Summaries>,
     gaps: Vec<Gap>,
     limits: GroupLimits,
+}
+
+/// Tells whether a device lacks the item of a row.
+struct Lacks {
+    known: Arc<Vector>,
+    /// [`UserId::short`] of its user.
+    own: u64,
+    /// For a device without a cursor: what the user has read in each conversation.
+    read: Option<Map<ConversationId, Vector>>,
+}
+
+impl Lacks {
+    fn row(&self, row: &Row) -> bool {
+        let is_unread = |read: &Map<ConversationId, Vector>| {
+            matches!(row.what, What::Message | What::Late)
+                && row.sender != self.own
+                && read.get(&row.conversation).is_none_or(|read| !read.covers(row.item))
+        };
+        !self.known.covers(row.item) && self.read.as_ref().is_none_or(is_unread)
+    }
 }
 
 impl CatchUp {
@@ -118,15 +143,25 @@ impl CatchUp {
         now: Timestamp,
         limits: GroupLimits,
     ) -> Result<(Self, Option<NotResumed>)> {
+        Self::begin_with_groups(view, user, known, now, limits).map(|(catch_up, why, _)| (catch_up, why))
+    }
+
+    /// The same. Also returns the groups that it has read.
+    pub(crate) fn begin_with_groups(
+        view: View<'_>,
+        user: &UserKey,
+        known: Option<Vector>,
+        now: Timestamp,
+        limits: GroupLimits,
+    ) -> Result<(Self, Option<NotResumed>, Memberships)> {
         let trimmed = view.store.state()?.trimmed;
         let Some(known) = known else {
             let start = view.last_checkpoint(|checkpoint| checkpoint.at <= now.minus(NEW_DEVICE))?;
             let start = if start.seq < trimmed { view.store.checkpoint(trimmed)? } else { start };
-            let mut read = map();
-            read.extend(summarize(view, user)?.into_iter().map(|of| (of.conversation.id(user), of.read)));
-            let known = Arc::new(Vector::new());
-            let catch_up = Self::start(view, user, known, Vector::new(), start, Some(read), limits)?;
-            return Ok((catch_up, Some(NotResumed::NewDevice)));
+            let summaries = Some(Summaries::read(view, user)?);
+            let (catch_up, groups) =
+                Self::start(view, user, Arc::default(), Vector::new(), &start, summaries, limits)?;
+            return Ok((catch_up, Some(NotResumed::NewDevice), groups));
         };
         let start = view.covered(&known)?;
         #[cfg(test)]
@@ -134,7 +169,8 @@ impl CatchUp {
         let why = (start.seq < trimmed && !known.includes_messages(&view.store.checkpoint(trimmed)?.vector))
             .then_some(NotResumed::Trimmed);
         let cursor = known.clone();
-        Ok((Self::start(view, user, Arc::new(known), cursor, start, None, limits)?, why))
+        let (catch_up, groups) = Self::start(view, user, Arc::new(known), cursor, &start, None, limits)?;
+        Ok((catch_up, why, groups))
     }
 
     /// For a device that has everything up to `after`. `known` is what it had when it connected, `cursor` what it has now.
@@ -151,7 +187,7 @@ impl CatchUp {
     ) -> Result<Self> {
         // Only what was stored after `after` is missing.
         let checkpoint = Checkpoint { seq: after, ..view.store.checkpoint(after)? };
-        Self::start(view, user, known, cursor, checkpoint, None, limits)
+        Ok(Self::start(view, user, known, cursor, &checkpoint, None, limits)?.0)
     }
 
     fn start(
@@ -159,10 +195,13 @@ impl CatchUp {
         user: &UserKey,
         known: Arc<Vector>,
         cursor: Vector,
-        start: Checkpoint,
-        read: Option<Map<ConversationId, Vector>>,
+        start: &Checkpoint,
+        summaries: Option<Summaries>,
         limits: GroupLimits,
-    ) -> Result<Self> {
+    ) -> Result<(Self, Memberships)> {
+        // A group that the user has left has no unread messages, so a new device needs only the latest of these groups.
+        let memberships =
+            Memberships::read(view, user, if summaries.is_some() { Timestamp::MAX } else { start.at })?;
         let mut this = Self {
             user: user.clone(),
             known,
@@ -170,16 +209,30 @@ impl CatchUp {
             after: start.seq,
             end: view.end.clone(),
             groups: Vec::new(),
-            read,
+            summaries,
             gaps: Vec::new(),
             limits,
         };
-        for group in view.store.groups(user, MAX_GROUPS)? {
-            let conversation = Conversation { kind: group.kind, target: group.group };
-            this.group(view, conversation, &group.changes, &start)?;
+        let (stop, mut active) = (oldest_after(start), Vec::new());
+        for groups in memberships.groups.chunks(ROWS) {
+            let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
+            for (group, (row, second)) in groups.iter().zip(view.store.newest(&ids, view.end.seq)?) {
+                let newest = row.map(|row| row.message);
+                if newest.max(second) >= Some(stop) {
+                    active.push((newest, group, second >= Some(stop)));
+                }
+            }
+        }
+        // The groups with the newest messages use `GroupLimits::all` first.
+        active.sort_unstable_by_key(|(newest, group, _)| Reverse((*newest, group.id)));
+        for groups in active.chunks(ROWS) {
+            let lacks = this.lacks(view, groups.iter().map(|(_, group, _)| group.id))?;
+            for (_, group, has_second_rows) in groups {
+                this.group(view, group, *has_second_rows, start, &lacks)?;
+            }
         }
         this.groups.sort_unstable_by_key(|row| row.seq);
-        Ok(this)
+        Ok((this, memberships))
     }
 
     /// What the device had when it connected.
@@ -188,62 +241,72 @@ impl CatchUp {
         &self.known
     }
 
-    fn lacks(&self, row: &Row) -> bool {
-        if self.known.covers(row.item) {
-            return false;
+    /// Prepares the test whether the device lacks a row of these conversations.
+    fn lacks(&self, view: View<'_>, conversations: impl Iterator<Item = ConversationId>) -> Result<Lacks> {
+        let mut lacks = Lacks { known: self.known.clone(), own: UserId::of(&self.user).short(), read: None };
+        if let Some(summaries) = &self.summaries {
+            let ids: Vec<_> = conversations.collect::<BTreeSet<_>>().into_iter().collect();
+            let read =
+                ids.iter().zip(summaries.get(view, &ids)?).filter_map(|(id, of)| Some((*id, of?.read)));
+            lacks.read.insert(map()).extend(read);
         }
-        let Some(read) = &self.read else { return true };
-        row.what == What::Message
-            && row.sender != UserId::of(&self.user).short()
-            && read.get(&row.conversation).is_none_or(|read| !read.covers(row.item))
+        Ok(lacks)
     }
 
-    /// Selects the newest messages of a group and counts the others.
+    /// Selects the newest messages and recalls of a group, and counts the other messages.
     fn group(
         &mut self,
         view: View<'_>,
-        conversation: Conversation,
-        member: &Changes,
+        group: &Joined,
+        has_second_rows: bool,
         start: &Checkpoint,
+        lacks: &Lacks,
     ) -> Result<()> {
-        let (id, own) = (conversation.id(&self.user), UserId::of(&self.user).short());
-        let (stop, mut newest) = (oldest_after(start), MessageId::MAX);
-        let mut seen: Set<(MessageId, bool)> = set();
-        let mut missed: Option<Gap> = None;
-        while newest >= stop {
-            let rows = view.store.history(id, stop..=newest, true, self.end.seq, ROWS)?;
-            let last = rows.last().map(|(id, _)| *id).filter(|_| rows.len() == ROWS);
-            for (_, mut row) in rows {
-                let hidden = row.flags.has(Flags::NO_SENDER_COPY) && row.sender == own;
-                if row.seq <= start.seq || hidden || !member.was_member(row.at) {
-                    continue;
+        let GroupLimits { each, all, counted, .. } = self.limits;
+        let reader = Reader::with_id(&self.user, UserId::of(&self.user), Some(&group.access));
+        let wanted = |row: &Row| row.seq > start.seq && reader.may_see(row) && lacks.row(row);
+        let second = has_second_rows.then_some::<&dyn Fn(&Row) -> bool>(&wanted);
+        let mut rows = StoredAfter::new(view, group.id, reader.ids(), start, second, counted)?;
+        let room = each.min(all.saturating_sub(self.groups.len())).max(1);
+        let (mut count, mut since) = (0, None);
+        let mut omit = |id: MessageId| since = Some(since.map_or(id, |since: MessageId| since.min(id)));
+        while count < room + counted
+            && let Some(page) = rows.next()?
+        {
+            if rows.overflows {
+                // Not all recalls are known, so the device may lack that of any recalled message.
+                let recalled =
+                    page.iter().filter(|(_, row)| row.flags.has(Flags::RECALLED) && reader.may_see(row));
+                for (id, row) in recalled {
+                    if view.sees(reader, row)? {
+                        omit(*id);
+                    }
                 }
-                if row.what == What::Late {
-                    row.what = What::Message;
-                }
-                if !self.lacks(&row)
-                    || !view.is_for(&row, &self.user)?
-                    || !seen.insert((row.message, row.what == What::Recall))
-                {
-                    continue;
-                }
-                let room = seen.len() <= self.limits.each && self.groups.len() < self.limits.all;
-                if room && missed.is_none() {
-                    self.groups.push(row);
-                    continue;
-                }
-                let gap = missed.get_or_insert_with(|| Gap {
-                    conversation: conversation.clone(),
-                    missed: 0,
-                    since: row.message,
-                });
-                gap.missed += usize::from(row.what == What::Message);
-                gap.since = gap.since.min(row.message);
             }
-            let Some(last) = last.filter(|_| seen.len() < self.limits.counted) else { break };
-            newest = if last == newest { MessageId(last.0.saturating_sub(1)) } else { last };
+            for row in copies(&page).filter_map(|mut copies| copies.find(|row| wanted(row))) {
+                if view.sees(reader, row)? {
+                    count += 1;
+                    if count <= room {
+                        self.groups.push(row.clone());
+                    } else {
+                        omit(row.message);
+                    }
+                }
+            }
         }
-        self.gaps.extend(missed);
+        rows.remaining().into_iter().for_each(&mut omit);
+        let mut recalled = set();
+        for row in rows.recalls {
+            if view.sees(reader, &row)? && recalled.insert(row.message) {
+                if recalled.len() <= room {
+                    self.groups.push(row);
+                } else {
+                    omit(row.message);
+                }
+            }
+        }
+        let missed = count.saturating_sub(room).min(counted);
+        self.gaps.extend(since.map(|since| Gap { conversation: group.conversation.clone(), missed, since }));
         Ok(())
     }
 
@@ -252,7 +315,12 @@ impl CatchUp {
     /// # Errors
     /// If the store cannot be read.
     pub fn next(&mut self, view: View<'_>, limit: usize, bytes: usize) -> Result<Page> {
-        let mut page = Page { entries: self.gaps.drain(..).map(Entry::Gap).collect(), ..Page::default() };
+        // All gaps come first, because a cursor that covers a later entry can cover their messages.
+        let gaps = self.gaps.drain(..self.gaps.len().min(limit.max(1)));
+        let mut page = Page { entries: gaps.map(Entry::Gap).collect(), ..Page::default() };
+        if !self.gaps.is_empty() {
+            return Ok(Page { cursor: self.cursor.clone(), ..page });
+        }
         let (mut total, mut ids) = (0, set());
         loop {
             let inbox = view.store.inbox(UserId::of(&self.user), self.after, self.end.seq, ROWS)?;
@@ -261,14 +329,15 @@ impl CatchUp {
             } else {
                 self.end.seq
             };
+            let lacks = self.lacks(view, inbox.iter().map(|row| row.conversation))?;
             let groups = self.groups.partition_point(|row| row.seq <= upto);
             let groups = self.groups.drain(..groups).map(|row| (row, true));
             let mut rows: Vec<(Row, bool)> =
                 groups.chain(inbox.into_iter().map(|row| (row, false))).collect();
-            rows.retain(|(row, _)| self.lacks(row));
+            rows.retain(|(row, group)| *group || lacks.row(row));
             rows.sort_by_key(|(row, _)| row.seq);
-            let items = view.store.items(&rows.iter().map(|(row, _)| row.seq).collect::<Vec<_>>())?;
-            for (at, item) in items.into_iter().enumerate() {
+            let mut items = Vec::new().into_iter();
+            for at in 0..rows.len() {
                 if page.entries.len() >= limit.max(1) || total > bytes {
                     self.after = rows[at].0.seq - 1;
                     let rest = rows.drain(at..).filter(|(_, group)| *group).map(|(row, _)| row);
@@ -276,9 +345,14 @@ impl CatchUp {
                     page.cursor = self.cursor.clone();
                     return Ok(page);
                 }
-                let Some(item) = item else { continue };
+                if items.len() == 0 {
+                    let seqs: Vec<_> = rows[at..].iter().take(ITEMS).map(|(row, _)| row.seq).collect();
+                    items = view.store.items(&seqs)?.into_iter();
+                }
+                let Some(item) = items.next().flatten() else { continue };
                 self.cursor.add(item.id);
-                if self.read.is_some() && item.message().is_some_and(|of| of.flags.has(Flags::RECALLED)) {
+                if self.summaries.is_some() && item.message().is_some_and(|of| of.flags.has(Flags::RECALLED))
+                {
                     continue;
                 }
                 // A message that was sent again through another node is in the log twice.

@@ -1,20 +1,27 @@
 //! The conversation list.
+//!
+//! The list is not stored in order. A request finds the newest message of every conversation, sorts them, and counts unread messages only for
+//! its page. The [`Order`] saves this work for the following pages.
 
-use super::{Direction, MAX_UNREAD, Settings, View, history, settings, unread};
-use crate::{
-    hash::{Map, map, set},
-    log::{Body, Changes, Item, Vector},
-    model::{Conversation, ConversationId, Flags, MessageId, UserId, UserKey},
-    store::{MAX_SUMMARIES, Newest, Result, Row, Seq, Summary, SummaryChange, What},
+use super::{
+    Direction, MAX_UNREAD, Settings, Unread, View, access,
+    history::{self, Newest, is_shown},
+    memberships, settings,
+    summaries::Summaries,
+    unread,
 };
-use std::{cmp::Reverse, sync::Arc};
+use crate::{
+    access::{Access, Reader},
+    log::{Body, GroupKey, Item, Vector},
+    model::{Conversation, ConversationId, Flags, Message, MessageId, UserKey},
+    store::{Result, Summary},
+};
+use std::{cmp::Reverse, collections::BinaryHeap, sync::Arc};
 
-const ROWS: usize = crate::small_in_tests(1_024, 5);
-/// Updated summaries are written back after this many new rows in the inbox, or [`MAX_BEHIND`] new items in the log.
-const WORTH_WRITING: usize = crate::small_in_tests(256, 3);
-const MAX_BEHIND: Seq = 1 << 20;
-/// Maximum number of groups per user that are read.
-const MAX_GROUPS: usize = 1_000;
+/// Conversations that are read from the store at a time.
+const ROWS: usize = crate::small_in_tests(256, 2);
+/// Maximum number of conversations in an [`Order`].
+const MAX_ORDER: usize = crate::small_in_tests(20_000, 3);
 
 /// A conversation as its user sees it.
 #[derive(Clone, Debug, PartialEq)]
@@ -23,8 +30,14 @@ pub struct Listed {
     pub conversation: Conversation,
     /// Its newest message, unless that was deleted.
     pub last: Option<Arc<Item>>,
+    /// Whether the content of `last` is shortened.
+    pub preview: bool,
     /// Unread messages, at most [`MAX_UNREAD`].
     pub unread: usize,
+    /// See [`Unread::partial`].
+    pub unread_partial: bool,
+    /// The oldest unread message that was counted.
+    pub first_unread: Option<MessageId>,
     /// The newest unread message that mentions the user.
     pub mention: Option<MessageId>,
     /// The newest message that the other user has read.
@@ -35,140 +48,199 @@ pub struct Listed {
     pub pinned: bool,
 }
 
-/// Brings the user's summaries up to date and returns them.
-///
-/// # Errors
-/// If the store cannot be read or written.
-pub fn summarize(view: View<'_>, user: &UserKey) -> Result<Vec<Summary>> {
-    let id = UserId::of(user);
-    let (mut from, stored) = view.store.summaries(id)?;
-    let mut all: Map<ConversationId, Summary> = map();
-    all.extend(stored.into_iter().map(|summary| (summary.conversation.id(user), summary)));
-    while from < view.end.seq {
-        let rows = view.store.inbox(id, from, view.end.seq, ROWS)?;
-        let upto = if rows.len() == ROWS { rows.last().map_or(from, |row| row.seq) } else { view.end.seq };
-        let mut changed = set();
-        for row in &rows {
-            if update(view, user, &mut all, row)? {
-                changed.insert(row.conversation);
-            }
+impl Listed {
+    /// Replaces a large content with its [preview](crate::model::Content::preview).
+    pub fn shorten(&mut self) {
+        if let Some(item) = &self.last
+            && let Some(message) = item.message()
+            && let Some(content) = message.content.preview()
+        {
+            let short = Body::Message(Message { content, push: None, ..message.clone() });
+            (self.last, self.preview) = (Item::new(item.id, short).ok(), true);
         }
-        if rows.len() < WORTH_WRITING && upto - from < MAX_BEHIND {
-            // Reading these rows again is cheaper than a write.
-            break;
-        }
-        let mut changes: Vec<SummaryChange> = changed.iter().map(|id| (*id, all.get(id).cloned())).collect();
-        changes.extend(drop_oldest(&mut all));
-        changes.sort_unstable_by_key(|(id, _)| *id);
-        match view.store.summarize(id, from, upto, &changes) {
-            // Reading continues while the disk is full.
-            Err(error) if error.is_temporary() => {}
-            written => written?,
-        }
-        from = upto;
     }
-    Ok(all.into_values().collect())
 }
 
-/// Applies a row of the inbox. The order of the rows does not matter, so all nodes get the same list.
-fn update(view: View<'_>, user: &UserKey, all: &mut Map<ConversationId, Summary>, row: &Row) -> Result<bool> {
-    let own = row.sender == UserId::of(user).short();
-    let appears = row.flags.has(Flags::STORED) && !(own && row.flags.has(Flags::NO_SENDER_COPY));
-    if row.what == What::Recall || row.what == What::Message && !appears {
-        return Ok(false);
+/// Which page of the list to read.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ListRequest {
+    /// The page has conversations whose newest message is older than this. The first page ([`MessageId::MAX`]) begins with all pinned
+    /// conversations, which later pages omit.
+    pub before: MessageId,
+    /// Maximum number of conversations, without pinned ones.
+    pub limit: usize,
+    /// The page ends with the conversation that makes its size exceed this.
+    pub bytes: usize,
+    /// Whether large contents are shortened.
+    pub preview: bool,
+}
+
+/// A page of the list, newest first.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ListPage {
+    /// The conversations.
+    pub listed: Vec<Listed>,
+    /// Where the next page begins, if there may be more.
+    pub next: Option<MessageId>,
+}
+
+/// The conversations that follow a page, as they were ordered when it was read.
+#[derive(Debug)]
+pub struct Order {
+    /// The newest one is the last.
+    places: Vec<Place>,
+    /// Whether there are no older conversations.
+    complete: bool,
+    /// The [`ListPage::next`] of the page.
+    before: MessageId,
+}
+
+/// A conversation that may be listed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct Place {
+    newest: MessageId,
+    id: ConversationId,
+    conversation: Conversation,
+}
+
+/// Reads the conversations of a user.
+struct Lister<'a> {
+    view: View<'a>,
+    user: &'a UserKey,
+    summaries: Summaries,
+}
+
+/// A listed conversation before its unread messages are counted.
+struct Candidate {
+    id: ConversationId,
+    summary: Summary,
+    newest: MessageId,
+    /// Not loaded yet for a conversation of two users.
+    last: Option<Arc<Item>>,
+    access: Option<Access>,
+}
+
+impl<'a> Lister<'a> {
+    fn new(view: View<'a>, user: &'a UserKey) -> Result<Self> {
+        Ok(Self { view, user, summaries: Summaries::read(view, user)? })
     }
-    let known = all.contains_key(&row.conversation);
-    let item = if known && row.what != What::Read {
-        None
-    } else {
-        let Some(item) = view.store.items(&[row.seq])?.into_iter().flatten().next() else {
-            return Ok(false);
-        };
-        Some(item)
-    };
-    if let Some(item) = &item
-        && !known
-    {
-        let conversation = match &item.body {
-            Body::Message(message) => message.conversation(user),
-            Body::Read(mark) if mark.user == *user => mark.conversation.clone(),
-            Body::Read(mark) => Conversation { kind: mark.conversation.kind, target: mark.user.id().into() },
-            _ => return Ok(false),
-        };
-        // If there are older messages, `drop_oldest` has removed the conversation from the list. They count as read.
-        let read = if conversation.kind.is_between_two() {
-            view.store.checkpoint(row.seq - 1)?.vector
-        } else {
-            Vector::new()
-        };
-        let summary = Summary {
-            conversation,
-            newest: None,
-            read,
-            removed: Vector::new(),
-            receipt: MessageId::default(),
-        };
-        all.insert(row.conversation, summary);
+
+    /// Passes each conversation with a message to `each`, in no particular order.
+    fn places(&self, mut each: impl FnMut(Place)) -> Result<()> {
+        self.summaries.for_each(self.view, |id, summary| {
+            if let Some(newest) = summary.newest.filter(|newest| !summary.removed.covers(newest.item)) {
+                each(Place { newest: newest.message, id, conversation: summary.conversation.clone() });
+            }
+        })?;
+        let own = Reader::new(self.user, None);
+        for groups in memberships::current(self.view, self.user)?.chunks(ROWS) {
+            let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
+            for (group, (row, _)) in groups.iter().zip(self.view.store.newest(&ids, self.view.end.seq)?) {
+                let (Some(row), reader) = (row, own.in_group(&group.access)) else { continue };
+                let newest = if is_shown(reader, &row) && !row.flags.has(Flags::DIRECTED) {
+                    row.message
+                } else {
+                    match history::newest(self.view, group.id, reader)? {
+                        Newest::Message(item) => item.concerned().message,
+                        Newest::Before(id) => id,
+                        Newest::Nothing => continue,
+                    }
+                };
+                each(Place { newest, id: group.id, conversation: group.conversation.clone() });
+            }
+        }
+        Ok(())
     }
-    let Some(summary) = all.get_mut(&row.conversation) else { return Ok(false) };
-    match row.what {
-        What::Receipt => summary.receipt = summary.receipt.max(row.message),
-        What::Read => {
-            if let Some(Body::Read(mark)) = item.as_ref().map(|item| &item.body) {
-                summary.read.merge(&mark.upto);
-                if mark.removed {
-                    summary.removed.merge(&mark.upto);
+
+    /// The pinned conversations, and the order of the others before `before`.
+    fn order(&self, settings: &Settings, before: MessageId) -> Result<(Vec<Place>, Order)> {
+        let (mut pinned, mut newest, mut dropped) = (Vec::new(), BinaryHeap::new(), None);
+        self.places(|place| {
+            if settings.pinned.contains(&place.conversation) {
+                pinned.push(place);
+            } else if place.newest < before {
+                newest.push(Reverse(place));
+                if newest.len() > MAX_ORDER {
+                    dropped = dropped.max(newest.pop().map(|Reverse(place)| place.newest));
                 }
             }
+        })?;
+        pinned.sort_unstable_by(|a, b| b.cmp(a));
+        let mut places: Vec<_> = newest.into_iter().map(|Reverse(place)| place).collect();
+        places.sort_unstable();
+        // Conversations whose newest messages have the same id stay together, see `conversation_page`.
+        if places.last().is_some_and(|last| Some(last.newest) > dropped) {
+            places.retain(|place| Some(place.newest) > dropped);
         }
-        _ => {
-            let newest = Newest { message: row.message, item: row.item, seq: row.seq };
-            let rank = |of: &Newest| (of.message, Reverse(of.item));
-            if summary.newest.is_none_or(|old| rank(&newest) > rank(&old)) {
-                summary.newest = Some(newest);
+        Ok((pinned, Order { places, complete: dropped.is_none(), before }))
+    }
+
+    /// The current state of these conversations. `None` for those that are not listed.
+    fn candidates(&self, places: &[Place]) -> Result<Vec<Option<Candidate>>> {
+        let ids: Vec<_> = places.iter().map(|place| place.id).collect();
+        let summaries = self.summaries.get(self.view, &ids)?;
+        places.iter().zip(summaries).map(|(place, summary)| self.candidate(place, summary)).collect()
+    }
+
+    fn candidate(&self, place: &Place, summary: Option<Summary>) -> Result<Option<Candidate>> {
+        let Place { id, conversation, .. } = place.clone();
+        let summary = summary.unwrap_or(Summary {
+            conversation,
+            newest: None,
+            read: Vector::new(),
+            removed: Vector::new(),
+            receipt: MessageId::default(),
+        });
+        let Conversation { kind, target } = &summary.conversation;
+        if kind.is_between_two() {
+            let newest = summary.newest.filter(|newest| !summary.removed.covers(newest.item));
+            return Ok(newest.map(|of| Candidate {
+                id,
+                summary,
+                newest: of.message,
+                last: None,
+                access: None,
+            }));
+        }
+        let Ok(key) = self.user.sibling(target) else { return Ok(None) };
+        let access = access(self.view, &GroupKey::new(*kind, key), self.user.id())?;
+        if !access.changes.is_member() {
+            return Ok(None);
+        }
+        let (newest, last) = match history::newest(self.view, id, Reader::new(self.user, Some(&access)))? {
+            Newest::Message(item) if !summary.removed.covers(item.id) => {
+                (item.concerned().message, Some(item))
             }
-        }
+            Newest::Before(id) => (id, None),
+            Newest::Message(_) | Newest::Nothing => return Ok(None),
+        };
+        Ok(Some(Candidate { id, summary, newest, last, access: Some(access) }))
     }
-    Ok(true)
-}
 
-/// Drops the conversations with the oldest messages beyond [`MAX_SUMMARIES`].
-fn drop_oldest(all: &mut Map<ConversationId, Summary>) -> Vec<SummaryChange> {
-    if all.len() <= MAX_SUMMARIES {
-        return Vec::new();
+    fn unread(&self, of: &Candidate) -> Result<Unread> {
+        unread(self.view, of.id, Reader::new(self.user, of.access.as_ref()), &of.summary.read)
     }
-    let mut ids: Vec<_> = all.iter().map(|(id, of)| (of.newest.map(|newest| newest.message), *id)).collect();
-    ids.sort_unstable();
-    // Drops more than necessary (10 %), so that this does not happen for every message.
-    ids.truncate(all.len() - MAX_SUMMARIES * 9 / 10);
-    ids.into_iter().map(|(_, id)| (id, all.remove(&id)).0).map(|id| (id, None)).collect()
-}
 
-/// What is known of a conversation before its unread messages are counted.
-struct Candidate {
-    summary: Summary,
-    id: ConversationId,
-    last: Option<Arc<Item>>,
-    newest: MessageId,
-    member: Option<Changes>,
-}
-
-impl Candidate {
-    fn list(self, view: View<'_>, user: &UserKey, settings: &Settings) -> Result<Listed> {
-        let mut last = self.last;
-        if let (None, Some(newest)) = (&last, self.summary.newest) {
-            last = view.store.items(&[newest.seq])?.pop().flatten();
+    fn list(&self, of: Candidate, settings: &Settings) -> Result<Listed> {
+        let unread = self.unread(&of)?;
+        let mut last = of.last;
+        if let Some(newest) = of.summary.newest {
+            last = self.view.store.items(&[newest.seq])?.pop().flatten();
             if last.is_none() {
                 // Its item may have been deleted, but not a duplicate that was stored later.
                 let until = Direction::Before(MessageId(newest.message.0.saturating_add(1)));
-                last = history(view, self.id, user, None, until, 1, 0)?.messages.pop();
+                last = history::history(self.view, of.id, Reader::new(self.user, None), until, 1, 0)?
+                    .messages
+                    .pop();
             }
         }
-        let unread = unread(view, self.id, user, &self.summary.read, self.member.as_ref())?;
-        let Summary { conversation, receipt, .. } = self.summary;
+        let Summary { conversation, receipt, .. } = of.summary;
         Ok(Listed {
             last,
+            preview: false,
             unread: unread.count,
+            unread_partial: unread.partial,
+            first_unread: unread.first,
             mention: unread.mention,
             receipt,
             do_not_disturb: settings.do_not_disturb.contains(&conversation),
@@ -178,48 +250,59 @@ impl Candidate {
     }
 }
 
-/// All listed conversations, newest first.
-fn candidates(view: View<'_>, user: &UserKey) -> Result<Vec<Candidate>> {
-    let mut found = Vec::new();
-    let mut read = map();
-    for summary in summarize(view, user)? {
-        let id = summary.conversation.id(user);
-        if !summary.conversation.kind.is_between_two() {
-            read.insert(id, summary);
-        } else if let Some(newest) = summary.newest
-            && !summary.removed.covers(newest.item)
+/// A page of the user's conversations. `order` is what an earlier call has left there, or `None`.
+///
+/// Pinned conversations all have to be on the first page, and those whose newest messages have the same id on one page. If they exceed its
+/// size, their contents are shortened.
+///
+/// # Errors
+/// If the store cannot be read or written.
+pub fn conversation_page(
+    view: View<'_>,
+    user: &UserKey,
+    request: ListRequest,
+    order: &mut Option<Order>,
+) -> Result<ListPage> {
+    let ListRequest { before, limit, bytes, preview } = request;
+    let (lister, settings) = (Lister::new(view, user)?, settings(view, user)?);
+    let (pinned, mut rest) = match order.take().filter(|of| of.before == before && !of.places.is_empty()) {
+        Some(rest) => (Vec::new(), rest),
+        None => lister.order(&settings, before)?,
+    };
+    let mut page = ListPage::default();
+    let mut add = |candidate: Candidate, total: &mut usize| {
+        let mut listed = lister.list(candidate, &settings)?;
+        if preview || *total > bytes {
+            listed.shorten();
+        }
+        *total += listed.last.as_ref().map_or(0, |item| item.bytes().len());
+        page.listed.push(listed);
+        Ok(())
+    };
+    let mut pinned_bytes = 0;
+    for places in pinned.chunks(ROWS).filter(|_| before == MessageId::MAX) {
+        lister.candidates(places)?.into_iter().flatten().try_for_each(|of| add(of, &mut pinned_bytes))?;
+    }
+    let (mut count, mut total) = (0, 0);
+    while let Some(place) =
+        rest.places.pop_if(|next| count < limit && total <= bytes || next.newest == rest.before)
+    {
+        rest.before = place.newest;
+        // A conversation that has a new message since it was ordered belongs to an earlier page.
+        if let Some(candidate) = lister.candidates(&[place])?.pop().flatten().filter(|of| of.newest < before)
         {
-            found.push(Candidate { summary, id, last: None, newest: newest.message, member: None });
+            add(candidate, &mut total)?;
+            count += 1;
         }
     }
-    for group in view.store.groups(user, MAX_GROUPS)? {
-        if !group.changes.is_member() {
-            continue;
-        }
-        let conversation = Conversation { kind: group.kind, target: group.group };
-        let id = conversation.id(user);
-        let direction = Direction::Before(MessageId::MAX);
-        let page = history(view, id, user, Some(&group.changes), direction, 1, usize::MAX)?;
-        let Some(last) = page.messages.into_iter().next() else { continue };
-        let empty = || Summary {
-            conversation,
-            newest: None,
-            read: Vector::new(),
-            removed: Vector::new(),
-            receipt: MessageId::default(),
-        };
-        let summary = read.remove(&id).unwrap_or_else(empty);
-        if !summary.removed.covers(last.id) {
-            let newest = last.concerned().message;
-            found.push(Candidate { summary, id, last: Some(last), newest, member: Some(group.changes) });
-        }
+    if !rest.places.is_empty() || !rest.complete {
+        page.next = Some(rest.before);
+        *order = Some(rest);
     }
-    found.sort_by_key(|candidate| Reverse((candidate.newest, candidate.id)));
-    Ok(found)
+    Ok(page)
 }
 
-/// A page of the user's conversations, newest first: those whose newest message is older than `before`. Returns whether there
-/// are more. The first page (`before` is [`MessageId::MAX`]) begins with all pinned conversations, which later pages omit.
+/// A page with complete contents, see [`ListRequest`]. Returns whether there are more.
 ///
 /// # Errors
 /// If the store cannot be read or written.
@@ -230,26 +313,9 @@ pub fn conversations(
     limit: usize,
     bytes: usize,
 ) -> Result<(Vec<Listed>, bool)> {
-    let settings = settings(view, user)?;
-    let is_pinned = |candidate: &Candidate| settings.pinned.contains(&candidate.summary.conversation);
-    let (pinned, others): (Vec<_>, Vec<_>) = candidates(view, user)?.into_iter().partition(is_pinned);
-    let mut page = Vec::new();
-    if before == MessageId::MAX {
-        for candidate in pinned {
-            page.push(candidate.list(view, user, &settings)?);
-        }
-    }
-    let (mut count, mut total) = (0, 0);
-    for candidate in others.into_iter().filter(|candidate| candidate.newest < before) {
-        if count == limit || total > bytes {
-            return Ok((page, true));
-        }
-        let listed = candidate.list(view, user, &settings)?;
-        total += listed.last.as_ref().map_or(0, |item| item.bytes().len());
-        count += 1;
-        page.push(listed);
-    }
-    Ok((page, false))
+    let page =
+        conversation_page(view, user, ListRequest { before, limit, bytes, preview: false }, &mut None)?;
+    Ok((page.listed, page.next.is_some()))
 }
 
 /// One conversation, if it is listed.
@@ -257,70 +323,39 @@ pub fn conversations(
 /// # Errors
 /// If the store cannot be read or written.
 pub fn conversation(view: View<'_>, user: &UserKey, which: &Conversation) -> Result<Option<Listed>> {
-    let found =
-        candidates(view, user)?.into_iter().find(|candidate| candidate.summary.conversation == *which);
-    let settings = settings(view, user)?;
-    found.map(|candidate| candidate.list(view, user, &settings)).transpose()
+    let lister = Lister::new(view, user)?;
+    let place = Place { newest: MessageId::MAX, id: which.id(user), conversation: which.clone() };
+    let found = lister.candidates(&[place])?.pop().flatten();
+    found.map(|candidate| lister.list(candidate, &settings(view, user)?)).transpose()
 }
 
-/// Unread messages of all conversations together, at most [`MAX_UNREAD`].
+/// Unread messages of all conversations together: [`Unread::count`] and [`Unread::partial`].
 ///
 /// # Errors
 /// If the store cannot be read or written.
-pub fn total_unread(view: View<'_>, user: &UserKey) -> Result<usize> {
-    let mut total = 0;
-    for of in candidates(view, user)? {
-        total += unread(view, of.id, user, &of.summary.read, of.member.as_ref())?.count;
-        if total >= MAX_UNREAD {
-            return Ok(MAX_UNREAD);
+pub fn all_unread(view: View<'_>, user: &UserKey) -> Result<Unread> {
+    let (lister, mut places) = (Lister::new(view, user)?, Vec::new());
+    lister.places(|place| places.push(place))?;
+    // The newest conversations are the most likely to reach the limit.
+    places.sort_unstable_by(|a, b| b.cmp(a));
+    let mut total = Unread::default();
+    for places in places.chunks(ROWS) {
+        for candidate in lister.candidates(places)?.into_iter().flatten() {
+            let unread = lister.unread(&candidate)?;
+            total.count += unread.count;
+            total.partial |= unread.partial;
+            if total.count >= MAX_UNREAD {
+                return Ok(Unread { count: MAX_UNREAD, ..Unread::default() });
+            }
         }
     }
     Ok(total)
 }
 
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::{
-        log::ReadMark,
-        model::{Kind, Timestamp},
-        read::Position,
-        store::{
-            Batch, Indexer, MemoryStore, Store as _,
-            conformance::{Author, user},
-        },
-    };
-
-    #[test]
-    fn old_messages_of_a_dropped_conversation_stay_read() {
-        let store = MemoryStore::new(Indexer { checkpoint_every: 16, ..Indexer::default() });
-        let mut east = Author::new(1);
-        let add = |items: Vec<Arc<Item>>| {
-            let state = store.append(&Batch { at: items[0].at(), items, ..Batch::default() }).unwrap().state;
-            Position { seq: state.seq, vector: Arc::new(state.vector) }
-        };
-        let list = |end: &Position| {
-            conversations(View { store: &store, end }, &user("ann"), MessageId::MAX, 10_000, usize::MAX)
-                .unwrap()
-                .0
-        };
-        let end = add((0..20).map(|n| east.message("bo", Kind::Private, "ann", 1 + n, "old")).collect());
-        let mark = ReadMark {
-            user: user("ann"),
-            conversation: Conversation { kind: Kind::Private, target: "bo".into() },
-            upto: Vector::clone(&end.vector),
-            newest: None,
-            removed: false,
-            at: Timestamp::from_millis(30),
-        };
-        let end = add(vec![east.item(Body::Read(mark))]);
-        assert_eq!(list(&end)[0].unread, 0);
-        let others = |n| east.message(&format!("user-{n}"), Kind::Private, "ann", 100 + n, "hello");
-        let end = add((0..MAX_SUMMARIES as u64 + 10).map(others).collect());
-        let listed = list(&end);
-        assert!(listed.len() < MAX_SUMMARIES && listed.iter().all(|of| *of.conversation.target != *"bo"));
-        let end = add(vec![east.message("bo", Kind::Private, "ann", 10_000, "new")]);
-        let first = &list(&end)[0];
-        assert_eq!((&*first.conversation.target, first.unread), ("bo", 1));
-    }
+/// The count of [`all_unread`].
+///
+/// # Errors
+/// If the store cannot be read or written.
+pub fn total_unread(view: View<'_>, user: &UserKey) -> Result<usize> {
+    all_unread(view, user).map(|unread| unread.count)
 }

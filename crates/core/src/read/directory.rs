@@ -96,31 +96,6 @@ pub fn users(view: View<'_>, app: &str, after: &str, limit: usize) -> Result<Vec
     Ok(found.into_iter().map(|(key, _)| key.user().clone()).collect())
 }
 
-/// Registered users of an app whose name or id contains `text`, ignoring case. Looks at a limited number of names.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn find_users(view: View<'_>, app: &str, text: &str, limit: usize) -> Result<Vec<(UserKey, Profile)>> {
-    let text = text.to_lowercase();
-    let of_app = |key: &FactKey| matches!(key, FactKey::Name(user) if user.app() == app);
-    let names = list(view, FactKey::Name(UserKey::before_all(app)), ALL, of_app)?;
-    let mut found = Vec::new();
-    for (key, fact) in names {
-        let matches = |name: &str| name.to_lowercase().contains(&text);
-        if !matches(key.user().id()) && !fact.text().is_some_and(|name| matches(name)) {
-            continue;
-        }
-        let profile = profile(view, key.user())?;
-        if profile.registered.is_some() {
-            found.push((key.user().clone(), profile));
-        }
-        if found.len() == limit {
-            break;
-        }
-    }
-    Ok(found)
-}
-
 /// Whom a user has blocked, newest first.
 ///
 /// # Errors

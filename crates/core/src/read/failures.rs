@@ -78,13 +78,13 @@ fn a_failed_read_never_looks_like_the_end_of_the_data() {
     let club = GroupKey::new(Kind::Group, user("club"));
     let both = Conversation { kind: Kind::Private, target: "ann".into() };
     check("history", |view| {
-        history(view, private, &ann, None, Direction::Before(MessageId::MAX), 20, 1 << 20)
+        history(view, private, Reader::new(&ann, None), Direction::Before(MessageId::MAX), 20, 1 << 20)
     });
     check("conversations", |view| conversations(view, &bo, MessageId::MAX, 10, 1 << 20));
     check("conversation", |view| conversation(view, &bo, &both));
     check("total_unread", |view| total_unread(view, &bo));
     check("profile", |view| profile(view, &ann));
-    check("find_users", |view| find_users(view, "app", "an", 10));
+    check("find_users", |view| find_users(view, "app", "an", FindFrom::Start, 10));
     check("blocks", |view| blocks(view, &ann));
     check("groups", |view| groups(view, &ann));
     check("members", |view| members(view, &club, "", 10));

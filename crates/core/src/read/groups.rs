@@ -3,11 +3,12 @@
 use super::{
     View,
     directory::{ALL, list},
+    memberships::access,
 };
 use crate::{
+    access::Reader,
     log::{
-        Changes, ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting,
-        Priority,
+        ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting, Priority,
     },
     model::{Conversation, Kind, Timestamp, UserKey},
     store::Result,
@@ -17,9 +18,7 @@ use std::{collections::BTreeSet, sync::Arc};
 /// The id of a member, and when the user joined.
 pub type Member = (Arc<str>, Timestamp);
 
-const ROWS: usize = 500;
-/// Maximum number of groups in a list.
-const MAX_GROUPS: usize = 1_000;
+const ROWS: usize = crate::small_in_tests(500, 2);
 
 /// The value of a setting, unless it was removed.
 fn setting(view: View<'_>, key: FactKey) -> Result<Option<Fact>> {
@@ -39,6 +38,36 @@ pub fn dismissed(view: View<'_>, group: &GroupKey) -> Result<Timestamp> {
 fn current(view: View<'_>, group: &GroupKey, key: FactKey) -> Result<Option<Fact>> {
     let Some(fact) = setting(view, key)? else { return Ok(None) };
     Ok((fact.at >= dismissed(view, group)?).then_some(fact))
+}
+
+/// The latest fact with each key, removed or not. `None` if it belongs to an earlier group or chatroom with the same id.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn valid_facts(view: View<'_>, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
+    let valid = |(key, fact): (&FactKey, Option<Fact>)| {
+        let since = match key {
+            FactKey::Member(_, group, _) => dismissed(view, group)?,
+            FactKey::Attribute(room, _) => {
+                group_setting(view, room, GroupSetting::Created)?.map_or(Timestamp::MAX, |created| created.at)
+            }
+            _ => Timestamp::ZERO,
+        };
+        Ok(fact.filter(|fact| fact.at >= since))
+    };
+    keys.iter().zip(view.store.facts_of(keys)?).map(valid).collect()
+}
+
+/// The discussions to which `by` has invited the user `invited`. The user may have left some of them.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn invitations(view: View<'_>, by: &UserKey, invited: &str) -> Result<Vec<Arc<str>>> {
+    let same = |key: &FactKey| matches!(key, FactKey::Invited(of, user, _) if of == by && **user == *invited);
+    let found = list(view, FactKey::Invited(by.clone(), invited.into(), "".into()), ALL, same)?;
+    let discussion =
+        |(key, _)| if let FactKey::Invited(_, _, discussion) = key { Some(discussion) } else { None };
+    Ok(found.into_iter().filter_map(discussion).collect())
 }
 
 /// The keys of all settings of a group, for its members included.
@@ -192,22 +221,6 @@ pub fn is_muted(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp
         && member_setting(view, group, MemberSetting::MuteExempt, user.id())?.is_none())
 }
 
-/// The groups and discussions of which a user is a member, with their names.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn groups(view: View<'_>, user: &UserKey) -> Result<Vec<(Conversation, Arc<str>)>> {
-    let mut found = Vec::new();
-    for group in view.store.groups(user, MAX_GROUPS)?.into_iter().filter(|group| group.changes.is_member()) {
-        let name = match user.sibling(&group.group) {
-            Ok(key) => group_name(view, &GroupKey::new(group.kind, key))?.unwrap_or_default(),
-            Err(_) => "".into(),
-        };
-        found.push((Conversation { kind: group.kind, target: group.group }, name));
-    }
-    Ok(found)
-}
-
 /// At most `limit` members of a group after the user `after`, in the order of their ids, and when they joined. Returns whether
 /// there are more.
 ///
@@ -233,28 +246,7 @@ pub fn members(view: View<'_>, group: &GroupKey, after: &str, limit: usize) -> R
     }
 }
 
-/// Which times of a group's history a user can read: those of the membership, or everything before its end if the group's
-/// history is open. `None` if the user never was a member.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn readable(view: View<'_>, group: &GroupKey, user: &str) -> Result<Option<Changes>> {
-    let changes = view.store.member(group.conversation(), user)?;
-    if changes.is_empty() {
-        return Ok(None);
-    }
-    let is_open = group_setting(view, group, GroupSetting::OpenHistory)?.is_some()
-        || match group.key.sibling(group.key.app()) {
-            Ok(app) => {
-                let all = GroupKey::new(group.kind, app);
-                group_setting(view, &all, GroupSetting::OpenHistories)?.is_some()
-            }
-            Err(_) => false,
-        };
-    Ok(Some(if is_open { changes.from_the_beginning() } else { changes }))
-}
-
-/// Ids of the members who have read a message of a group, and the number of members without its sender. `None` if there are more
+/// Ids of the members who have read a message of a group, and the number of members who have received it. `None` if there are more
 /// than `max` members.
 ///
 /// # Errors
@@ -269,22 +261,22 @@ pub fn readers(
     if more {
         return Ok(None);
     }
-    let sender = message.message().map(|message| message.from.id().to_owned());
-    let mut total = 0;
-    let mut readers = Vec::new();
-    for (user, _) in members.into_iter().filter(|(user, _)| Some(&**user) != sender.as_deref()) {
-        if !group.key.sibling(&user).is_ok_and(|user| message.is_for(&user)) {
-            continue;
-        }
-        total += 1;
-        let read = view.store.fact(&FactKey::ReadUpto(group.clone(), user.clone()))?;
-        if read.is_some_and(
-            |fact| matches!(fact.value, Some(FactValue::Vector(read)) if read.covers(message.id)),
-        ) {
-            readers.push(user);
+    let since = dismissed(view, group)?;
+    let mut receivers = Vec::new();
+    for (id, joined) in members {
+        let Ok(user) = group.key.sibling(&id) else { continue };
+        // The usual case needs no read: the user has been a member since before the message.
+        let access = if (joined.max(since)) <= message.at() { None } else { Some(access(view, group, &id)?) };
+        if message.message().is_some_and(|of| of.from != user)
+            && Reader::new(&user, access.as_ref()).sees(message)
+        {
+            receivers.push(id);
         }
     }
-    Ok(Some((readers, total)))
+    let keys: Vec<_> = receivers.iter().map(|user| FactKey::ReadUpto(group.clone(), user.clone())).collect();
+    let has_read = |fact: &Option<Fact>| matches!(fact, Some(Fact { value: Some(FactValue::Vector(read)), .. }) if read.covers(message.id));
+    let readers = receivers.into_iter().zip(view.store.facts_of(&keys)?).filter(|(_, read)| has_read(read));
+    Ok(Some((readers.map(|(user, _)| user).collect(), keys.len())))
 }
 
 /// An attribute of a chatroom.

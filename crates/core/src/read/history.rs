@@ -1,16 +1,23 @@
 //! Pages of a conversation's history.
 
-use super::View;
+use super::{
+    View,
+    rows::{Rows, copies},
+};
 use crate::{
-    log::{Changes, Item},
-    model::{ConversationId, Flags, MessageId, UserId, UserKey},
-    store::{Result, Row, What},
+    access::{MAX_ID_AHEAD, Reader},
+    log::Item,
+    model::{ConversationId, Flags, MessageId},
+    store::{Result, Row},
 };
 use std::sync::Arc;
 
-const ROWS: usize = crate::small_in_tests(64, 4);
 /// Maximum number of rows that are read for one page. If the reader cannot see most of them, the page has fewer messages.
-const MAX_ROWS: usize = 4_096;
+const MAX_ROWS: usize = crate::small_in_tests(4_096, 6);
+/// Maximum number of pages without a visible message that [`newest`] reads.
+const MAX_EMPTY_PAGES: usize = 100_000_usize.div_ceil(MAX_ROWS);
+/// After this many rows, [`newest`] stops at the time of the reader's join.
+const FAR: usize = 4_096;
 
 /// Which messages a page contains.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,62 +44,36 @@ pub struct HistoryPage {
 pub fn history(
     view: View<'_>,
     conversation: ConversationId,
-    reader: &UserKey,
-    member: Option<&Changes>,
+    reader: Reader<'_>,
     direction: Direction,
     limit: usize,
     bytes: usize,
 ) -> Result<HistoryPage> {
-    let (mut from, mut upto, reverse) = match direction {
+    let (first, last) = reader.ids().into_inner();
+    let (ids, reverse) = match direction {
         Direction::Before(id) if id.0 == 0 => return Ok(HistoryPage::default()),
-        Direction::Before(id) => (MessageId(0), MessageId(id.0 - 1), true),
+        Direction::Before(id) => (first..=last.min(MessageId(id.0 - 1)), true),
         Direction::After(id) if id == MessageId::MAX => return Ok(HistoryPage::default()),
-        Direction::After(id) => (MessageId(id.0 + 1), MessageId::MAX, false),
+        Direction::After(id) => (first.max(MessageId(id.0 + 1))..=last, false),
     };
-    let own = UserId::of(reader).short();
-    let is_visible = |row: &Row| {
-        row.what == What::Message
-            && row.flags.has(Flags::STORED)
-            && !(row.flags.has(Flags::NO_SENDER_COPY) && row.sender == own)
-            && member.is_none_or(|member| member.was_member(row.at))
-    };
-    let (mut page, mut total, mut rows) = (HistoryPage::default(), 0, 0);
-    'pages: loop {
-        let found = view.store.history(conversation, from..=upto, reverse, view.end.seq, ROWS)?;
-        let full = found.len() == ROWS;
-        rows += found.len();
-        // Duplicates have the same id, so they are adjacent. The last id of a full read is read again with all its duplicates.
-        let (first, last) = (found.first().map(|(id, _)| *id), found.last().map(|(id, _)| *id));
-        let again = last.filter(|_| full && first != last);
-        let complete = |id: &MessageId| Some(*id) != again;
-        let mut groups: Vec<Row> = Vec::new();
-        for (_, row) in found.into_iter().filter(|(id, row)| complete(id) && is_visible(row)) {
-            match groups.last_mut().filter(|shown| shown.message == row.message) {
-                // Every node shows the duplicate with the lowest item number.
-                Some(shown) if row.item < shown.item => *shown = row,
-                Some(_) => {}
-                None => groups.push(row),
-            }
-        }
-        let items = view.store.items(&groups.iter().map(|row| row.seq).collect::<Vec<_>>())?;
-        for item in items.into_iter().flatten().filter(|item| item.is_for(reader)) {
+    let mut rows = Rows::new(view, conversation, ids, reverse).expecting(limit.saturating_add(1));
+    let (mut page, mut total, mut count) = (HistoryPage::default(), 0, 0);
+    'pages: while let Some(found) = rows.next()? {
+        count += found.len();
+        // Every node shows the duplicate with the lowest item number.
+        let shown = copies(&found)
+            .filter_map(|copies| copies.filter(|row| is_shown(reader, row)).min_by_key(|row| row.item));
+        let items = view.store.items(&shown.map(|row| row.seq).collect::<Vec<_>>())?;
+        for item in items.into_iter().flatten().filter(|item| reader.sees(item)) {
             if page.messages.len() == limit || total > bytes {
-                page.next = page.messages.last().map(|item: &Arc<Item>| item.concerned().message);
+                page.next = page.messages.last().map(|item| item.concerned().message);
                 break 'pages;
             }
             total += item.bytes().len();
             page.messages.push(item);
         }
-        let Some(last) = last.filter(|_| full) else { break };
-        let passed = u128::from(again.is_none());
-        if reverse {
-            upto = MessageId(last.0.saturating_sub(passed));
-        } else {
-            from = MessageId(last.0.saturating_add(passed));
-        }
-        if rows >= MAX_ROWS {
-            page.next =
-                Some(if reverse { MessageId(upto.0.saturating_add(1)) } else { MessageId(from.0 - 1) });
+        if count >= MAX_ROWS {
+            page.next = rows.position().map(|id| MessageId(if reverse { id.0 + 1 } else { id.0 - 1 }));
             break;
         }
     }
@@ -100,6 +81,38 @@ pub fn history(
         page.messages.reverse();
     }
     Ok(page)
+}
+
+/// Whether the message of a row appears in the reader's history, as far as the row tells.
+pub(super) fn is_shown(reader: Reader<'_>, row: &Row) -> bool {
+    row.flags.has(Flags::STORED) && reader.may_see(row)
+}
+
+/// The newest message in a history.
+pub(super) enum Newest {
+    Message(Arc<Item>),
+    /// There is none.
+    Nothing,
+    /// There are too many messages that the reader does not see. The history continues before this id.
+    Before(MessageId),
+}
+
+/// Finds the newest message in the reader's history.
+pub(super) fn newest(view: View<'_>, conversation: ConversationId, reader: Reader<'_>) -> Result<Newest> {
+    let begin =
+        reader.group().map(|access| MessageId::at(access.begin().minus(MAX_ID_AHEAD))).unwrap_or_default();
+    let mut before = MessageId::MAX;
+    for pages in 1..=MAX_EMPTY_PAGES {
+        let mut page = history(view, conversation, reader, Direction::Before(before), 1, 0)?;
+        if let Some(item) = page.messages.pop() {
+            return Ok(Newest::Message(item));
+        }
+        // A new member of a large group does not read all that was sent before the join.
+        let is_far = |next: &MessageId| *next < begin && pages * MAX_ROWS >= FAR;
+        let Some(next) = page.next.filter(|next| !is_far(next)) else { return Ok(Newest::Nothing) };
+        before = next;
+    }
+    Ok(Newest::Before(before))
 }
 
 #[cfg(test)]
@@ -127,13 +140,14 @@ mod tests {
         let end = Position { seq: state.seq, vector: Arc::new(Vector::new()) };
         let (view, reader) = (View { store: &store, end: &end }, user("bo"));
         let conversation = first.concerned().conversation;
-        let read = |from| history(view, conversation, &reader, None, from, 10, 1_000).unwrap();
+        let read = |from| history(view, conversation, Reader::new(&reader, None), from, 10, 1_000).unwrap();
         let page = read(Direction::Before(MessageId::MAX));
         assert!(page.messages.is_empty());
-        assert_eq!(
-            read(Direction::Before(page.next.unwrap())),
-            HistoryPage { messages: vec![first], next: None }
-        );
         assert_eq!(read(Direction::After(page.next.unwrap())).messages, []);
+        let mut pages = std::iter::successors(Some(page), |page| Some(read(Direction::Before(page.next?))));
+        assert_eq!(
+            pages.find(|page| !page.messages.is_empty()),
+            Some(HistoryPage { messages: vec![first], next: None })
+        );
     }
 }

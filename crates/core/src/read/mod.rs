@@ -5,24 +5,38 @@ mod conversations;
 mod directory;
 #[cfg(test)]
 mod failures;
+mod find;
 mod groups;
 mod history;
+#[cfg(test)]
+mod limits;
+mod memberships;
+mod rows;
+mod summaries;
 mod unread;
 
 pub use catch_up::{CatchUp, Entry, Gap, GroupLimits, NotResumed, Page};
-pub use conversations::{Listed, conversation, conversations, summarize, total_unread};
-pub use directory::{Profile, banned, blocks, cluster, find_users, profile, users};
+pub use conversations::{
+    ListPage, ListRequest, Listed, Order, all_unread, conversation, conversation_page, conversations,
+    total_unread,
+};
+pub use directory::{Profile, banned, blocks, cluster, profile, users};
+pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Attribute, Member, Settings, all_classes, all_settings, attributes, classes, dismissed, group_name,
-    group_setting, groups, groups_with, is_muted, member_setting, members, members_with, muted_in_all,
-    readable, readers, settings,
+    group_setting, groups_with, invitations, is_muted, member_setting, members, members_with, muted_in_all,
+    readers, settings, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
+pub use memberships::{
+    Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable,
+};
 pub use unread::{MAX_UNREAD, Unread, unread};
 
 use crate::{
+    access::Reader,
     log::Vector,
-    model::{Flags, UserKey},
+    model::Flags,
     store::{Checkpoint, Result, Row, Seq, Store},
 };
 use std::sync::Arc;
@@ -46,13 +60,13 @@ pub struct View<'a> {
 }
 
 impl View<'_> {
-    /// Whether `reader` can see the group message that `row` is or recalls. It may be directed at other members.
-    fn is_for(&self, row: &Row, reader: &UserKey) -> Result<bool> {
-        if !row.flags.has(Flags::DIRECTED) {
-            return Ok(true);
+    /// Whether `reader` sees the message or recall of a row. Loads the item if it is directed at some members.
+    fn sees(&self, reader: Reader<'_>, row: &Row) -> Result<bool> {
+        let may_see = reader.may_see(row);
+        if !may_see || !row.flags.has(Flags::DIRECTED) {
+            return Ok(may_see);
         }
-        let item = self.store.items(&[row.seq])?.pop().flatten();
-        Ok(item.is_some_and(|item| item.is_for(reader)))
+        Ok(self.store.items(&[row.seq])?.pop().flatten().is_some_and(|item| reader.sees(&item)))
     }
 
     /// The newest checkpoint that satisfies `holds`, by binary search: all earlier checkpoints have to satisfy it, too.

@@ -1,21 +1,24 @@
 //! Unread counts. They are computed for each request, so they cannot drift.
 
-use super::View;
-use crate::{
-    hash::{Map, map},
-    log::{Changes, Vector},
-    model::{ConversationId, Flags, MessageId, UserId, UserKey},
-    store::{Checkpoint, Result, Row, Seq, StoreError, What, index::LATE_AFTER},
+use super::{
+    View,
+    rows::{Rows, StoredAfter, copies},
 };
-use std::collections::BTreeMap;
+use crate::{
+    access::Reader,
+    log::Vector,
+    model::{Clock, ConversationId, Flags, MessageId},
+    store::{Checkpoint, HistoryRow, Result, Row, Seq, What},
+};
 
 /// Counting stops here. Clients show "999+".
 pub const MAX_UNREAD: usize = 1_000;
-/// Maximum number of rows that are read for one count.
-const MAX_ROWS: usize = 10_000;
-const ROWS: usize = crate::small_in_tests(256, 4);
-/// Maximum number of unread messages with mentions that are read to find one of the reader.
-const MAX_MENTIONS: usize = 100;
+/// Counting also stops after this many rows, see [`Unread::partial`].
+const MAX_ROWS: usize = 100_000;
+/// If a group was last read this many items of the log ago, counting begins at the member's join instead.
+const LONG_AGO: Seq = 4_096;
+/// Messages with mentions that are loaded at a time.
+const MENTIONS: usize = 16;
 
 /// Unread messages of a conversation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -24,80 +27,105 @@ pub struct Unread {
     pub count: usize,
     /// The newest of them that mentions the reader.
     pub mention: Option<MessageId>,
+    /// The oldest of them.
+    pub first: Option<MessageId>,
+    /// Whether there may be more: counting has stopped after very many messages that do not count.
+    pub partial: bool,
 }
 
-/// The lowest id in `history` that readers have to look at to find everything that was stored after the checkpoint.
-pub(super) fn oldest_after(checkpoint: &Checkpoint) -> MessageId {
-    MessageId::at(checkpoint.at.minus(LATE_AFTER))
-}
-
-/// Counts the messages from others that `read` does not cover. `member` restricts it to what a member of the group can see.
+/// Counts the messages from others that the reader sees and `read` does not cover.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn unread(
     view: View<'_>,
     conversation: ConversationId,
-    reader: &UserKey,
+    reader: Reader<'_>,
     read: &Vector,
-    member: Option<&Changes>,
 ) -> Result<Unread> {
-    let stop = oldest_after(&view.covered(read)?);
-    let mut newest = MessageId::MAX;
-    // Whether each message is unread: only if all its duplicates are.
-    let mut messages: Map<MessageId, bool> = map();
+    let mut counter = Counter { view, reader, read, unread: Unread::default(), mentions: Vec::new() };
+    // A short conversation needs only this read.
+    let mut rows = Rows::new(view, conversation, reader.ids(), true);
+    let first = rows.next()?.unwrap_or_default();
+    if rows.position().is_none() {
+        counter.add(&first)?;
+        return counter.finish();
+    }
+    let wanted = |row: &Row| row.what == What::Late && reader.may_see(row) && is_unread(reader, read, row);
+    let start = start(view, reader, read)?;
+    let mut rows = StoredAfter::new(view, conversation, reader.ids(), &start, Some(&wanted), MAX_UNREAD)?;
     let mut count = 0;
-    let mut rows = 0;
-    let own = UserId::of(reader).short();
-    let mut mentions: BTreeMap<MessageId, Seq> = BTreeMap::new();
-    let mut add = |messages: &mut Map<MessageId, bool>, row: &Row| {
-        if row.what != What::Recall && !member.is_none_or(|member| member.was_member(row.at))
-            || !view.is_for(row, reader)?
-        {
-            return Ok::<_, StoreError>(());
+    while counter.unread.count < MAX_UNREAD
+        && let Some(page) = rows.next()?
+    {
+        if count >= MAX_ROWS {
+            counter.unread.partial = true;
+            break;
         }
-        let is_unread = row.what != What::Recall
-            && row.flags.has(Flags::COUNTED)
-            && !row.flags.has(Flags::RECALLED)
-            && row.sender != own
-            && !read.covers(row.item);
-        if is_unread && row.flags.has(Flags::MENTIONED) {
-            mentions.insert(row.message, row.seq);
-        }
-        *messages.entry(row.message).or_insert(is_unread) &= is_unread;
-        Ok(())
-    };
-    while count < MAX_UNREAD && rows < MAX_ROWS && newest >= stop {
-        let page = view.store.history(conversation, stop..=newest, true, view.end.seq, ROWS)?;
-        rows += ROWS;
-        let Some((last, _)) = page.last() else { break };
-        let full = page.len() == ROWS;
-        // Rows with the same id can be in two pages.
-        let next = if *last == newest { MessageId(last.0.saturating_sub(1)) } else { *last };
-        for (_, row) in &page {
-            if row.what == What::Late && row.message < stop {
-                // Its duplicates can be older than `stop`, so they are read separately.
-                let id = row.message;
-                let all = view.store.history(conversation, id..=id, true, view.end.seq, ROWS)?;
-                all.iter().try_for_each(|(_, row)| add(&mut messages, row))?;
-            } else {
-                add(&mut messages, row)?;
+        count += page.len();
+        counter.add(&page)?;
+    }
+    counter.finish()
+}
+
+/// A checkpoint after which all unread messages were stored.
+fn start(view: View<'_>, reader: Reader<'_>, read: &Vector) -> Result<Checkpoint> {
+    let covered = view.covered(read)?;
+    let begin = reader.group().map(|access| access.begin().minus(Clock::MAX_SKEW));
+    match begin.filter(|begin| covered.at < *begin && view.end.seq - covered.seq > LONG_AGO) {
+        Some(begin) => view.last_checkpoint(|checkpoint| checkpoint.at < begin),
+        None => Ok(covered),
+    }
+}
+
+fn is_unread(reader: Reader<'_>, read: &Vector, row: &Row) -> bool {
+    row.flags.has(Flags::COUNTED)
+        && !row.flags.has(Flags::RECALLED)
+        && !reader.has_sent(row)
+        && !read.covers(row.item)
+}
+
+struct Counter<'a> {
+    view: View<'a>,
+    reader: Reader<'a>,
+    read: &'a Vector,
+    unread: Unread,
+    /// Positions of the unread messages that mention somebody, newest first.
+    mentions: Vec<Seq>,
+}
+
+impl Counter<'_> {
+    /// Counts a page of messages, newest first. A message is unread only if all its copies are.
+    fn add(&mut self, page: &[HistoryRow]) -> Result<()> {
+        for copies in copies(page) {
+            let (mut last, mut all) = (None, true);
+            for row in copies.filter(|row| self.reader.may_see(row)) {
+                all &= is_unread(self.reader, self.read, row);
+                last = Some(row);
+            }
+            if let Some(row) = last
+                && all
+                && self.unread.count < MAX_UNREAD
+                && self.view.sees(self.reader, row)?
+            {
+                self.unread.count += 1;
+                self.unread.first = Some(row.message);
+                self.mentions.extend(row.flags.has(Flags::MENTIONED).then_some(row.seq));
             }
         }
-        count = messages.values().filter(|unread| **unread).count();
-        if !full {
-            break;
-        }
-        newest = next;
+        Ok(())
     }
-    let newest_first = mentions.into_iter().rev().filter(|(id, _)| messages.get(id) == Some(&true));
-    let mut mention = None;
-    for (id, seq) in newest_first.take(MAX_MENTIONS) {
-        let item = view.store.items(&[seq])?.pop().flatten();
-        if item.is_some_and(|item| item.message().is_some_and(|message| message.mentions(reader.id()))) {
-            mention = Some(id);
-            break;
+
+    fn finish(self) -> Result<Unread> {
+        let user = self.reader.user().id();
+        for seqs in self.mentions.chunks(MENTIONS) {
+            let mut items = self.view.store.items(seqs)?.into_iter().flatten();
+            if let Some(item) =
+                items.find(|item| item.message().is_some_and(|message| message.mentions(user)))
+            {
+                return Ok(Unread { mention: Some(item.concerned().message), ..self.unread });
+            }
         }
+        Ok(self.unread)
     }
-    Ok(Unread { count: count.min(MAX_UNREAD), mention })
 }

@@ -156,6 +156,8 @@ pub enum Kick {
     TokenRevoked,
     /// The user's data cannot be read.
     Failed,
+    /// The node's cache of the user's groups may be wrong. A new session reads them again.
+    Stale,
 }
 
 /// A message to be sent.
@@ -223,6 +225,15 @@ pub enum Request {
         /// The timestamp of the fact that the caller has read. The new fact gets a later one.
         replaces: Timestamp,
     },
+    /// Make sure that the cluster has this feature level.
+    Level {
+        /// The level.
+        level: u32,
+        /// Nodes that are about to be forgotten. They must not be linked, and need not support the level.
+        without: Vec<NodeId>,
+    },
+    /// Whether a connected user can be in one more group at the request of a client.
+    MayJoin,
     /// Join or leave a group.
     Member {
         /// Kind of the group.

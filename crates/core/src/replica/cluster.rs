@@ -34,7 +34,8 @@ impl Cluster {
     /// Applies a fact. The order of the calls does not matter.
     pub fn set(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
         match key {
-            FactKey::Level(level) if *level > self.level => {
+            // No honest node writes a higher level than this one supports while it is a member.
+            FactKey::Level(level) if (self.level + 1..=LEVEL).contains(level) => {
                 self.level = *level;
                 self.refuse_outdated(turn);
             }
@@ -106,25 +107,26 @@ impl Replica {
         })
     }
 
-    /// Decides whether this fact can be written. If the cluster's level has to rise for it and can, writes that first.
-    pub(super) fn allow_fact(&mut self, turn: &mut Turn, key: &FactKey) -> Result<(), Refused> {
-        let forgets = if let FactKey::Forgotten(node) = key { Some(*node) } else { None };
-        if forgets.is_some_and(|node| {
-            node == self.options.node || self.replication.linked().any(|peer| peer == node)
-        }) {
+    /// Makes sure that the cluster has `level`, and raises it if necessary. The nodes `without` are about to be forgotten.
+    pub(super) fn require_level(
+        &mut self,
+        turn: &mut Turn,
+        level: u32,
+        without: &[NodeId],
+    ) -> Result<(), Refused> {
+        if self.replication.linked().chain([self.options.node]).any(|node| without.contains(&node)) {
             return Err(Refused::NotAllowed("the node is running. Drain or stop it first"));
         }
-        let level = key.level();
         if level <= self.cluster.level {
             return Ok(());
         }
-        let outdated = self.below(level).find(|node| Some(*node) != forgets);
+        let outdated = self.below(level).find(|node| !without.contains(node));
         match outdated {
-            None if self.is_ready() => {
+            Some(node) => Err(Refused::Outdated(node)),
+            None if self.is_ready() && self.refused.is_none() => {
                 self.raise(turn, level);
                 Ok(())
             }
-            Some(node) => Err(Refused::Outdated(node)),
             None => Err(Refused::Busy(Duration::from_millis(200))),
         }
     }

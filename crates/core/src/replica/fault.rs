@@ -37,4 +37,10 @@ pub enum Fault {
     TrustExtension,
     /// Decides by the order of arrival who is a member, instead of by time.
     ArrivalOrder,
+    /// Sends status messages to everybody who is or was in the group.
+    StatusToAll,
+    /// Acts on every fact that is stored, even if a later one with the same key is valid.
+    LostFacts,
+    /// Keeps the cached permission to send after a mute.
+    KeepPermission,
 }

@@ -9,6 +9,8 @@
 //! | `writer` | numbers items and appends them to the log |
 //! | `sessions` | sends entries to the connected devices |
 //! | `requests` | requests of users and of the server API |
+//! | `sending` | who may send and recall a message |
+//! | `facts` | what a stored fact does to sessions |
 //! | `acknowledgements` | when a request is answered: once its item is on disk, and perhaps on another node |
 //! | `replication` | streams of items between nodes, and how a node catches up |
 //! | `presence` | who is online |
@@ -22,6 +24,7 @@ mod api;
 mod backlog;
 mod checks;
 mod cluster;
+mod facts;
 mod fault;
 #[cfg(test)]
 mod frame_tests;
@@ -31,6 +34,7 @@ mod recent;
 mod replication;
 mod requests;
 mod rooms;
+mod sending;
 mod sessions;
 mod stream;
 #[cfg(test)]
@@ -53,6 +57,7 @@ use crate::{
 use acknowledgements::Acknowledgements;
 use backlog::Samples;
 use cluster::Cluster;
+use facts::Unconfirmed;
 use presence::Online;
 use recent::Recent;
 use replication::Replication;
@@ -152,6 +157,7 @@ pub struct Replica {
     online: Online,
     rooms: Rooms,
     cluster: Cluster,
+    unconfirmed: Unconfirmed,
     samples: Samples,
     /// Which part of the chatrooms is checked next, see [`Self::check_rooms`].
     rooms_checked: (Timestamp, Option<GroupKey>),
@@ -186,6 +192,7 @@ impl Replica {
             online: Online::new(node),
             rooms: Rooms::new(node, room_rate),
             cluster: Cluster::default(),
+            unconfirmed: Unconfirmed::new(state.latest),
             samples: Samples::default(),
             rooms_checked: (Timestamp::ZERO, None),
             leavers: VecDeque::new(),
@@ -371,17 +378,8 @@ impl Replica {
                 _ => None,
             };
             self.sessions.push(turn, item, sender, &self.rooms);
-            if let Body::Fact(FactKey::Blocked(user, other), Fact { value: Some(_), .. }) = &item.body
-                && let Ok(other) = user.sibling(other)
-                && let Some(other) = self.sessions.users.get(&UserId::of(&other))
-            {
-                self.online.hide(turn, UserId::of(user), &other.sessions);
-            }
             match &item.body {
-                Body::Fact(key @ (FactKey::Level(_) | FactKey::Forgotten(_)), fact) => {
-                    self.cluster_fact(turn, key, fact);
-                }
-                Body::Fact(key, fact) => self.rooms.set(turn, key, fact),
+                Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
                 Body::Message(Message { kind: Kind::Chatroom, .. })
                 | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
                     self.rooms.deliver(turn, item, sender);
@@ -393,6 +391,7 @@ impl Replica {
         }
         self.sessions.vector.merge(&new.state.vector);
         self.sessions.finish(turn);
+        self.unconfirmed.read(turn);
         self.replication.stored(turn, new, &mut self.writer);
         self.acknowledgements.advance(turn, &self.replication);
         self.serve_waiting(turn);
@@ -419,6 +418,7 @@ impl Replica {
             }
             Found::Rooms(Ok(page)) => self.close_rooms(turn, page),
             Found::Rooms(Err(_)) => self.rooms_checked = (turn.steady.plus(ROOMS_EVERY), None),
+            Found::Facts(keys, valid) => self.facts_read(turn, keys, valid),
             Found::OwnAttributes(_, Err(_)) => {}
         }
     }
@@ -437,7 +437,9 @@ impl Replica {
             }
             Frame::Status(message) => self.deliver_status(turn, &message),
             Frame::Delivered { to, by, id } => self.sessions.delivered(turn, &to, &by, id),
-            Frame::EnterRoom(user, room) => self.enter_room(turn, &user, &room),
+            Frame::EnterRoom(user, room) => {
+                self.enter_room(turn, &user, &room);
+            }
             Frame::Session { user, device, at } => {
                 self.clock.observe(turn.now, at);
                 self.end_older(turn, UserId::of(&user), &device, at);
@@ -466,6 +468,7 @@ impl Replica {
                 self.writer.retry(turn);
             }
             self.read_again(turn);
+            self.unconfirmed.read(turn);
             self.check_cluster(turn);
             self.samples.add(turn.now, &self.writer.stored);
             self.replication.tick(turn, &mut self.writer);

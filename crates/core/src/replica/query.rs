@@ -2,15 +2,13 @@
 
 use super::{Caller, NotResumed, SessionId, Source};
 use crate::{
-    log::{Changes, Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
-    model::{Conversation, ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
-    read::{self, Attribute, CatchUp, GroupLimits, Page, View},
-    store::{Result, Seq, StoreError, Stored, What},
+    log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
+    model::{ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
+    read::{self, Attribute, CatchUp, GroupLimits, Memberships, Page, View},
+    store::{Result, Seq, StoreError, Stored},
 };
 use std::sync::Arc;
 
-/// Maximum number of groups whose messages a connected user receives.
-const MAX_GROUPS: usize = 1_000;
 /// Items that are read for a stream at a time.
 const STREAM_ITEMS: usize = crate::small_in_tests(1_024, 4);
 const STREAM_BYTES: usize = 1 << 20;
@@ -86,6 +84,8 @@ pub enum Query {
         /// The time.
         now: Timestamp,
     },
+    /// The valid facts with these keys.
+    Facts(Vec<FactKey>),
 }
 
 /// Where a catch-up continues.
@@ -130,6 +130,8 @@ pub enum Found {
     OwnAttributes(GroupKey, Result<Vec<Attribute>>),
     /// Of [`Query::Rooms`].
     Rooms(Result<RoomsPage>),
+    /// Of [`Query::Facts`].
+    Facts(Vec<FactKey>, Result<Vec<Option<Fact>>>),
 }
 
 impl Found {
@@ -142,6 +144,7 @@ impl Found {
             | Self::Message(_, Err(error))
             | Self::Stream { items: Err(error), .. }
             | Self::OwnAttributes(_, Err(error))
+            | Self::Facts(_, Err(error))
             | Self::Rooms(Err(error)) => Some(error),
             _ => None,
         }
@@ -154,7 +157,7 @@ pub struct Opened {
     /// Facts about the user.
     pub facts: Vec<(FactKey, Fact)>,
     /// The user's groups.
-    pub groups: Vec<(Conversation, Changes)>,
+    pub groups: Memberships,
     /// What the device lacks.
     pub catch_up: CatchUp,
     /// Why the device does not get everything.
@@ -205,7 +208,7 @@ impl Query {
         match self {
             Self::Open { session, .. } | Self::Page { session, .. } => Some(Caller::Session(*session, 0)),
             Self::Message { caller, .. } => Some(*caller),
-            Self::Stream { .. } | Self::OwnAttributes { .. } | Self::Rooms { .. } => None,
+            Self::Stream { .. } | Self::OwnAttributes { .. } | Self::Rooms { .. } | Self::Facts(_) => None,
         }
     }
 
@@ -221,6 +224,7 @@ impl Query {
             }
             Self::OwnAttributes { room, .. } => Found::OwnAttributes(room.clone(), Err(error)),
             Self::Rooms { .. } => Found::Rooms(Err(error)),
+            Self::Facts(keys) => Found::Facts(keys.clone(), Err(error)),
         }
     }
 
@@ -248,6 +252,10 @@ impl Query {
                 Found::OwnAttributes(room, found)
             }
             Self::Rooms { after, now } => Found::Rooms(rooms(view, after, now)),
+            Self::Facts(keys) => {
+                let facts = read::valid_facts(view, &keys);
+                Found::Facts(keys, facts)
+            }
         }
     }
 }
@@ -259,16 +267,11 @@ fn open(
     now: Timestamp,
     limits: GroupLimits,
 ) -> Result<Opened> {
-    let mut facts = Vec::new();
-    for key in [FactKey::Banned, FactKey::TokensBefore, FactKey::Name, FactKey::Portrait] {
-        let key = key(user.clone());
-        if let Some(fact) = view.store.fact(&key)? {
-            facts.push((key, fact));
-        }
-    }
-    let groups = view.store.groups(user, MAX_GROUPS)?.into_iter();
-    let groups = groups.map(|of| (Conversation { kind: of.kind, target: of.group }, of.changes)).collect();
-    let (catch_up, why) = CatchUp::begin(view, user, cursor, now, limits)?;
+    let keys = [FactKey::Banned, FactKey::TokensBefore, FactKey::Name, FactKey::Portrait]
+        .map(|key| key(user.clone()));
+    let facts = view.store.facts_of(&keys)?;
+    let facts = keys.into_iter().zip(facts).filter_map(|(key, fact)| Some((key, fact?))).collect();
+    let (catch_up, why, groups) = CatchUp::begin_with_groups(view, user, cursor, now, limits)?;
     Ok(Opened { facts, groups, catch_up, why })
 }
 
@@ -313,8 +316,8 @@ fn message(
         }
     }
     let conversation = ConversationId::of(kind, from.app(), from.id(), to);
-    let mut rows = view.store.history(conversation, id..=id, false, view.end.seq, 16)?;
-    rows.retain(|(_, row)| row.what == What::Message && row.sender == UserId::of(from).short());
+    let mut rows = view.store.messages(conversation, id..=id, false, view.end.seq, 16)?;
+    rows.retain(|(_, row)| row.sender == UserId::of(from).short());
     let accepted = rows.first().map(|(_, row)| (row.item, row.at));
     let recalled = rows.iter().any(|(_, row)| row.flags.has(Flags::RECALLED));
     let mut only = Arc::default();
@@ -352,7 +355,7 @@ fn rooms(view: View<'_>, after: Option<GroupKey>, now: Timestamp) -> Result<Room
             continue;
         }
         let newest =
-            view.store.history(room.conversation(), MessageId(0)..=MessageId::MAX, true, view.end.seq, 1)?;
+            view.store.messages(room.conversation(), MessageId(0)..=MessageId::MAX, true, view.end.seq, 1)?;
         let idle = match setting(GroupSetting::ClosesIdle)?.filter(is_valid).and_then(|fact| fact.value) {
             Some(FactValue::Number(minutes)) => minutes * 60_000_000,
             _ => ROOM_IDLE,

@@ -8,28 +8,26 @@
 //! must not overtake it. Each message therefore names its predecessor, and is refused unless that was the last one served.
 
 use super::{
-    Answer, Caller, Effect, Frame, MessageState, Outgoing, Query, Refused, Replica, Request, SessionId, Turn,
-    rooms, sessions::Lookup,
+    Answer, Caller, Effect, Frame, MessageState, Query, Refused, Replica, Request, SessionId, Turn, rooms,
+    sessions::Lookup,
+    user::{MAX_GROUPS, User},
 };
 use crate::{
+    access::{MAX_ID_AGE, MAX_ID_AHEAD},
     log::{Body, Fact, GroupKey, Membership, ReadMark, Recall},
-    model::{Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey, check_id},
+    model::{Kind, UserId, UserKey},
     store::Result as StoreResult,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
     time::Duration,
 };
 
-/// How far the time of a message id may be from this node's, in microseconds.
-const MAX_DIFFERENCE: u64 = 60_000_000;
-/// How long a message can be sent again, in microseconds: seven days.
-const MAX_AGE: u64 = 7 * 86_400 * 1_000_000;
 /// How long the requests of a device wait for items that the device has and this node lacks, in microseconds.
 const MAX_WAIT: u64 = 1_000_000;
 /// The response while the node cannot write.
 const CANNOT_WRITE: Refused = Refused::Busy(Duration::from_millis(500));
+const TOO_MANY_ROOMS: Refused = Refused::Full { what: "chatrooms per session", max: rooms::MAX_ROOMS };
 /// Acknowledgements that may wait for other nodes.
 const MAX_REPLICATING: usize = 16_384;
 /// Requests of the server API that may wait for a read of the store.
@@ -49,7 +47,7 @@ pub(super) struct Lookups {
 }
 
 /// The result of an attempt to serve a request.
-enum Attempt {
+pub(super) enum Attempt {
     /// It was answered, or will be once its item is stored.
     Answered,
     /// It needs a read of the store first.
@@ -65,7 +63,7 @@ impl Replica {
         // Checked when the message arrives, because it may have to wait until the store can be read.
         if let Request::Send(out) = &request {
             let (ahead, behind) = (out.cid.time().since(turn.now), turn.now.since(out.cid.time()));
-            if ahead > MAX_DIFFERENCE || behind > if out.again { MAX_AGE } else { MAX_DIFFERENCE } {
+            if ahead > MAX_ID_AHEAD || behind > if out.again { MAX_ID_AGE } else { MAX_ID_AHEAD } {
                 return turn.push(Effect::Reply(caller, Err(Refused::BadTime { now: turn.now })));
             }
         }
@@ -103,7 +101,7 @@ impl Replica {
     /// Serves the requests of a session until one has to wait.
     fn serve(&mut self, turn: &mut Turn, id: SessionId) {
         loop {
-            let Some(session) = self.sessions.all.get_mut(&id) else { return };
+            let Some(session) = self.sessions.all.get_mut(&id).filter(|of| !of.has_ended()) else { return };
             let Some(user) = self.sessions.users.get(&session.user) else { return };
             // The device has items that this node lacks. Its requests may depend on them.
             if !self.writer.stored.includes_latest(&session.known)
@@ -223,13 +221,60 @@ impl Replica {
         request: &Request,
         state: Option<MessageState>,
     ) -> Attempt {
-        let now = turn.now;
-        let body = match request {
-            Request::Send(out) => {
-                return self.send(turn, caller, user, out, state).unwrap_or_else(|why| {
-                    turn.push(Effect::Reply(caller, Err(why)));
-                    Attempt::Answered
-                });
+        let answer = self.answer(turn, caller, user, request, state);
+        answer.unwrap_or_else(|why| {
+            turn.push(Effect::Reply(caller, Err(why)));
+            Attempt::Answered
+        })
+    }
+
+    fn answer(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        user: &UserKey,
+        request: &Request,
+        state: Option<MessageState>,
+    ) -> Result<Attempt, Refused> {
+        let answer = match request {
+            Request::Send(out) => return self.send(turn, caller, user, out, state),
+            Request::Recall { kind, to, id, extra, marks } => {
+                let (from, to, extra, only) = (user.clone(), to.clone(), extra.clone(), Default::default());
+                let recall =
+                    Recall { from, kind: *kind, to, id: *id, extra, only, at: turn.now, marks: *marks };
+                return self.recall(turn, caller, recall, state);
+            }
+            Request::Read { conversation, upto, newest, removed } => {
+                // The client can send any cursor. Nodes that do not exist would only take space.
+                let mut upto = upto.clone();
+                upto.retain_known(self.writer.accepted());
+                let (key, conversation) = (user.clone(), conversation.clone());
+                let at = self.clock.tick(turn.now);
+                let mark = ReadMark { user: key, conversation, upto, newest: *newest, removed: *removed, at };
+                if !self.sessions.users.get(&UserId::of(user)).is_some_and(|user| user.has_read(&mark)) {
+                    return Ok(self.accept(turn, caller, Body::Read(mark), Answer::Done));
+                }
+                Answer::Done
+            }
+            Request::Set { key, value, replaces } => {
+                self.require_level(turn, key.level(), &[])?;
+                let fact = Fact { at: self.clock.tick(turn.now).max(replaces.plus(1)), value: value.clone() };
+                return Ok(self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done));
+            }
+            Request::Member { kind, group, joined } => {
+                let at = self.clock.tick(turn.now);
+                let change =
+                    Membership { kind: *kind, user: user.clone(), group: group.clone(), at, joined: *joined };
+                return Ok(self.accept(turn, caller, Body::Membership(change), Answer::Done));
+            }
+            Request::Level { level, without } => {
+                self.require_level(turn, *level, without).map(|()| Answer::Done)?
+            }
+            Request::MayJoin if self.sessions.users.get(&UserId::of(user)).is_none_or(User::may_join) => {
+                Answer::Done
+            }
+            Request::MayJoin => {
+                return Err(Refused::Full { what: "groups and discussions per user", max: MAX_GROUPS });
             }
             Request::Watch(users) => {
                 if let Caller::Session(id, _) = caller
@@ -237,111 +282,48 @@ impl Replica {
                 {
                     let online = self.online.watch(id, &session.watching, users);
                     session.watching = users.iter().map(UserId::of).collect();
-                    turn.push(Effect::Reply(caller, Ok(Answer::Online(online))));
+                    Answer::Online(online)
                 } else {
-                    turn.push(Effect::Reply(caller, Ok(self.who_is_online(users))));
+                    self.who_is_online(users)
                 }
-                return Attempt::Answered;
             }
-            Request::Online(users) => {
-                turn.push(Effect::Reply(caller, Ok(self.who_is_online(users))));
-                return Attempt::Answered;
-            }
+            Request::Online(users) => self.who_is_online(users),
             Request::EnterRoom { session, room, stays } => {
                 let at = self.clock.tick(turn.now);
-                let is_here = self.sessions.all.contains_key(session);
-                let answer = if is_here && !self.rooms.enter(*session, user.id(), room, *stays, at) {
-                    Err(Refused::Full { what: "chatrooms per session", max: rooms::MAX_ROOMS })
-                } else {
-                    Ok(Answer::Done)
-                };
-                turn.push(Effect::Reply(caller, answer));
-                return Attempt::Answered;
+                self.sessions.check_again(UserId::of(user), Kind::Chatroom, Some(room.key.id()));
+                if self.sessions.all.contains_key(session)
+                    && !self.rooms.enter(*session, user.id(), room, *stays, at)
+                {
+                    return Err(TOO_MANY_ROOMS);
+                }
+                Answer::Done
             }
             Request::EnterRoomEverywhere(room) => {
                 for peer in self.replication.linked() {
                     turn.send(peer, Frame::EnterRoom(user.clone(), room.clone()));
                 }
-                self.enter_room(turn, user, room);
-                turn.push(Effect::Reply(caller, Ok(Answer::Done)));
-                return Attempt::Answered;
+                self.enter_room(turn, user, room).then_some(Answer::Done).ok_or(TOO_MANY_ROOMS)?
             }
             Request::LeaveRoom(session, room) => {
                 let at = self.clock.tick(turn.now);
                 self.rooms.leave(*session, room, at);
-                turn.push(Effect::Reply(caller, Ok(Answer::Done)));
-                return Attempt::Answered;
+                Answer::Done
             }
             Request::RoomMembers { room, limit, newest } => {
                 let (total, members) = self.rooms.members(room.conversation(), *limit, *newest);
-                turn.push(Effect::Reply(caller, Ok(Answer::Room { total, members })));
-                return Attempt::Answered;
+                Answer::Room { total, members }
             }
             Request::InRoom(room, users) => {
                 let id = room.conversation();
-                let members = users.iter().filter(|user| self.rooms.is_member(id, user)).cloned();
-                turn.push(Effect::Reply(caller, Ok(Answer::Online(members.collect()))));
-                return Attempt::Answered;
+                Answer::Online(users.iter().filter(|user| self.rooms.is_member(id, user)).cloned().collect())
             }
-            Request::Read { conversation, upto, newest, removed } => {
-                // The client can send any cursor. Nodes that do not exist would only take space.
-                let mut upto = upto.clone();
-                upto.retain_known(self.writer.accepted());
-                let (key, conversation) = (user.clone(), conversation.clone());
-                let at = self.clock.tick(now);
-                let mark = ReadMark { user: key, conversation, upto, newest: *newest, removed: *removed, at };
-                if self.sessions.users.get(&UserId::of(user)).is_some_and(|user| user.has_read(&mark)) {
-                    turn.push(Effect::Reply(caller, Ok(Answer::Done)));
-                    return Attempt::Answered;
-                }
-                Body::Read(mark)
-            }
-            Request::Recall { kind, to, id, extra, marks } => {
-                if self.writer.is_pending(*id) {
-                    return Attempt::Retry;
-                }
-                let Some(state) = state else {
-                    let (from, kind, to, id) = (user.clone(), *kind, to.clone(), *id);
-                    return Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now });
-                };
-                if state.recalled {
-                    turn.push(Effect::Reply(caller, Ok(Answer::Done)));
-                    return Attempt::Answered;
-                }
-                // A blocked or muted user can recall messages, but not attach a text.
-                let is_silent = (state.blocked || state.muted) && matches!(caller, Caller::Session(..));
-                Body::Recall(Recall {
-                    from: user.clone(),
-                    kind: *kind,
-                    to: to.clone(),
-                    id: *id,
-                    extra: if is_silent { "".into() } else { extra.clone() },
-                    only: state.only,
-                    marks: *marks,
-                    at: self.clock.tick(now),
-                })
-            }
-            Request::Set { key, value, replaces } => {
-                if let Err(why) = self.allow_fact(turn, key) {
-                    turn.push(Effect::Reply(caller, Err(why)));
-                    return Attempt::Answered;
-                }
-                let at = self.clock.tick(now).max(replaces.plus(1));
-                Body::Fact(key.clone(), Fact { at, value: value.clone() })
-            }
-            Request::Member { kind, group, joined } => Body::Membership(Membership {
-                kind: *kind,
-                user: user.clone(),
-                group: group.clone(),
-                at: self.clock.tick(now),
-                joined: *joined,
-            }),
         };
-        self.accept(turn, caller, body, Answer::Done)
+        turn.push(Effect::Reply(caller, Ok(answer)));
+        Ok(Attempt::Answered)
     }
 
     /// Writes an item, and answers once it is stored.
-    fn accept(&mut self, turn: &mut Turn, caller: Caller, body: Body, answer: Answer) -> Attempt {
+    pub(super) fn accept(&mut self, turn: &mut Turn, caller: Caller, body: Body, answer: Answer) -> Attempt {
         let full = self.writer.pending_bytes() > self.options.pending
             || self.acknowledgements.replicating() > MAX_REPLICATING;
         // Before the node is ready, it may continue an epoch of which its disk has lost items.
@@ -380,112 +362,15 @@ impl Replica {
         Answer::Online(online.map(|user| user.id().into()).collect())
     }
 
-    fn send(
-        &mut self,
-        turn: &mut Turn,
-        caller: Caller,
-        user: &UserKey,
-        out: &Outgoing,
-        state: Option<MessageState>,
-    ) -> Result<Attempt, Refused> {
-        let id = MessageId::of(user, out.cid);
-        check_id(&out.to).map_err(|bad| Refused::Invalid(format!("the receiver {bad}")))?;
-        let mut message = Message {
-            cid: out.cid,
-            kind: out.kind,
-            from: user.clone(),
-            to: out.to.clone(),
-            at: Timestamp::ZERO,
-            class: out.class.clone(),
-            content: out.content.clone(),
-            flags: out.flags.with(Flags::DIRECTED, !out.only.is_empty()),
-            push: out.push.clone(),
-            only: out.only.clone(),
-        };
-        let look = || {
-            let (from, kind, to, now) = (user.clone(), out.kind, out.to.clone(), turn.now);
-            Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now }))
-        };
-        let sender = self.sessions.caller(caller);
-        let is_member = || match caller {
-            Caller::Session(session, _) if out.kind == Kind::Chatroom => {
-                self.rooms.has(session, message.conversation_id())
-            }
-            _ => sender.is_some_and(|user| user.is_member(message.conversation_id())),
-        };
-        if !out.kind.is_between_two() && matches!(caller, Caller::Session(..)) && !is_member() {
-            return Err(Refused::NotMember { group: out.to.clone() });
-        }
-        let mut stopped = false;
-        if out.check_allowed && !sender.is_some_and(|user| user.is_allowed(out.kind, &out.to)) {
-            match &state {
-                None => return look(),
-                Some(state) if state.blocked => return Err(Refused::Blocked { to: out.to.clone() }),
-                Some(state) if state.muted => return Err(Refused::Muted { group: out.to.clone() }),
-                Some(state) => stopped = state.stopped,
-            }
-        }
-        if out.flags.has(Flags::STATUS) {
-            message.at = self.clock.tick(turn.now);
-            let answer = Answer::Sent { id, at: message.at, duplicate: false };
-            let message = Arc::new(message);
-            for peer in self.replication.linked() {
-                turn.send(peer, Frame::Status(message.clone()));
-            }
-            self.deliver_status(turn, &message);
-            turn.push(Effect::Reply(caller, Ok(answer)));
-            return Ok(Attempt::Answered);
-        }
-        if out.again {
-            if self.writer.is_pending(id) {
-                return Ok(Attempt::Retry);
-            }
-            let Some(state) = state else {
-                return look();
-            };
-            if let Some((item, at)) = state.accepted {
-                let answer = Answer::Sent { id, at, duplicate: true };
-                self.acknowledgements.wait_stored(turn, item, caller, answer, &self.replication);
-                return Ok(Attempt::Answered);
-            }
-        }
-        message.at = self.clock.tick(turn.now);
-        if out.kind == Kind::Chatroom
-            && matches!(caller, Caller::Session(..))
-            && (stopped || !self.rooms.accepts(turn.now, message.conversation_id(), user, &out.class))
-        {
-            turn.push(Effect::Reply(caller, Ok(Answer::Discarded { id, at: message.at })));
-            return Ok(Attempt::Answered);
-        }
-        let answer = Answer::Sent { id, at: message.at, duplicate: false };
-        Ok(self.accept(turn, caller, Body::Message(message), answer))
-    }
-
-    /// Lets all sessions of a user on this node enter a chatroom.
-    pub(super) fn enter_room(&mut self, turn: &Turn, user: &UserKey, room: &GroupKey) {
-        let at = self.clock.tick(turn.now);
-        for session in self.sessions.live(UserId::of(user)) {
-            self.rooms.enter(session, user.id(), room, false, at);
-        }
-    }
-
-    /// Sends a status message to the live sessions of its receivers.
-    pub(super) fn deliver_status(&self, turn: &mut Turn, message: &Arc<Message>) {
-        let id = message.conversation_id();
-        if message.kind == Kind::Chatroom {
-            for session in self.rooms.sessions(id) {
-                turn.push(Effect::Status(session, message.clone()));
-            }
-            return;
-        }
-        let receivers: Vec<UserId> = if message.kind.is_between_two() {
-            message.from.sibling(&message.to).map(|to| UserId::of(&to)).into_iter().collect()
-        } else {
-            let sender = UserId::of(&message.from);
-            self.sessions.members(id).filter(|member| *member != sender).collect()
-        };
-        for session in receivers.into_iter().flat_map(|user| self.sessions.live(user)) {
-            turn.push(Effect::Status(session, message.clone()));
-        }
+    /// Lets all sessions of a user on this node enter a chatroom. Returns `false` if one of them is in too many rooms.
+    pub(super) fn enter_room(&mut self, turn: &Turn, user: &UserKey, room: &GroupKey) -> bool {
+        let (at, id) = (self.clock.tick(turn.now), UserId::of(user));
+        // The room may have been muted while the user was not in it.
+        self.sessions.check_again(id, Kind::Chatroom, Some(room.key.id()));
+        self.sessions
+            .live(id)
+            .filter(|session| !self.rooms.enter(*session, user.id(), room, false, at))
+            .count()
+            == 0
     }
 }

@@ -9,9 +9,10 @@
 
 use super::{Effect, Presence, Problem, RoomChange, RoomEnd, SessionId, Turn};
 use crate::{
+    access::Reader,
     hash::{Map, map},
     log::{Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Priority},
-    model::{ConversationId, Flags, Kind, NodeId, Timestamp, UserKey, check_id},
+    model::{ConversationId, Kind, Message, NodeId, Timestamp, UserKey, check_id},
     read::{Attribute, Member},
 };
 use std::{
@@ -264,14 +265,33 @@ impl Rooms {
             let second = turn.now.0 / 1_000_000;
             of.rate = if of.rate.0 == second { (second, of.rate.1 + 1) } else { (second, 1) };
         }
-        let hidden = |message: &crate::model::Message| message.flags.has(Flags::NO_SENDER_COPY);
-        let without = item.message().filter(|message| hidden(message)).map(|message| message.from.id());
-        let receivers = of.here.iter().filter(|(user, _)| Some(&***user) != without);
-        let sessions = receivers.flat_map(|(_, member)| member.sessions.iter().copied());
-        let sessions: Vec<_> = sessions.filter(|id| Some(*id) != sender).collect();
+        let mut sessions = match item.message() {
+            Some(message) => self.receivers(room, message),
+            None => self.sessions(room).collect(),
+        };
+        sessions.retain(|id| Some(*id) != sender);
         if !sessions.is_empty() {
             turn.push(Effect::RoomItem(sessions, item.clone()));
         }
+    }
+
+    /// The sessions in a room that see a message.
+    pub fn receivers(&self, room: ConversationId, message: &Message) -> Vec<SessionId> {
+        // The usual case needs no key for each member.
+        let sees = |user: &str| {
+            message.only.is_empty() && user != message.from.id()
+                || message.from.sibling(user).is_ok_and(|user| Reader::new(&user, None).sees_message(message))
+        };
+        let members = self.all.get(&room).into_iter().flat_map(|of| &of.here).filter(|(user, _)| sees(user));
+        members.flat_map(|(_, member)| member.sessions.iter().copied()).collect()
+    }
+
+    /// Removes the members on this node who joined a room before `at`. Other nodes do the same and report it.
+    pub fn close_room(&mut self, turn: &mut Turn, room: &GroupKey, at: Timestamp) {
+        let members = self.all.get(&room.conversation()).into_iter().flat_map(|of| &of.here);
+        let users: Vec<_> =
+            members.filter(|(_, member)| member.joined < at).map(|(user, _)| user.clone()).collect();
+        users.iter().for_each(|user| self.expel(turn, room, user, RoomEnd::Closed));
     }
 
     /// Replaces the message classes that have a priority.
@@ -280,7 +300,7 @@ impl Rooms {
         self.classes.extend(classes);
     }
 
-    /// A setting was stored.
+    /// A setting has changed.
     pub fn set(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
         match key {
             FactKey::Class(priority, class) => {
@@ -297,15 +317,7 @@ impl Rooms {
                 }
             }
             FactKey::Group(GroupSetting::Created, room) if fact.value.is_none() => {
-                let users: Vec<_> = self.users(room.conversation()).cloned().collect();
-                users.iter().for_each(|user| self.expel(turn, room, user, RoomEnd::Closed));
-                let id = room.conversation();
-                for (node, members) in self.all.remove(&id).into_iter().flat_map(|of| of.remote) {
-                    if let Some(there) = self.there.get_mut(&node) {
-                        there.rooms.remove(&id);
-                        there.members -= members.len();
-                    }
-                }
+                self.close_room(turn, room, Timestamp::MAX);
             }
             FactKey::Member(MemberSetting::Banned, room, user)
                 if fact.time().is_some_and(|until| until > turn.now) =>

@@ -6,13 +6,15 @@
 //! Invariants: a session gets an item once, unless the device had it when it connected; a cursor covers exactly what the
 //! device has (R4).
 
+mod cache;
+
 use super::{
     Caller, Effect, Fault, Frame, Kick, MessageState, Open, Opened, Query, Request, Resume, SessionId, Turn,
     Welcome, recent::Recent, rooms::Rooms, user::User,
 };
 use crate::{
     hash::{Map, map},
-    log::{Body, FactKey, GroupSetting, Item, MemberSetting, Vector},
+    log::{Body, FactKey, Item, Vector},
     model::{Conversation, ConversationId, DeviceId, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
     read::{CatchUp, Entry, Page},
     store::{Result, Seq},
@@ -33,6 +35,8 @@ enum Stream {
     Paused(Resume),
     /// New items are sent at once.
     Live,
+    /// The session was ended in this turn. It gets nothing more.
+    Ended,
 }
 
 /// An entry that the client has not acknowledged.
@@ -182,7 +186,7 @@ impl Sessions {
 
     /// The data for a new session has been read. Returns whether the session begins.
     pub fn opened(&mut self, turn: &mut Turn, id: SessionId, found: Result<Box<Opened>>) -> bool {
-        let Some(session) = self.all.get_mut(&id) else { return false };
+        let Some(session) = self.all.get_mut(&id).filter(|of| !of.has_ended()) else { return false };
         let opened = match found {
             Ok(opened) => *opened,
             Err(_) => {
@@ -214,14 +218,10 @@ impl Sessions {
         let user = session.user;
         session.known = opened.catch_up.known().clone();
         session.stream = Stream::Paused(Resume::Next(Box::new(opened.catch_up)));
-        turn.push(Effect::Welcome(id, welcome));
-        if let Some(of) = self.users.get_mut(&user) {
-            for (conversation, changes) in opened.groups {
-                let group = conversation.id(&of.key);
-                of.groups.entry(group).or_default().merge(&changes);
-                self.members.entry(group).or_default().insert(user);
-            }
+        if !self.load_groups(turn, user, &opened.groups) {
+            return false;
         }
+        turn.push(Effect::Welcome(id, welcome));
         self.advance(turn, id);
         true
     }
@@ -249,7 +249,7 @@ impl Sessions {
         found: Result<(Box<CatchUp>, Page)>,
         recent: &Recent,
     ) {
-        let Some(session) = self.all.get_mut(&id) else { return };
+        let Some(session) = self.all.get_mut(&id).filter(|of| !of.has_ended()) else { return };
         let Ok((catch_up, page)) = found else {
             turn.push(Effect::Kick(id, Kick::Failed));
             turn.ended.push(id);
@@ -346,76 +346,13 @@ impl Sessions {
         self.seq += 1;
     }
 
-    /// Updates the cached state of connected users.
-    fn update(&mut self, turn: &mut Turn, item: &Arc<Item>, rooms: &Rooms) {
-        let members: Vec<UserId> = match &item.body {
-            Body::Fact(FactKey::Group(_, group), _) if group.kind == Kind::Chatroom => {
-                let users = rooms.users(group.conversation());
-                users.map(|user| UserId::in_app(group.key.app(), user)).collect()
-            }
-            Body::Fact(FactKey::Group(_, group), _) => self.members(group.conversation()).collect(),
-            _ => Vec::new(),
-        };
-        let user = item.concerned().user;
-        match &item.body {
-            Body::Fact(FactKey::Banned(_), fact) => {
-                if let Some(until) = fact.time().filter(|until| *until > turn.now) {
-                    self.kick(turn, user, Kick::Banned(until), |_| true);
-                }
-            }
-            // `TokensBefore` needs no arm: revoked tokens cannot begin sessions, and existing sessions continue.
-            Body::Fact(FactKey::Blocked(owner, other), _) => {
-                self.check_again(owner, other, Kind::Private, Some(owner.id()));
-            }
-            Body::Fact(FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, of), _) => {
-                self.check_again(&group.key, of, group.kind, Some(group.key.id()));
-            }
-            Body::Fact(FactKey::MutedInAll(kind, of), _) => self.check_again(of, of.id(), *kind, None),
-            Body::Fact(FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped, group), _) => {
-                for member in members {
-                    if let Some(member) = self.users.get_mut(&member) {
-                        member.check_again(group.kind, Some(group.key.id()));
-                    }
-                }
-            }
-            Body::Fact(FactKey::Conversation(setting, _, kind, target), fact) => {
-                let conversation = Conversation { kind: *kind, target: target.clone() };
-                for session in self.live(user) {
-                    let on = fact.value.is_some();
-                    turn.push(Effect::Setting(session, conversation.clone(), *setting, on));
-                }
-            }
-            Body::Read(mark) => {
-                if let Some(of) = self.users.get_mut(&user) {
-                    of.add_read(item.concerned().conversation, mark);
-                }
-            }
-            Body::Membership(change) => {
-                if let Some(of) = self.users.get_mut(&user) {
-                    let at = if self.fault == Some(Fault::ArrivalOrder) { turn.now } else { change.at };
-                    of.groups.entry(change.conversation()).or_default().add(at, change.joined);
-                    self.members.entry(change.conversation()).or_default().insert(user);
-                }
-            }
-            _ => {}
-        }
-    }
-
-    /// Drops the cached permission of the user `id` to send messages to `to`, or to all of this kind. `of` is in the same app.
-    fn check_again(&mut self, of: &UserKey, id: &str, kind: Kind, to: Option<&str>) {
-        if let Ok(user) = of.sibling(id)
-            && let Some(user) = self.users.get_mut(&UserId::of(&user))
-        {
-            user.check_again(kind, to);
-        }
-    }
-
-    fn kick(&mut self, turn: &mut Turn, user: UserId, why: Kick, which: impl Fn(&Session) -> bool) {
-        let sessions = self.users.get(&user).map_or_else(Vec::new, |user| user.sessions.clone());
-        for id in sessions {
-            if self.all.get(&id).is_some_and(&which) {
-                turn.push(Effect::Kick(id, why));
-                turn.ended.push(id);
+    /// Ends all sessions of a user.
+    pub fn kick(&mut self, turn: &mut Turn, user: UserId, why: Kick) {
+        for id in self.users.get(&user).into_iter().flat_map(|user| &user.sessions) {
+            if let Some(session) = self.all.get_mut(id) {
+                session.stream = Stream::Ended;
+                turn.push(Effect::Kick(*id, why));
+                turn.ended.push(*id);
             }
         }
     }
@@ -423,7 +360,7 @@ impl Sessions {
     /// Sends the cursors that are due. Call it after each batch of items.
     pub fn finish(&mut self, turn: &mut Turn) {
         for id in std::mem::take(&mut self.touched) {
-            let Some(session) = self.all.get_mut(&id) else { continue };
+            let Some(session) = self.all.get_mut(&id).filter(|of| !of.has_ended()) else { continue };
             if !std::mem::take(&mut session.touched) {
                 // It is no longer live, and already has its cursor.
                 self.advance(turn, id);
@@ -496,6 +433,10 @@ impl Sessions {
 }
 
 impl Session {
+    pub const fn has_ended(&self) -> bool {
+        matches!(self.stream, Stream::Ended)
+    }
+
     fn is_full(&self, bytes: usize) -> bool {
         self.unacked.len() >= self.window || self.unacked_bytes >= bytes
     }

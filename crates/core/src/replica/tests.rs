@@ -1,6 +1,8 @@
 //! Cases that the simulator does not reach.
 
+mod facts;
 mod hostile_peer;
+mod levels;
 mod order;
 mod shared_store;
 

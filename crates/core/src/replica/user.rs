@@ -2,9 +2,11 @@
 
 use super::{Fault, SessionId};
 use crate::{
+    access::{Access, Reader},
     hash::{Map, map},
-    log::{Body, Changes, Item, ReadMark, Vector},
-    model::{ConversationId, Flags, Kind, MessageId, UserId, UserKey},
+    log::{Body, Item, ReadMark, Vector},
+    model::{ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
+    read::{Memberships, RECENTLY_LEFT},
 };
 use std::{collections::VecDeque, sync::Arc};
 
@@ -12,13 +14,20 @@ use std::{collections::VecDeque, sync::Arc};
 const MAX_ALLOWED: usize = crate::small_in_tests(64, 2);
 /// Conversations of a user whose newest read marks are remembered.
 const MAX_READ: usize = crate::small_in_tests(32, 2);
+/// Maximum number of groups and discussions up to which a client can create or join another one. The back end has no limit.
+pub const MAX_GROUPS: usize = crate::small_in_tests(100_000, 3);
 
 /// A user with sessions on this node.
 #[derive(Debug)]
 pub(super) struct User {
     pub key: UserKey,
     pub sessions: Vec<SessionId>,
-    pub groups: Map<ConversationId, Changes>,
+    /// The current groups, and those that the user has left recently.
+    pub groups: Map<ConversationId, Access>,
+    /// The user has left all other groups at or before this time. `None` until the groups have been read.
+    others_left: Option<Timestamp>,
+    /// Former groups that were added to `groups` since the oldest ones were removed.
+    left: usize,
     /// Receivers and groups to which the user can send messages.
     allowed: VecDeque<(Kind, Arc<str>)>,
     /// Counts the changes of blocks and mutes that concern the user.
@@ -40,6 +49,8 @@ impl User {
             key,
             sessions: Vec::new(),
             groups: map(),
+            others_left: None,
+            left: 0,
             allowed: VecDeque::new(),
             changes: 0,
             read: VecDeque::new(),
@@ -47,7 +58,56 @@ impl User {
     }
 
     pub fn is_member(&self, group: ConversationId) -> bool {
-        self.groups.get(&group).is_some_and(Changes::is_member)
+        self.groups.get(&group).is_some_and(|access| access.changes.is_member())
+    }
+
+    /// Whether a client can create or join another group.
+    pub fn may_join(&self) -> bool {
+        self.groups.len() < MAX_GROUPS
+            || self.groups.values().filter(|access| access.changes.is_member()).count() < MAX_GROUPS
+    }
+
+    /// Adds the groups that were read from the store. Returns `false` if the cache may be wrong, see [`Self::change`].
+    pub fn load(&mut self, read: &Memberships) -> bool {
+        let is_old_join = |(at, joined)| joined && at <= read.others_left;
+        let is_right = self.others_left.is_some()
+            || !self.groups.values().flat_map(|of| of.changes.iter()).any(is_old_join);
+        self.others_left.get_or_insert(read.others_left);
+        for group in &read.groups {
+            self.groups.entry(group.id).or_default().merge(&group.access);
+            self.left += usize::from(group.access.left().is_some());
+        }
+        is_right
+    }
+
+    /// The user has joined or left a group. Returns `false` if the cache may be wrong: the join is so old that the user may have left the
+    /// group again.
+    pub fn change(&mut self, group: ConversationId, at: Timestamp, joined: bool) -> bool {
+        if joined && Some(at) <= self.others_left {
+            return false;
+        }
+        self.groups.entry(group).or_default().changes.add(at, joined);
+        self.left += usize::from(!joined);
+        true
+    }
+
+    /// Removes former groups except for the [`RECENTLY_LEFT`] ones, if there are many. Returns them.
+    pub fn remove_old_groups(&mut self) -> Vec<ConversationId> {
+        if self.left <= RECENTLY_LEFT || self.others_left.is_none() {
+            return Vec::new();
+        }
+        self.left = 0;
+        let mut former: Vec<_> =
+            self.groups.iter().filter_map(|(id, access)| Some((access.left()?, *id))).collect();
+        former.sort_unstable();
+        former.truncate(former.len().saturating_sub(RECENTLY_LEFT));
+        self.others_left = self.others_left.max(former.last().map(|(left, _)| *left));
+        former.into_iter().map(|(_, id)| id).inspect(|id| drop(self.groups.remove(id))).collect()
+    }
+
+    /// The user in a group. `None` if the user has not been in it recently. `id` is the user's id.
+    pub fn in_group(&self, id: UserId, group: ConversationId) -> Option<Reader<'_>> {
+        Some(Reader::with_id(&self.key, id, Some(self.groups.get(&group)?)))
     }
 
     /// Whether it is cached that the user can send messages to `to`.
@@ -89,16 +149,20 @@ impl User {
     /// Whether this user gets the item. `id` is the user's id.
     pub fn receives(&self, id: UserId, item: &Item, fault: Option<Fault>) -> bool {
         let about = item.concerned();
+        let takes_part = about.user == id || about.other == Some(id);
         match &item.body {
-            Body::Message(message) if message.flags.has(Flags::NO_SENDER_COPY) && about.user == id => {
-                // A message to oneself has only one copy.
-                about.other == Some(id)
-            }
             Body::Message(_) | Body::Recall(_) if about.other.is_none() => {
-                self.groups.get(&about.conversation).is_some_and(|changes| changes.was_member(item.at()))
-                    && (item.is_for(&self.key) || fault == Some(Fault::DirectedToAll))
+                match self.in_group(id, about.conversation) {
+                    Some(reader) if fault == Some(Fault::DirectedToAll) => {
+                        reader.group().is_some_and(|of| of.includes(item.at()))
+                    }
+                    reader => reader.is_some_and(|reader| reader.sees(item)),
+                }
             }
-            Body::Message(_) | Body::Recall(_) | Body::Read(_) => about.user == id || about.other == Some(id),
+            Body::Message(_) | Body::Recall(_) => {
+                takes_part && Reader::with_id(&self.key, id, None).sees(item)
+            }
+            Body::Read(_) => takes_part,
             Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
         }
     }

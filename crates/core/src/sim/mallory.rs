@@ -71,6 +71,17 @@ impl World {
         self.feed(node, [input]);
     }
 
+    /// Sends a request through all of Mallory's sessions.
+    pub fn mallory_requests(&mut self, request: &Request) {
+        let Ok(user) = UserKey::new("app", "mallory") else { return };
+        for node in 0..self.nodes.len() {
+            let input = |n| {
+                Input::Request(Caller::Session(SessionId(SESSIONS + n), 0), user.clone(), request.clone())
+            };
+            self.feed(node, (0..4).map(input));
+        }
+    }
+
     /// The id of somebody's message.
     fn known_id(&mut self) -> MessageId {
         self.rng.pick(&self.acked).copied().unwrap_or_default()

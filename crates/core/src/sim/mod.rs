@@ -3,23 +3,36 @@
 //! A run consists of nodes, links, disks and devices, whose events come in an order that the seed determines. At the end
 //! all failures are repaired, and `verify` checks the invariants of `ARCHITECTURE.md`.
 //!
+//! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
+//!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
 
 mod device;
 mod mallory;
+mod moderation;
 mod node;
 mod rng;
 mod scenarios;
 mod users;
 mod verify;
+mod watch;
 mod world;
 
 use crate::replica::Fault;
 use world::{Failure, World};
 
 fn run(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
+    run_in(World::new(seed, fault))
+}
+
+fn run_moderated(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     let mut world = World::new(seed, fault);
+    world.moderated = true;
+    run_in(world).map_err(|why| format!("moderated: {why}"))
+}
+
+fn run_in(mut world: World) -> Result<(), Failure> {
     let steps = [150, 300, 500][world.rng.below(3)];
     for _ in 0..steps {
         world.step(false)?;
@@ -31,6 +44,9 @@ fn run(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     // Users without a session leave the chatrooms.
     world.now = world.now.plus(60_000_000);
     world.settle()?;
+    if world.moderated {
+        world.refill()?;
+    }
     verify::verify(&world)
 }
 
@@ -46,13 +62,24 @@ const FIXED: [u64; 9] =
 
 #[test]
 fn clusters_satisfy_the_invariants() {
+    check_seeds(run, 1, &FIXED);
+}
+
+#[test]
+fn clusters_satisfy_the_invariants_with_moderation() {
+    check_seeds(run_moderated, 3, &[]);
+}
+
+/// Runs every `step`-th seed, and the `fixed` ones.
+fn check_seeds(run: fn(u64, Option<Fault>) -> Result<(), Failure>, step: usize, fixed: &[u64]) {
     if let Some(seed) = setting("SIM_SEED") {
         run(seed, None).unwrap();
         return;
     }
     let first = setting("SIM_FIRST").unwrap_or(0);
     let failed: Vec<_> = (first..first + setting("SIM_RUNS").unwrap_or(2_000))
-        .chain(FIXED)
+        .step_by(step)
+        .chain(fixed.iter().copied())
         .filter_map(|seed| Some((seed, run(seed, None).err()?)))
         .take(10)
         .collect();
@@ -84,6 +111,14 @@ fn planted_faults_are_found() {
     ];
     // Some faults show in one of 500 runs.
     let is_found = |fault| (0..10_000).any(|seed| run(seed, Some(fault)).is_err());
+    let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
+    assert!(missed.is_empty(), "{missed:?}");
+}
+
+#[test]
+fn planted_faults_of_moderation_are_found() {
+    let faults = [Fault::StatusToAll, Fault::LostFacts, Fault::KeepPermission];
+    let is_found = |fault| (0..10_000).any(|seed| run_moderated(seed, Some(fault)).is_err());
     let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
     assert!(missed.is_empty(), "{missed:?}");
 }

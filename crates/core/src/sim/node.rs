@@ -35,6 +35,8 @@ pub struct Node {
     pub fault: Option<Fault>,
     pub founders: Option<usize>,
     pub halted: Option<&'static str>,
+    /// Effects of the last turn that `watch` checks.
+    pub watched: Vec<Effect>,
 }
 
 /// Maximum number of effects in a turn, with the items that are sent to other nodes. In 2,000 runs, the largest number is about 150.
@@ -59,6 +61,7 @@ impl Node {
             fault,
             founders,
             halted: None,
+            watched: Vec::new(),
         }
     }
 
@@ -116,6 +119,10 @@ impl Node {
         }
         let mut sent = Vec::new();
         for effect in turn.effects {
+            if matches!(effect, Effect::Entry(..) | Effect::Status(..) | Effect::Kick(..) | Effect::Reply(..))
+            {
+                self.watched.push(effect.clone());
+            }
             self.carry_out(effect, &mut sent);
         }
         sent

@@ -67,8 +67,7 @@ impl World {
 
     fn conversation(&mut self, user: &UserKey) -> Conversation {
         if self.rng.chance(400) {
-            let group = ["g0", "g1"][self.rng.below(2)];
-            return Conversation { kind: Kind::Group, target: group.into() };
+            return Conversation { kind: Kind::Group, target: self.any_group() };
         }
         let others: Vec<_> = self.users.iter().filter(|other| *other != user).collect();
         let other = others[self.rng.below(others.len())];
@@ -123,12 +122,15 @@ impl World {
         }
         let user = device.user.clone();
         for (r, request) in sends {
+            if let Request::Send(Outgoing { kind: Kind::Group, to, .. }) = &request {
+                self.note_mute(node, (session, r), &user, to);
+            }
             self.feed(node, [Input::Request(Caller::Session(session, r), user.clone(), request)]);
         }
         Ok(())
     }
 
-    fn request(&mut self, at: usize, request: Request) {
+    pub fn request(&mut self, at: usize, request: Request) {
         let Some((node, session)) = self.devices[at].session else { return };
         let Some(node) = self.index(node) else { return };
         self.devices[at].requests += 1;
@@ -172,7 +174,7 @@ impl World {
         let ready: Vec<_> = (0..self.nodes.len()).filter(|node| self.nodes[*node].is_ready()).collect();
         let Some(&node) = self.rng.pick(&ready) else { return };
         let user = self.users[self.rng.below(self.users.len())].clone();
-        let group = ["g0", "g1"][self.rng.below(2)].into();
+        let group = self.any_group();
         let request = Request::Member { kind: Kind::Group, group, joined: self.rng.chance(700) };
         self.feed(node, [Input::Request(Caller::Api(0), user, request)]);
     }

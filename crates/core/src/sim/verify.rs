@@ -2,10 +2,14 @@
 
 use super::world::{Failure, Joined, World, messages};
 use crate::{
+    access::Reader,
     hash::{Map, Set, map, set},
-    log::{Body, Changes, GroupKey, Item, RecallKey, Vector},
-    model::{Conversation, Kind, MessageId, UserKey},
-    read::{Direction, Position, View, conversations, history, unread},
+    log::{Body, Changes, FactKey, GroupKey, GroupSetting, Item, RecallKey, Vector},
+    model::{Conversation, Kind, MessageId, Timestamp, UserKey},
+    read::{
+        Direction, ListRequest, Listed, Position, RECENTLY_LEFT, View, access, conversation_page, history,
+        unread,
+    },
     store::{Store, Stored},
 };
 use std::{
@@ -19,11 +23,18 @@ struct Log {
     recalled: Set<RecallKey>,
     reads: Map<(UserKey, Conversation), Vector>,
     members: BTreeMap<(UserKey, Arc<str>), Changes>,
+    dismissed: BTreeMap<Arc<str>, Timestamp>,
 }
 
 impl Log {
     fn of(items: Vec<Stored>) -> Self {
-        let mut log = Self { items, recalled: set(), reads: map(), members: BTreeMap::new() };
+        let mut log = Self {
+            items,
+            recalled: set(),
+            reads: map(),
+            members: BTreeMap::new(),
+            dismissed: BTreeMap::new(),
+        };
         for (_, item) in &log.items {
             match &item.body {
                 Body::Recall(_) => drop(log.recalled.insert(item.concerned().recall_key())),
@@ -32,6 +43,10 @@ impl Log {
                         .entry((mark.user.clone(), mark.conversation.clone()))
                         .or_default()
                         .merge(&mark.upto);
+                }
+                Body::Fact(FactKey::Group(GroupSetting::Dismissed, group), fact) => {
+                    let latest = log.dismissed.entry(group.key.id().into()).or_default();
+                    *latest = fact.at.max(*latest);
                 }
                 Body::Membership(change) => {
                     let member = (change.user.clone(), change.group.clone());
@@ -48,10 +63,12 @@ impl Log {
         match message.kind {
             Kind::Private => message.from == *user || *message.to == *user.id(),
             Kind::Chatroom => false,
-            _ => self
-                .members
-                .get(&(user.clone(), message.to.clone()))
-                .is_some_and(|of| of.was_member(message.at) && item.is_for(user)),
+            _ => self.members.get(&(user.clone(), message.to.clone())).is_some_and(|of| {
+                let is_in_new_group =
+                    |since: &Timestamp| of.is_member() || of.iter().any(|(at, _)| at > *since);
+                let begin = self.dismissed.get(&message.to).copied().filter(is_in_new_group);
+                of.was_member(message.at) && Some(message.at) >= begin && item.is_for(user)
+            }),
         }
     }
 
@@ -90,17 +107,28 @@ pub fn verify(world: &World) -> Result<(), Failure> {
         let view = View { store: &node.store, end: &end };
         let mut seen = Vec::new();
         for user in &world.users {
-            let groups = ["g0", "g1"].map(|id| Conversation { kind: Kind::Group, target: id.into() });
+            let groups =
+                world.groups().iter().map(|id| Conversation { kind: Kind::Group, target: (*id).into() });
             let private = world.users.iter().filter(|other| *other != user);
             let private =
                 private.map(|other| Conversation { kind: Kind::Private, target: other.id().into() });
+            let listed = list(view, user)?;
             for of in private.chain(groups) {
+                let is_in = of.kind == Kind::Private
+                    || log.members.get(&(user.clone(), of.target.clone())).is_some_and(Changes::is_member);
+                let expected = usize::from(is_in && !log.messages(user, &of).is_empty());
+                if !world.retention
+                    && listed.iter().filter(|listed| listed.conversation == of).count() != expected
+                {
+                    return Err(format!(
+                        "node {}: the list of {user:?} does not have {of:?} {expected} times",
+                        node.id
+                    ));
+                }
                 seen.push(conversation(world, view, &log, user, &of).map_err(|why| {
                     format!("node {}, {user:?}, {:?} {}: {why}", node.id, of.kind, of.target)
                 })?);
             }
-            let (listed, _) =
-                conversations(view, user, MessageId::MAX, 100, usize::MAX).map_err(|e| e.to_string())?;
             // Marks and recalls may be deleted, so the rest of the log does not tell the right counts.
             for of in listed.into_iter().filter(|_| !world.retention) {
                 let newest = log.messages(user, &of.conversation).into_iter().next_back().map(|(id, _)| id);
@@ -138,6 +166,18 @@ pub fn verify(world: &World) -> Result<(), Failure> {
     devices(world)
 }
 
+/// The conversation list, read in small pages.
+fn list(view: View<'_>, user: &UserKey) -> Result<Vec<Listed>, Failure> {
+    let (mut listed, mut order, mut next) = (Vec::new(), None, Some(MessageId::MAX));
+    while let Some(before) = next {
+        let request = ListRequest { before, limit: 2, bytes: usize::MAX, preview: false };
+        let page = conversation_page(view, user, request, &mut order).map_err(|error| error.to_string())?;
+        listed.extend(page.listed);
+        next = page.next;
+    }
+    Ok(listed)
+}
+
 /// Compares history and count of a conversation with the log.
 fn conversation(
     world: &World,
@@ -147,12 +187,13 @@ fn conversation(
     of: &Conversation,
 ) -> Result<String, Failure> {
     let id = of.id(user);
-    let member = log.members.get(&(user.clone(), of.target.clone())).cloned().unwrap_or_default();
-    let member = (of.kind == Kind::Group).then_some(&member);
+    let group = GroupKey::new(of.kind, user.sibling(&of.target).map_err(|error| error.to_string())?);
+    let access = access(view, &group, user.id()).map_err(|error| error.to_string())?;
+    let reader = Reader::new(user, (of.kind == Kind::Group).then_some(&access));
     let mut shown = Vec::new();
     let mut before = MessageId::MAX;
     loop {
-        let page = history(view, id, user, member, Direction::Before(before), 3, usize::MAX);
+        let page = history(view, id, reader, Direction::Before(before), 3, usize::MAX);
         let page = page.map_err(|error| error.to_string())?;
         let ids = page.messages.iter().map(|item| item.concerned().message);
         shown.splice(0..0, ids);
@@ -168,7 +209,7 @@ fn conversation(
         return Ok(format!("{user:?} {of:?}: {shown:?}"));
     }
     let read = log.reads.get(&(user.clone(), of.clone())).cloned().unwrap_or_default();
-    let count = unread(view, id, user, &read, member).map_err(|error| error.to_string())?.count;
+    let count = unread(view, id, reader, &read).map_err(|error| error.to_string())?.count;
     let expected = log.unread(user, of);
     if count != expected {
         return Err(format!("{count} unread instead of {expected}"));
@@ -234,6 +275,10 @@ fn devices(world: &World) -> Result<(), Failure> {
                 // It was sent while the user joined or left. The user finds it in the history.
                 continue;
             }
+            if message.kind == Kind::Group && is_in_history_only(world, &device.user, &message.to, message.at)
+            {
+                continue;
+            }
             return Err(format!(
                 "{} never got {id} from {:?} to {}, {:?} at {}, new {is_new}, unread {is_unread}, since {:?}, copies {copies:?}",
                 device.name, message.from, message.to, item.id, message.at, device.since
@@ -241,4 +286,13 @@ fn devices(world: &World) -> Result<(), Failure> {
         }
     }
     Ok(())
+}
+
+/// Whether the group was dismissed after a message, or the user has left it and more groups than a node looks at.
+fn is_in_history_only(world: &World, user: &UserKey, group: &Arc<str>, at: Timestamp) -> bool {
+    let leaves = || world.changes.iter().filter(|(of, _, _, joined)| of == user && !joined);
+    let has_left = leaves().any(|(_, of, left, _)| of == group && *left > at);
+    let groups: BTreeSet<_> = leaves().map(|(_, of, ..)| of).collect();
+    world.dismissed.get(group).is_some_and(|dismissed| *dismissed > at)
+        || has_left && groups.len() > RECENTLY_LEFT
 }

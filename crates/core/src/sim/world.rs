@@ -4,13 +4,14 @@ use super::{
     device::Device,
     node::{INDEXER, Node},
     rng::Rng,
+    watch::{Mute, in_group},
 };
 use crate::{
     hash::{Map, Set, map, set},
-    log::{Body, Item, ItemId, RecallKey, Vector},
+    log::{Body, FactKey, GroupSetting, Item, ItemId, RecallKey, Vector},
     model::{Conversation, MessageId, NodeId, Timestamp, UserKey},
     read::{GroupLimits, View},
-    replica::{Fault, Frame, Input, Lane},
+    replica::{Fault, Frame, Input, LEVEL, Lane, SessionId},
     store::{MemoryStore, Store},
 };
 use std::{
@@ -66,6 +67,14 @@ pub struct World {
     repaired: bool,
     fault: Option<Fault>,
     pub limits: GroupLimits,
+    /// Whether the events of `moderation` happen.
+    pub moderated: bool,
+    /// The joins and leaves that the author of each item of a group had stored.
+    pub known: Map<ItemId, BTreeSet<Joined>>,
+    /// The latest dismissal of each group, even if it was lost with a disk.
+    pub dismissed: BTreeMap<Arc<str>, Timestamp>,
+    /// Unanswered messages of muted users, by session and request.
+    pub mutes: Map<(SessionId, u64), Mute>,
 }
 
 pub type Failure = String;
@@ -106,6 +115,10 @@ impl World {
             repaired: false,
             fault,
             limits,
+            moderated: false,
+            known: map(),
+            dismissed: BTreeMap::new(),
+            mutes: map(),
         };
         // Some nodes of a third of the clusters share a store.
         let mut rng = Rng::new(seed ^ 7);
@@ -150,6 +163,7 @@ impl World {
         if size(&self.nodes[at]) != before {
             self.observe(at);
         }
+        self.watch(at);
         let from = self.nodes[at].id;
         for (to, frame) in sent {
             if let Some(link) = self.links.get_mut(&(from, to)) {
@@ -162,7 +176,7 @@ impl World {
     fn observe(&mut self, at: usize) {
         let node = &self.nodes[at];
         let Some(batch) = &node.append else { return };
-        let mut known = self.memberships(at);
+        let mut known = self.memberships(at, node.store.state().unwrap_or_default().seq);
         for item in &batch.items {
             if let Some(other) = self.numbers.insert(item.id, item.clone())
                 && other.concerned() != item.concerned()
@@ -170,7 +184,14 @@ impl World {
                 self.nodes[at].halted = Some("an item number stands for two items");
                 return;
             }
+            if in_group(item).is_some() {
+                self.known.entry(item.id).or_insert_with(|| known.clone());
+            }
             match &item.body {
+                Body::Fact(FactKey::Group(GroupSetting::Dismissed, group), fact) => {
+                    let latest = self.dismissed.entry(group.key.id().into()).or_default();
+                    *latest = fact.at.max(*latest);
+                }
                 Body::Membership(change) => {
                     known.insert((change.user.clone(), change.group.clone(), change.at, change.joined));
                     self.changes.insert((
@@ -210,10 +231,9 @@ impl World {
         }
     }
 
-    /// Joins and leaves on the disk of a node.
-    fn memberships(&self, at: usize) -> BTreeSet<Joined> {
+    /// Joins and leaves on the disk of a node, up to the position `end`.
+    pub fn memberships(&self, at: usize, end: u64) -> BTreeSet<Joined> {
         let store = &self.nodes[at].store;
-        let end = store.state().unwrap_or_default().seq;
         let items = store.log(0, end, usize::MAX, usize::MAX).unwrap_or_default();
         let change = |(_, item): (u64, Arc<Item>)| match &item.body {
             Body::Membership(change) => {
@@ -238,7 +258,8 @@ impl World {
         self.links.insert((b, a), BTreeMap::new());
         for (one, other) in [(a, b), (b, a)] {
             if let Some(at) = self.index(one) {
-                self.feed(at, [Input::LinkUp(other)]);
+                let level = self.moderated.then_some(Input::Level(other, LEVEL));
+                self.feed(at, std::iter::once(Input::LinkUp(other)).chain(level));
             }
         }
     }
@@ -466,6 +487,7 @@ impl World {
                 64..67 => self.room(device),
                 67..73 => self.inject_failure(),
                 73..78 => self.mallory(),
+                _ if self.moderated => self.moderate(device),
                 _ => {}
             }
         }

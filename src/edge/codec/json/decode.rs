@@ -37,6 +37,9 @@ struct RawFrame<'a> {
     cursor: Cow<'a, str>,
     window: Option<u16>,
     delivered: bool,
+    cursor_deltas: bool,
+    parts: bool,
+    preview: bool,
     #[serde(borrow)]
     id: Cow<'a, str>,
     kind: Option<u64>,
@@ -166,6 +169,8 @@ pub(super) fn hello(message: &Bytes) -> Result<Hello, ClientError> {
         cursor: Some(&*frame.cursor).filter(|text| !text.is_empty()).and_then(|text| text.parse().ok()),
         window: frame.window.map(u32::from),
         delivered: frame.delivered,
+        cursor_deltas: frame.cursor_deltas,
+        parts: frame.parts,
     })
 }
 
@@ -216,13 +221,15 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
             after: id("after", &frame.after)?,
             limit: frame.limit,
         },
-        "conversations" => {
-            ClientRequest::Conversations { before: id("before", &frame.before)?, limit: frame.limit }
-        }
-        "conversation" => ClientRequest::Conversation(conversation(&frame)?),
+        "conversations" => ClientRequest::Conversations {
+            before: id("before", &frame.before)?,
+            limit: frame.limit,
+            preview: frame.preview,
+        },
+        "conversation" => ClientRequest::Conversation(conversation(&frame)?, frame.preview),
         "unread" => ClientRequest::Unread,
         "users" => ClientRequest::Users(frame.ids.ok_or_else(|| missing("ids"))?),
-        "groups" => ClientRequest::Groups,
+        "groups" => ClientRequest::Groups { after: group_after(&frame.after)?, limit: frame.limit },
         "members" => ClientRequest::Members {
             group: conversation(&frame)?,
             after: (*frame.after).into(),
@@ -252,7 +259,11 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
             let id = id("id", &frame.id)?.ok_or_else(|| missing("id"))?;
             ClientRequest::Readers(conversation(&frame)?, id)
         }
-        "find" => ClientRequest::Find((*frame.text).into(), frame.limit),
+        "find" => {
+            let after = (!frame.after.is_empty()).then(|| frame.after.parse()).transpose();
+            let after = after.map_err(|bad: &str| ClientError::field("after", bad))?;
+            ClientRequest::Find((*frame.text).into(), after.unwrap_or_default(), frame.limit)
+        }
         "room_join" => ClientRequest::EnterRoom {
             room: (*frame.target).into(),
             count: frame.count,
@@ -307,6 +318,16 @@ fn conversation(frame: &RawFrame<'_>) -> Result<Conversation, ClientError> {
     let kind = Kind::from_number(kind)
         .ok_or_else(|| ClientError::field("kind", "is not a conversation kind (1 to 6)"))?;
     Conversation::new(kind, &frame.target).map_err(|bad| ClientError::field("target", bad))
+}
+
+/// The `next` of a page of groups: the kind and the id of its last one.
+fn group_after(text: &str) -> Result<Option<Conversation>, ClientError> {
+    let group = || {
+        let (kind, id) = text.split_once(':')?;
+        Conversation::new(Kind::from_number(kind.parse().ok()?)?, id).ok()
+    };
+    let bad = || ClientError::field("after", "is not the `next` of an earlier page");
+    (!text.is_empty()).then(|| group().ok_or_else(bad)).transpose()
 }
 
 fn id(name: &str, text: &str) -> Result<Option<MessageId>, ClientError> {

@@ -9,7 +9,7 @@ use crate::{
     },
     log::{Body, ConversationSetting, Item},
     model::{Conversation, Flags, Kind, Message, MessageId, UserKey},
-    read::{Attribute, Entry, Gap, Listed, NotResumed},
+    read::{Attribute, Entry, Gap, Listed, NotResumed, Profile},
     replica::{Answer, RoomEnd},
 };
 
@@ -21,11 +21,15 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
         ServerFrame::Cursor(n, cursor) => {
             Object::frame(out, "cursor").number("n", *n).text("cursor", &cursor.to_string()).end();
         }
+        ServerFrame::CursorDelta(n, changes) => {
+            let delta = if changes.is_empty() { String::new() } else { changes.to_string() };
+            Object::frame(out, "cursor").number("n", *n).text("delta", &delta).end();
+        }
         ServerFrame::Live => Object::frame(out, "live").end(),
         ServerFrame::Status(of) => {
             let mut object = Object::frame(out, "msg");
             let id = MessageId::of(&of.from, of.cid);
-            message(object.key("m"), of, id, user);
+            message(object.key("m"), of, id, user).end();
             object.end();
         }
         ServerFrame::Delivered(conversation, id) => {
@@ -51,6 +55,9 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
                 RoomEnd::Banned => "banned",
             };
             Object::frame(out, "room").text("target", room).text("end", why).end();
+        }
+        ServerFrame::RoomMissed(room) => {
+            Object::frame(out, "room").text("target", room).bool("missed", true).end()
         }
         ServerFrame::Setting(conversation, setting, on) => {
             let key = match setting {
@@ -148,28 +155,30 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         }
         Response::History(page) => {
             list(object.key("messages"), &page.messages, |out, item| item_message(out, item, user));
-            object.bool("more", page.next.is_some());
-            if let Some(next) = page.next {
-                object.id("next", next);
-            }
+            next(object, page.next);
         }
-        Response::Conversations(all, more) => {
-            list(object.key("conversations"), all, |out, listed| conversation(out, user, listed));
-            object.bool("more", *more);
+        Response::Conversations(page) => {
+            list(object.key("conversations"), &page.listed, |out, listed| conversation(out, user, listed));
+            next(object, page.next);
         }
         Response::Conversation(Some(listed)) => conversation(object.key("conversation"), user, listed),
         Response::Conversation(None) => object.key("conversation").extend_from_slice(b"null"),
         Response::Unread(unread) => {
-            object.number("unread", *unread as u64);
+            object.number("unread", unread.count as u64).flag("unread_partial", unread.partial);
         }
-        Response::Groups(groups) => list(object.key("groups"), groups, |out, (group, name)| {
-            Object::begin(out).conversation(group).text("name", name).end();
-        }),
-        Response::Members { users, more, total, name, admin } => {
+        Response::Groups(groups, more) => {
+            list(object.key("groups"), groups, |out, (group, name)| {
+                Object::begin(out).conversation(group).text("name", name).end();
+            });
+            let last = groups.last().filter(|_| *more);
+            next(object, last.map(|(group, _)| format!("{}:{}", group.kind.number(), group.target)));
+        }
+        Response::Members { users, more, total, total_capped, name, admin } => {
             object
                 .texts("users", users)
                 .bool("more", *more)
                 .number("total", *total as u64)
+                .flag("total_capped", *total_capped)
                 .text("name", name);
             if let Some((admin, open)) = admin {
                 object.text("admin", admin).bool("open", *open);
@@ -181,9 +190,9 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         Response::Readers(users, total) => {
             object.texts("users", users).number("total", *total as u64);
         }
-        Response::RoomEntered { messages, total, attributes } => {
+        Response::RoomEntered { messages, more, total, attributes } => {
             list(object.key("messages"), messages, |out, item| item_message(out, item, user));
-            object.number("total", *total as u64);
+            object.flag("more", *more).number("total", *total as u64);
             list(object.key("attributes"), attributes, attribute);
         }
         Response::RoomInfo { total, members, attributes } => {
@@ -193,14 +202,28 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
             });
             list(object.key("attributes"), attributes, attribute);
         }
-        Response::Users(users) => list(object.key("users"), users, |out, (user, profile)| {
-            Object::begin(out)
-                .text("id", user.id())
-                .text("name", &profile.name)
-                .text("portrait", &profile.portrait)
-                .end();
-        }),
+        Response::Users(users) => list(object.key("users"), users, profile),
+        Response::Found(page) => {
+            list(object.key("users"), &page.users, profile);
+            next(object, page.next.as_ref());
+        }
     }
+}
+
+/// Whether a list continues, and where.
+fn next(object: &mut Object<'_>, next: Option<impl ToString>) {
+    object.bool("more", next.is_some());
+    if let Some(next) = next {
+        object.text("next", &next.to_string());
+    }
+}
+
+fn profile(out: &mut Vec<u8>, (user, profile): &(UserKey, Profile)) {
+    Object::begin(out)
+        .text("id", user.id())
+        .text("name", &profile.name)
+        .text("portrait", &profile.portrait)
+        .end();
 }
 
 /// An attribute of a chatroom.
@@ -233,13 +256,13 @@ pub(super) fn error(out: &mut Vec<u8>, r: Option<u64>, error: &ClientError) {
 fn item_message(out: &mut Vec<u8>, item: &Item, viewer: &UserKey) {
     match item.message() {
         // The item already contains the id, so it is not computed again.
-        Some(message) => self::message(out, message, item.concerned().message, viewer),
+        Some(message) => self::message(out, message, item.concerned().message, viewer).end(),
         None => out.extend_from_slice(b"null"),
     }
 }
 
-/// A message, as `viewer` may see it.
-fn message(out: &mut Vec<u8>, message: &Message, id: MessageId, viewer: &UserKey) {
+/// A message, as `viewer` may see it. The caller ends the object.
+fn message<'a>(out: &'a mut Vec<u8>, message: &Message, id: MessageId, viewer: &UserKey) -> Object<'a> {
     let mut object = Object::begin(out);
     object
         .id("id", id)
@@ -272,7 +295,7 @@ fn message(out: &mut Vec<u8>, message: &Message, id: MessageId, viewer: &UserKey
         let out = object.key("push");
         Object::begin(out).text("text", &push.text).text("data", &push.data).end();
     }
-    object.end();
+    object
 }
 
 /// An entry for `viewer`.
@@ -320,11 +343,7 @@ fn item_frame(out: &mut Vec<u8>, viewer: &UserKey, item: &Item) {
             if !recall.extra.is_empty() {
                 object.text("extra", &recall.extra);
             }
-            for (on, key) in [(recall.marks.admin, "admin"), (recall.marks.delete, "delete")] {
-                if on {
-                    object.bool(key, true);
-                }
-            }
+            object.flag("admin", recall.marks.admin).flag("delete", recall.marks.delete);
             object.end();
         }
         // Facts are never sent as entries.
@@ -336,9 +355,15 @@ fn item_frame(out: &mut Vec<u8>, viewer: &UserKey, item: &Item) {
 fn conversation(out: &mut Vec<u8>, viewer: &UserKey, listed: &Listed) {
     let mut object = Object::begin(out);
     object.conversation(&listed.conversation).number("unread", listed.unread as u64);
-    match &listed.last {
-        Some(item) => item_message(object.key("last"), item, viewer),
+    match listed.last.as_ref().and_then(|item| Some((item.message()?, item.concerned().message))) {
+        Some((last, id)) => {
+            message(object.key("last"), last, id, viewer).flag("preview", listed.preview).end()
+        }
         None => object.key("last").extend_from_slice(b"null"),
+    }
+    object.flag("unread_partial", listed.unread_partial);
+    if let Some(first) = listed.first_unread {
+        object.id("first_unread", first);
     }
     if let Some(mention) = listed.mention {
         object.id("mention", mention);

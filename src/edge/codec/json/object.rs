@@ -53,6 +53,11 @@ impl<'a> Object<'a> {
         self
     }
 
+    /// Adds a boolean if it is true.
+    pub fn flag(&mut self, key: &str, on: bool) -> &mut Self {
+        if on { self.bool(key, true) } else { self }
+    }
+
     /// Adds a message id.
     pub fn id(&mut self, key: &str, id: MessageId) -> &mut Self {
         let out = self.key(key);

@@ -1,0 +1,195 @@
+//! Who sees which message. Live delivery, status messages, catch-up, history, counts and receipts all ask a [`Reader`].
+//!
+//! A user sees a message of a conversation, or a recall, unless
+//!
+//! * the conversation is a group, and the user's [`Access`] does not include the time of the item,
+//! * it is directed at other members, or
+//! * the back end has sent it for this user to somebody else, without a copy.
+
+use crate::{
+    log::{Body, Changes, Item},
+    model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey, is_directed_at},
+    store::Row,
+};
+use std::ops::RangeInclusive;
+
+/// How far the time of a message id can be ahead of the time at which a node accepts it, in microseconds.
+pub const MAX_ID_AHEAD: u64 = 60_000_000;
+/// How far it can be behind, if the message is sent again: seven days.
+pub const MAX_ID_AGE: u64 = 7 * 86_400 * 1_000_000;
+
+/// The times of a group whose messages a user sees.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Access {
+    /// The user's joins and leaves.
+    pub changes: Changes,
+    /// When the group was last dismissed, or [`Timestamp::ZERO`].
+    pub dismissed: Timestamp,
+    /// Whether members also see the messages from before they joined.
+    pub open: bool,
+}
+
+impl Access {
+    /// Whether the user sees messages of this time.
+    ///
+    /// Members of a group see nothing of an earlier one with the same id. Those who were only in the earlier one keep what they saw.
+    #[must_use]
+    pub fn includes(&self, at: Timestamp) -> bool {
+        let Some((changed, is_member)) = self.changes.last() else { return false };
+        if !self.is_of_latest_group() {
+            return self.changes.was_member(at);
+        }
+        at >= self.dismissed
+            && if self.open { is_member || at < changed } else { self.changes.was_member(at) }
+    }
+
+    fn is_of_latest_group(&self) -> bool {
+        self.changes.last().is_some_and(|(at, is_member)| is_member || at > self.dismissed)
+    }
+
+    /// The user sees no message from before this time.
+    #[must_use]
+    pub fn begin(&self) -> Timestamp {
+        let first = self.changes.iter().next().map_or(Timestamp::MAX, |(at, _)| at);
+        match (self.is_of_latest_group(), self.open) {
+            (true, true) => self.dismissed,
+            (true, false) => first.max(self.dismissed),
+            (false, _) => first,
+        }
+    }
+
+    /// When the user left. `None` for a member.
+    #[must_use]
+    pub fn left(&self) -> Option<Timestamp> {
+        self.changes.last().filter(|(_, is_member)| !is_member).map(|(at, _)| at)
+    }
+
+    /// Adds what `other` knows.
+    pub fn merge(&mut self, other: &Self) {
+        self.changes.merge(&other.changes);
+        self.dismissed = self.dismissed.max(other.dismissed);
+    }
+}
+
+/// A user who takes part in a conversation.
+#[derive(Clone, Copy, Debug)]
+pub struct Reader<'a> {
+    user: &'a UserKey,
+    id: UserId,
+    group: Option<&'a Access>,
+}
+
+impl<'a> Reader<'a> {
+    /// `group` is `None` if time does not matter: in a conversation of two users, and for a session in a chatroom.
+    #[must_use]
+    pub fn new(user: &'a UserKey, group: Option<&'a Access>) -> Self {
+        Self::with_id(user, UserId::of(user), group)
+    }
+
+    /// The same without computing the user's id.
+    #[must_use]
+    pub const fn with_id(user: &'a UserKey, id: UserId, group: Option<&'a Access>) -> Self {
+        Self { user, id, group }
+    }
+
+    /// The same user in a group.
+    #[must_use]
+    pub const fn in_group(self, access: &'a Access) -> Self {
+        Self { group: Some(access), ..self }
+    }
+
+    /// The user.
+    #[must_use]
+    pub const fn user(&self) -> &'a UserKey {
+        self.user
+    }
+
+    /// The user's access to the group.
+    #[must_use]
+    pub const fn group(&self) -> Option<&'a Access> {
+        self.group
+    }
+
+    /// Whether the user sees this message or recall.
+    #[must_use]
+    pub fn sees(&self, item: &Item) -> bool {
+        match &item.body {
+            Body::Message(message) => self.sees_message(message),
+            Body::Recall(recall) => self.is_in_time(recall.at) && item.is_for(self.user),
+            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
+        }
+    }
+
+    /// Whether the user sees this message, stored or not.
+    #[must_use]
+    pub fn sees_message(&self, message: &Message) -> bool {
+        let is_receiver = if message.from == *self.user {
+            self.has_own_copy(message.flags, || message.conversation_id())
+        } else {
+            message.only.is_empty() || is_directed_at(&message.only, self.user.id())
+        };
+        is_receiver && self.is_in_time(message.at)
+    }
+
+    /// Whether the user sees the item of a row, as far as the row tells. With [`Flags::DIRECTED`], also ask [`Self::sees`].
+    #[must_use]
+    pub fn may_see(&self, row: &Row) -> bool {
+        self.is_in_time(row.at) && (!self.has_sent(row) || self.has_own_copy(row.flags, || row.conversation))
+    }
+
+    /// Whether the user has sent the item of a row.
+    #[must_use]
+    pub fn has_sent(&self, row: &Row) -> bool {
+        row.sender == self.id.short()
+    }
+
+    /// The ids of all messages that the user can see are in this range.
+    #[must_use]
+    pub fn ids(&self) -> RangeInclusive<MessageId> {
+        // Twice the limits, because a message can wait between the check of its id and its timestamp.
+        let first = self.group.map_or(Timestamp::ZERO, |of| of.begin().minus(2 * MAX_ID_AGE));
+        let left =
+            self.group.and_then(Access::left).map(|left| left.plus(2 * MAX_ID_AHEAD).min(Timestamp::MAX));
+        MessageId::at(first)..=left.map_or(MessageId::MAX, MessageId::at)
+    }
+
+    fn is_in_time(&self, at: Timestamp) -> bool {
+        self.group.is_none_or(|access| access.includes(at))
+    }
+
+    fn has_own_copy(&self, flags: Flags, conversation: impl FnOnce() -> ConversationId) -> bool {
+        let with_self = |kind| ConversationId::of(kind, self.user.app(), self.user.id(), self.user.id());
+        !flags.has(Flags::NO_SENDER_COPY)
+            || [Kind::Private, Kind::System].map(with_self).contains(&conversation())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// The times from 0 to 9 that a user with these changes sees.
+    fn seen(changes: &[(u64, bool)], dismissed: u64, open: bool) -> Vec<u64> {
+        let mut access = Access { dismissed: Timestamp(dismissed), open, ..Access::default() };
+        changes.iter().for_each(|(at, joined)| access.changes.add(Timestamp(*at), *joined));
+        let seen: Vec<_> = (0..10).filter(|at| access.includes(Timestamp(*at))).collect();
+        assert!(seen.iter().all(|at| *at >= access.begin().0));
+        seen
+    }
+
+    #[test]
+    fn open_history_reaches_from_the_last_dismissal_to_the_last_leave() {
+        assert_eq!(seen(&[(3, true), (5, false)], 0, false), [3, 4]);
+        assert_eq!(seen(&[(3, true), (5, false)], 0, true), [0, 1, 2, 3, 4]);
+        assert_eq!(seen(&[(8, true)], 6, true), [6, 7, 8, 9]);
+        assert_eq!(seen(&[], 0, true), [0; 0]);
+    }
+
+    #[test]
+    fn only_those_who_are_not_in_the_new_group_keep_the_messages_of_the_dismissed_one() {
+        assert_eq!(seen(&[(2, true), (4, false)], 5, true), [2, 3]);
+        assert_eq!(seen(&[(2, true), (4, false), (8, true)], 5, false), [8, 9]);
+        // The user has joined on the other side of a partition, so the dismissal has not removed the user.
+        assert_eq!(seen(&[(2, true)], 7, false), [7, 8, 9]);
+    }
+}

@@ -1,0 +1,192 @@
+//! The groups of a user, and what the user sees of them.
+//!
+//! A user can be in any number of groups. Of those that the user has left, only the latest are read.
+
+use super::{
+    View,
+    groups::{dismissed, group_setting, member_setting},
+};
+use crate::{
+    access::Access,
+    log::{Changes, Fact, FactKey, GroupKey, GroupSetting, MemberSetting},
+    model::{Conversation, ConversationId, Kind, Timestamp, UserKey},
+    store::{GroupOf, Result},
+};
+use std::sync::Arc;
+
+const ROWS: usize = crate::small_in_tests(1_000, 2);
+/// A message that was sent before a user left a group can arrive afterwards. Devices receive it if the user has left fewer than this many
+/// other groups since. Otherwise, it is only in the history.
+pub const RECENTLY_LEFT: usize = crate::small_in_tests(100, 2);
+
+/// A group that a user is or was in.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Joined {
+    /// The group.
+    pub conversation: Conversation,
+    /// The id of its conversation.
+    pub id: ConversationId,
+    /// Which of its messages the user receives.
+    pub access: Access,
+}
+
+/// The groups whose messages a user receives.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Memberships {
+    /// All current groups, and some former ones.
+    pub groups: Vec<Joined>,
+    /// The user has left all other groups at or before this time. [`Timestamp::ZERO`] if there are none.
+    pub others_left: Timestamp,
+}
+
+impl Memberships {
+    /// Reads the current groups, the [`RECENTLY_LEFT`] ones, and all that the user has left after `since`.
+    pub(super) fn read(view: View<'_>, user: &UserKey, since: Timestamp) -> Result<Self> {
+        let mut groups = current(view, user)?;
+        let (mut former, mut others_left) = (Vec::<GroupOf>::new(), Timestamp::ZERO);
+        'pages: loop {
+            let page = view.store.former_groups(user, former.last(), RECENTLY_LEFT + 1)?;
+            let is_last = page.len() <= RECENTLY_LEFT;
+            for group in page {
+                let left = group.changes.last().map_or(Timestamp::ZERO, |(at, _)| at);
+                if former.len() >= RECENTLY_LEFT && left <= since {
+                    others_left = left;
+                    break 'pages;
+                }
+                former.push(group);
+            }
+            if is_last {
+                break;
+            }
+        }
+        for page in former.chunks(ROWS) {
+            groups.extend(joined(view, user, page.to_vec())?);
+        }
+        Ok(Self { groups, others_left })
+    }
+}
+
+/// The groups of which the user is a member.
+pub(super) fn current(view: View<'_>, user: &UserKey) -> Result<Vec<Joined>> {
+    let mut groups: Vec<Joined> = Vec::new();
+    loop {
+        let page = view.store.current_groups(user, groups.last().map(|last| &last.conversation), ROWS)?;
+        let is_last = page.len() < ROWS;
+        groups.extend(joined(view, user, page)?);
+        if is_last {
+            return Ok(groups);
+        }
+    }
+}
+
+/// This setting of each group, even if it belongs to an earlier group with the same id.
+fn settings(
+    view: View<'_>,
+    user: &UserKey,
+    groups: &[GroupOf],
+    which: GroupSetting,
+) -> Result<Vec<Option<Fact>>> {
+    if groups.is_empty() {
+        return Ok(Vec::new());
+    }
+    // Stored ids are valid, so the fallback is never used.
+    let key = |of: &GroupOf| GroupKey::new(of.kind, user.sibling(&of.group).unwrap_or_else(|_| user.clone()));
+    view.store.facts_of(&groups.iter().map(|of| FactKey::Group(which, key(of))).collect::<Vec<_>>())
+}
+
+fn joined(view: View<'_>, user: &UserKey, groups: Vec<GroupOf>) -> Result<Vec<Joined>> {
+    let dismissals = settings(view, user, &groups, GroupSetting::Dismissed)?;
+    let joined = |(of, dismissal): (GroupOf, Option<Fact>)| {
+        let conversation = Conversation { kind: of.kind, target: of.group };
+        let dismissed = dismissal.map_or(Timestamp::ZERO, |fact| fact.at);
+        Joined {
+            id: conversation.id(user),
+            conversation,
+            access: Access { changes: of.changes, dismissed, open: false },
+        }
+    };
+    Ok(groups.into_iter().zip(dismissals).map(joined).collect())
+}
+
+/// A group and its name.
+pub type Named = (Conversation, Arc<str>);
+
+/// All groups and discussions of which a user is a member.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn groups(view: View<'_>, user: &UserKey) -> Result<Vec<Named>> {
+    let mut all: Vec<Named> = Vec::new();
+    loop {
+        let (page, more) = groups_after(view, user, all.last().map(|(last, _)| last), ROWS)?;
+        all.extend(page);
+        if !more {
+            return Ok(all);
+        }
+    }
+}
+
+/// At most `limit` of them after the group `after`, ordered by kind and id. Returns whether there are more.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn groups_after(
+    view: View<'_>,
+    user: &UserKey,
+    after: Option<&Conversation>,
+    limit: usize,
+) -> Result<(Vec<Named>, bool)> {
+    let mut page = view.store.current_groups(user, after, limit + 1)?;
+    let more = page.len() > limit;
+    page.truncate(limit);
+    let names = settings(view, user, &page, GroupSetting::Name)?;
+    let named = |(of, name): (Joined, Option<Fact>)| {
+        let name = name.filter(|name| name.at >= of.access.dismissed);
+        (of.conversation, name.and_then(|name| name.text().cloned()).unwrap_or_default())
+    };
+    Ok((joined(view, user, page)?.into_iter().zip(names).map(named).collect(), more))
+}
+
+/// Which messages of a group a user receives and counts.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn access(view: View<'_>, group: &GroupKey, user: &str) -> Result<Access> {
+    let changes = view.store.member(group.conversation(), user)?;
+    Ok(Access { changes, dismissed: dismissed(view, group)?, open: false })
+}
+
+/// Which messages of a group or chatroom a user can read in its history at `now`. `None` if the user never was a member of the group, is
+/// banned from the room, or the room does not exist.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn readable(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) -> Result<Option<Access>> {
+    if group.kind == Kind::Chatroom {
+        let exists = group_setting(view, group, GroupSetting::Created)?.is_some();
+        let access = Access { changes: Changes::always(), dismissed: dismissed(view, group)?, open: false };
+        return Ok((exists && !is_banned(view, group, user, now)?).then_some(access));
+    }
+    let access = access(view, group, user)?;
+    if access.changes.is_empty() {
+        return Ok(None);
+    }
+    let open = group_setting(view, group, GroupSetting::OpenHistory)?.is_some()
+        || match group.key.sibling(group.key.app()) {
+            Ok(app) => {
+                let all = FactKey::Group(GroupSetting::OpenHistories, GroupKey::new(group.kind, app));
+                view.store.fact(&all)?.is_some_and(|fact| fact.value.is_some())
+            }
+            Err(_) => false,
+        };
+    Ok(Some(Access { open, ..access }))
+}
+
+/// Whether a user is banned from a chatroom at `now`.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn is_banned(view: View<'_>, room: &GroupKey, user: &str, now: Timestamp) -> Result<bool> {
+    let ban = member_setting(view, room, MemberSetting::Banned, user)?;
+    Ok(ban.and_then(|fact| fact.time()).is_some_and(|until| until > now))
+}

@@ -1,0 +1,151 @@
+//! Reads the rows of a conversation page by page. A page never ends between the copies of a message.
+
+use super::View;
+use crate::{
+    model::{ConversationId, MessageId},
+    store::{Checkpoint, HistoryRow, Result, Row, What, index::LATE_AFTER},
+};
+use std::{collections::BTreeSet, ops::RangeInclusive};
+
+/// Rows in the first page and in the largest one.
+const ROWS: [usize; 2] = [crate::small_in_tests(32, 2), crate::small_in_tests(256, 4)];
+/// Maximum number of second rows that are read. If there are more, all messages are looked at instead.
+const MAX_SECOND: usize = crate::small_in_tests(100_000, 20);
+
+/// The lowest id in `history` that readers have to look at to find everything that was stored after the checkpoint.
+pub(super) fn oldest_after(checkpoint: &Checkpoint) -> MessageId {
+    MessageId::at(checkpoint.at.minus(LATE_AFTER))
+}
+
+/// The copies of each message in a page.
+pub(super) fn copies(page: &[HistoryRow]) -> impl Iterator<Item = impl Iterator<Item = &Row>> {
+    page.chunk_by(|a, b| a.0 == b.0).map(|copies| copies.iter().map(|(_, row)| row))
+}
+
+/// A scan over a range of ids.
+pub(super) struct Rows<'a> {
+    view: View<'a>,
+    conversation: ConversationId,
+    second: bool,
+    reverse: bool,
+    /// The ids that remain.
+    ids: Option<(MessageId, MessageId)>,
+    size: usize,
+}
+
+impl<'a> Rows<'a> {
+    /// Scans the messages with these ids.
+    pub fn new(
+        view: View<'a>,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+    ) -> Self {
+        let ids = (!ids.is_empty()).then(|| ids.into_inner());
+        Self { view, conversation, second: false, reverse, ids, size: ROWS[0] }
+    }
+
+    /// The caller expects to need this many rows.
+    pub fn expecting(self, rows: usize) -> Self {
+        Self { size: rows.saturating_add(1).min(ROWS[1]), ..self }
+    }
+
+    /// The first id that has not been returned. `None` at the end.
+    pub fn position(&self) -> Option<MessageId> {
+        self.ids.map(|(from, upto)| if self.reverse { upto } else { from })
+    }
+
+    /// The next page. `None` at the end.
+    pub fn next(&mut self) -> Result<Option<Vec<HistoryRow>>> {
+        let Some((from, upto)) = self.ids.take() else { return Ok(None) };
+        let View { store, end } = self.view;
+        let mut size = self.size;
+        self.size = (size * 4).min(ROWS[1]);
+        loop {
+            let mut rows = if self.second {
+                store.second_rows(self.conversation, from..=upto, self.reverse, end.seq, size)?
+            } else {
+                store.messages(self.conversation, from..=upto, self.reverse, end.seq, size)?
+            };
+            let Some((last, _)) = rows.last().filter(|_| rows.len() == size) else { return Ok(Some(rows)) };
+            // The last message may have more copies, so it begins the next page.
+            let last = *last;
+            rows.truncate(rows.partition_point(|(id, _)| *id != last));
+            if !rows.is_empty() {
+                self.ids = Some(if self.reverse { (from, last) } else { (last, upto) });
+                return Ok(Some(rows));
+            }
+            size *= 2;
+        }
+    }
+}
+
+/// A scan over the messages that were stored after a checkpoint, by descending id. It can include older ones.
+///
+/// The order does not depend on which messages were late on this node, so all nodes stop at the same message.
+pub(super) struct StoredAfter<'a> {
+    rows: Rows<'a>,
+    /// Below this id, only the messages in `late` are of interest.
+    stop: MessageId,
+    late: BTreeSet<MessageId>,
+    /// The wanted recalls.
+    pub recalls: Vec<Row>,
+    /// Whether there were too many second rows. `recalls` is incomplete then, and the scan includes all messages.
+    pub overflows: bool,
+}
+
+impl<'a> StoredAfter<'a> {
+    /// * `wanted`: whether the caller needs the late message or the recall of a second row. `None` if there are no second rows.
+    /// * `enough`: the caller stops after this many wanted messages.
+    pub fn new(
+        view: View<'a>,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        start: &Checkpoint,
+        wanted: Option<&dyn Fn(&Row) -> bool>,
+        enough: usize,
+    ) -> Result<Self> {
+        let mut stop = oldest_after(start);
+        let (mut late, mut recalls, mut count, mut overflows) = (BTreeSet::new(), Vec::new(), 0, false);
+        let mut second = Rows { second: true, ..Rows::new(view, conversation, stop..=MessageId::MAX, true) };
+        while let Some(wanted) = wanted.filter(|_| !overflows)
+            && let Some(page) = second.next()?
+        {
+            count += page.len();
+            for (_, row) in page.into_iter().filter(|(_, row)| row.seq > start.seq && wanted(row)) {
+                if row.what == What::Recall {
+                    recalls.push(row);
+                } else if row.message < stop {
+                    late.insert(row.message);
+                }
+            }
+            overflows = second.position().is_some()
+                && (count >= MAX_SECOND || late.len().max(recalls.len()) >= enough);
+        }
+        if overflows {
+            stop = MessageId(0);
+        }
+        let first = late.first().map_or(stop, |first| stop.min(*first)).max(*ids.start());
+        Ok(Self {
+            rows: Rows::new(view, conversation, first..=*ids.end(), true),
+            stop,
+            late,
+            recalls,
+            overflows,
+        })
+    }
+
+    /// The lowest id that the rest of the scan can return. `None` at the end.
+    pub fn remaining(&self) -> Option<MessageId> {
+        self.rows.ids.map(|(from, _)| from)
+    }
+
+    /// The next page. `None` at the end.
+    pub fn next(&mut self) -> Result<Option<Vec<HistoryRow>>> {
+        if let Some((from, upto)) = self.rows.ids.filter(|(_, upto)| *upto < self.stop) {
+            self.rows.ids = self.late.range(from..=upto).next_back().map(|next| (from, *next));
+            self.rows.size = ROWS[0];
+        }
+        self.rows.next()
+    }
+}

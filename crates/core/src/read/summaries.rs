@@ -1,0 +1,152 @@
+//! The summaries of a user's conversations. They are brought up to date from the inbox when they are read.
+
+use super::{View, history::is_shown};
+use crate::{
+    access::Reader,
+    hash::{Map, map},
+    log::{Body, Vector},
+    model::{Conversation, ConversationId, MessageId, UserId, UserKey},
+    store::{Newest, Result, Row, Seq, Summary, SummaryChange, What},
+};
+use std::{cmp::Reverse, collections::BTreeSet};
+
+const ROWS: usize = crate::small_in_tests(1_024, 5);
+/// Updated summaries are written back after this many new rows in the inbox, or [`MAX_BEHIND`] new items in the log.
+const WORTH_WRITING: usize = crate::small_in_tests(256, 3);
+const MAX_BEHIND: Seq = 1 << 20;
+
+/// The summaries of a user. There can be any number of them, so only those that are newer than the store's are in memory.
+#[derive(Clone, Debug)]
+pub(super) struct Summaries {
+    user: UserId,
+    unwritten: Map<ConversationId, Summary>,
+}
+
+impl Summaries {
+    /// Brings them up to date.
+    pub fn read(view: View<'_>, user: &UserKey) -> Result<Self> {
+        let mut this = Self { user: UserId::of(user), unwritten: map() };
+        let position = |id| Ok(view.store.summaries_of(id, &[])?.0);
+        let mut from = position(this.user)?;
+        while from < view.end.seq {
+            let rows = view.store.inbox(this.user, from, view.end.seq, ROWS)?;
+            let upto =
+                if rows.len() == ROWS { rows.last().map_or(from, |row| row.seq) } else { view.end.seq };
+            let ids: BTreeSet<_> = rows.iter().map(|row| row.conversation).collect();
+            let ids: Vec<_> = ids.into_iter().collect();
+            let known = ids.iter().zip(this.get(view, &ids)?);
+            this.unwritten.extend(known.filter_map(|(id, summary)| Some((*id, summary?))));
+            for row in &rows {
+                update(view, Reader::with_id(user, this.user, None), &mut this.unwritten, row)?;
+            }
+            if rows.len() < WORTH_WRITING && upto - from < MAX_BEHIND {
+                // Reading these rows again is cheaper than a write.
+                break;
+            }
+            let change = |id: &ConversationId| Some((*id, Some(this.unwritten.get(id)?.clone())));
+            let changes: Vec<SummaryChange> = ids.iter().filter_map(change).collect();
+            match view.store.summarize(this.user, from, upto, &changes) {
+                // Reading continues while the disk is full.
+                Err(error) if error.is_temporary() => {}
+                written => written?,
+            }
+            // The write has no effect if another reader was faster, and that one may not have come as far.
+            if position(this.user)? >= upto {
+                this.unwritten.clear();
+            }
+            from = upto;
+        }
+        Ok(this)
+    }
+
+    /// The summaries of these conversations.
+    pub fn get(&self, view: View<'_>, ids: &[ConversationId]) -> Result<Vec<Option<Summary>>> {
+        if ids.is_empty() {
+            return Ok(Vec::new());
+        }
+        let stored = view.store.summaries_of(self.user, ids)?.1;
+        Ok(ids.iter().zip(stored).map(|(id, stored)| self.unwritten.get(id).cloned().or(stored)).collect())
+    }
+
+    /// Passes each summary to `each`, in no particular order.
+    pub fn for_each(&self, view: View<'_>, mut each: impl FnMut(ConversationId, &Summary)) -> Result<()> {
+        self.unwritten.iter().for_each(|(id, summary)| each(*id, summary));
+        let mut after = None;
+        loop {
+            let (_, page) = view.store.summaries_after(self.user, after, ROWS)?;
+            page.iter()
+                .filter(|(id, _)| !self.unwritten.contains_key(id))
+                .for_each(|(id, summary)| each(*id, summary));
+            if page.len() < ROWS {
+                return Ok(());
+            }
+            after = page.last().map(|(id, _)| *id);
+        }
+    }
+}
+
+/// Applies a row of the inbox. The order of the rows does not matter, so all nodes get the same list.
+fn update(
+    view: View<'_>,
+    reader: Reader<'_>,
+    all: &mut Map<ConversationId, Summary>,
+    row: &Row,
+) -> Result<()> {
+    if row.what == What::Recall || row.what == What::Message && !is_shown(reader, row) {
+        return Ok(());
+    }
+    let user = reader.user();
+    let known = all.contains_key(&row.conversation);
+    let item = if known && row.what != What::Read {
+        None
+    } else {
+        let Some(item) = view.store.items(&[row.seq])?.into_iter().flatten().next() else {
+            return Ok(());
+        };
+        Some(item)
+    };
+    if let Some(item) = &item
+        && !known
+    {
+        let conversation = match &item.body {
+            Body::Message(message) => message.conversation(user),
+            Body::Read(mark) if mark.user == *user => mark.conversation.clone(),
+            Body::Read(mark) => Conversation { kind: mark.conversation.kind, target: mark.user.id().into() },
+            _ => return Ok(()),
+        };
+        // Older messages count as read. They exist only in data of format 1, which has at most 5,000 summaries per user.
+        let read = if conversation.kind.is_between_two() {
+            view.store.checkpoint(row.seq - 1)?.vector
+        } else {
+            Vector::new()
+        };
+        let summary = Summary {
+            conversation,
+            newest: None,
+            read,
+            removed: Vector::new(),
+            receipt: MessageId::default(),
+        };
+        all.insert(row.conversation, summary);
+    }
+    let Some(summary) = all.get_mut(&row.conversation) else { return Ok(()) };
+    match row.what {
+        What::Receipt => summary.receipt = summary.receipt.max(row.message),
+        What::Read => {
+            if let Some(Body::Read(mark)) = item.as_ref().map(|item| &item.body) {
+                summary.read.merge(&mark.upto);
+                if mark.removed {
+                    summary.removed.merge(&mark.upto);
+                }
+            }
+        }
+        _ => {
+            let newest = Newest { message: row.message, item: row.item, seq: row.seq };
+            let rank = |of: &Newest| (of.message, Reverse(of.item));
+            if summary.newest.is_none_or(|old| rank(&newest) > rank(&old)) {
+                summary.newest = Some(newest);
+            }
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,140 @@
+//! What a stored fact does to sessions: a ban ends them, a changed attribute is announced, and so on.
+//!
+//! Facts arrive in any order, and one that is older than the stored fact with its key must have no effect. A new fact of this node is known to
+//! be the latest. Others take effect after a read of the store has confirmed them.
+
+use super::{Effect, Fault, Kick, Query, Replica, Turn};
+use crate::{
+    log::{Fact, FactKey, GroupSetting, MemberSetting},
+    model::{Conversation, NodeId, Timestamp, UserId},
+    store::Result,
+};
+use std::collections::{BTreeMap, BTreeSet};
+
+/// Maximum number of facts that one read confirms.
+const PER_READ: usize = crate::small_in_tests(500, 2);
+
+/// Facts that wait for their confirmation.
+#[derive(Debug, Default)]
+pub(super) struct Unconfirmed {
+    /// The latest time of all stored facts.
+    latest: Timestamp,
+    /// The latest fact for each key.
+    facts: BTreeMap<FactKey, Fact>,
+    /// The keys that have to be read.
+    due: BTreeSet<FactKey>,
+    is_reading: bool,
+}
+
+impl Unconfirmed {
+    /// `latest`: no stored fact is later.
+    pub fn new(latest: Timestamp) -> Self {
+        Self { latest, ..Self::default() }
+    }
+
+    /// Starts the next read, unless one is running.
+    pub fn read(&mut self, turn: &mut Turn) {
+        if !self.is_reading && !self.due.is_empty() {
+            self.is_reading = true;
+            let keys = std::iter::from_fn(|| self.due.pop_first()).take(PER_READ).collect();
+            turn.push(Effect::Read(Query::Facts(keys)));
+        }
+    }
+}
+
+impl Replica {
+    /// A fact of the node `author` was stored.
+    pub(super) fn fact_stored(&mut self, turn: &mut Turn, author: NodeId, key: &FactKey, fact: &Fact) {
+        let is_latest = author == self.options.node && fact.at > self.unconfirmed.latest;
+        self.unconfirmed.latest = self.unconfirmed.latest.max(fact.at);
+        match key {
+            // The order of these does not matter.
+            FactKey::Level(_) | FactKey::Forgotten(_) => self.cluster_fact(turn, key, fact),
+            FactKey::Group(GroupSetting::Dismissed, room) => self.rooms.close_room(turn, room, fact.at),
+            _ if !self.has_effect(key) => {}
+            _ if is_latest || self.options.fault == Some(Fault::LostFacts) => {
+                self.unconfirmed.facts.remove(key);
+                self.apply(turn, key, fact);
+            }
+            _ => {
+                let known = self.unconfirmed.facts.entry(key.clone()).or_insert_with(|| fact.clone());
+                if *known < *fact {
+                    *known = fact.clone();
+                }
+                self.unconfirmed.due.insert(key.clone());
+            }
+        }
+    }
+
+    /// The valid facts with these keys have been read. After a failure, the next periodic check reads them again.
+    pub(super) fn facts_read(
+        &mut self,
+        turn: &mut Turn,
+        keys: Vec<FactKey>,
+        valid: Result<Vec<Option<Fact>>>,
+    ) {
+        self.unconfirmed.is_reading = false;
+        let Ok(valid) = valid else { return self.unconfirmed.due.extend(keys) };
+        for (key, valid) in keys.into_iter().zip(valid) {
+            // If the key is due again, a fact has arrived during the read.
+            if !self.unconfirmed.due.contains(&key)
+                && let Some(fact) = self.unconfirmed.facts.remove(&key)
+                && Some(&fact) == valid.as_ref()
+            {
+                self.apply(turn, &key, &fact);
+            }
+        }
+        self.unconfirmed.read(turn);
+    }
+
+    /// Whether a fact can have an effect on this node. Sessions that begin later read the store.
+    fn has_effect(&self, key: &FactKey) -> bool {
+        let is_connected = |id: &str| self.sessions.users.contains_key(&UserId::in_app(key.user().app(), id));
+        match key {
+            FactKey::Banned(user) | FactKey::Conversation(_, user, ..) => is_connected(user.id()),
+            FactKey::Blocked(_, other) => is_connected(other),
+            FactKey::Attribute(room, _)
+            | FactKey::Group(GroupSetting::Created, room)
+            | FactKey::Member(MemberSetting::Banned | MemberSetting::Stays, room, _) => {
+                self.rooms.users(room.conversation()).next().is_some()
+            }
+            FactKey::Class(..) => true,
+            // Revoked tokens cannot begin sessions, and existing sessions continue.
+            FactKey::TokensBefore(_)
+            | FactKey::Name(_)
+            | FactKey::Portrait(_)
+            | FactKey::Registered(_)
+            | FactKey::Group(..)
+            | FactKey::Member(..)
+            | FactKey::MutedInAll(..)
+            | FactKey::ReadUpto(..)
+            | FactKey::Level(_)
+            | FactKey::Forgotten(_)
+            | FactKey::Invited(..) => false,
+        }
+    }
+
+    fn apply(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
+        let user = UserId::of(key.user());
+        match key {
+            FactKey::Banned(_) => {
+                if let Some(until) = fact.time().filter(|until| *until > turn.now) {
+                    self.sessions.kick(turn, user, Kick::Banned(until));
+                }
+            }
+            FactKey::Conversation(setting, _, kind, target) => {
+                let conversation = Conversation { kind: *kind, target: target.clone() };
+                for session in self.sessions.live(user) {
+                    turn.push(Effect::Setting(session, conversation.clone(), *setting, fact.value.is_some()));
+                }
+            }
+            FactKey::Blocked(owner, other) => {
+                let other = self.sessions.users.get(&UserId::in_app(owner.app(), other));
+                if let Some(other) = other.filter(|_| fact.value.is_some()) {
+                    self.online.hide(turn, user, &other.sessions);
+                }
+            }
+            _ => self.rooms.set(turn, key, fact),
+        }
+    }
+}

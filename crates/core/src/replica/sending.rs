@@ -1,0 +1,172 @@
+//! Sends and recalls messages. [`Replica::refusal`] decides for both whether the user may write to the conversation.
+
+use super::{
+    Answer, Caller, Effect, Fault, Frame, MessageState, Outgoing, Query, Refused, Replica, Turn,
+    requests::Attempt,
+};
+use crate::{
+    log::{Body, Recall},
+    model::{ConversationId, Flags, Kind, Message, MessageId, UserId, UserKey, check_id},
+};
+use std::sync::Arc;
+
+impl Replica {
+    /// Why the user cannot write to a conversation. Without `state`, blocks and mutes are not considered.
+    fn refusal(
+        &self,
+        caller: Caller,
+        from: &UserKey,
+        kind: Kind,
+        to: &Arc<str>,
+        state: Option<&MessageState>,
+    ) -> Option<Refused> {
+        if let Caller::Session(session, _) = caller {
+            let id = || ConversationId::of(kind, from.app(), from.id(), to);
+            let is_member = match kind {
+                Kind::Private => true,
+                Kind::System => {
+                    return Some(Refused::NotAllowed("only the server API sends system messages"));
+                }
+                Kind::Chatroom => self.rooms.has(session, id()),
+                Kind::Group | Kind::Discussion | Kind::CustomerService => {
+                    self.sessions.caller(caller).is_some_and(|user| user.is_member(id()))
+                }
+            };
+            if !is_member {
+                return Some(Refused::NotMember { group: to.clone() });
+            }
+        }
+        match state? {
+            MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
+            MessageState { muted: true, .. } => Some(Refused::Muted { group: to.clone() }),
+            _ => None,
+        }
+    }
+
+    pub(super) fn send(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        user: &UserKey,
+        out: &Outgoing,
+        state: Option<MessageState>,
+    ) -> Result<Attempt, Refused> {
+        let id = MessageId::of(user, out.cid);
+        check_id(&out.to).map_err(|bad| Refused::Invalid(format!("the receiver {bad}")))?;
+        let look = || {
+            let (from, kind, to, now) = (user.clone(), out.kind, out.to.clone(), turn.now);
+            Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now }))
+        };
+        let is_status = out.flags.has(Flags::STATUS);
+        // A message that is stored is acknowledged again, even if its sender may no longer write.
+        if out.again && !is_status {
+            if self.writer.is_pending(id) {
+                return Ok(Attempt::Retry);
+            }
+            let Some(state) = &state else { return look() };
+            if let Some((item, at)) = state.accepted {
+                let answer = Answer::Sent { id, at, duplicate: true };
+                self.acknowledgements.wait_stored(turn, item, caller, answer, &self.replication);
+                return Ok(Attempt::Answered);
+            }
+        }
+        let is_cached = self.sessions.caller(caller).is_some_and(|user| user.is_allowed(out.kind, &out.to));
+        let checks = out.check_allowed && !is_cached;
+        let state = state.filter(|_| checks);
+        if let Some(why) = self.refusal(caller, user, out.kind, &out.to, state.as_ref()) {
+            return Err(why);
+        }
+        if checks && state.is_none() {
+            return look();
+        }
+        let message = Message {
+            cid: out.cid,
+            kind: out.kind,
+            from: user.clone(),
+            to: out.to.clone(),
+            at: self.clock.tick(turn.now),
+            class: out.class.clone(),
+            content: out.content.clone(),
+            flags: out.flags.with(Flags::DIRECTED, !out.only.is_empty()),
+            push: out.push.clone(),
+            only: out.only.clone(),
+        };
+        let is_discarded = out.kind == Kind::Chatroom
+            && matches!(caller, Caller::Session(..))
+            && (state.is_some_and(|state| state.stopped)
+                || !is_status && !self.rooms.accepts(turn.now, message.conversation_id(), user, &out.class));
+        let answer = match is_discarded {
+            true => Answer::Discarded { id, at: message.at },
+            false => Answer::Sent { id, at: message.at, duplicate: false },
+        };
+        if !is_discarded {
+            if !is_status {
+                return Ok(self.accept(turn, caller, Body::Message(message), answer));
+            }
+            let message = Arc::new(message);
+            for peer in self.replication.linked() {
+                turn.send(peer, Frame::Status(message.clone()));
+            }
+            self.deliver_status(turn, &message);
+        }
+        turn.push(Effect::Reply(caller, Ok(answer)));
+        Ok(Attempt::Answered)
+    }
+
+    /// Recalls a message. It may not have arrived on this node yet.
+    ///
+    /// A user who may not write to the conversation can still recall a stored message, but not attach a text.
+    pub(super) fn recall(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        mut recall: Recall,
+        state: Option<MessageState>,
+    ) -> Result<Attempt, Refused> {
+        let Recall { from, kind, to, id, .. } = recall.clone();
+        if self.writer.is_pending(id) {
+            return Ok(Attempt::Retry);
+        }
+        let Some(state) = state else {
+            return Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now: turn.now }));
+        };
+        if state.recalled {
+            turn.push(Effect::Reply(caller, Ok(Answer::Done)));
+            return Ok(Attempt::Answered);
+        }
+        if matches!(caller, Caller::Session(..)) {
+            let is_silent = match (self.refusal(caller, &from, kind, &to, Some(&state)), state.accepted) {
+                (Some(why), None) => return Err(why),
+                (Some(_), Some(_)) => true,
+                // Without the message, it is not known which members may see the text.
+                (None, accepted) => state.stopped || accepted.is_none() && !kind.is_between_two(),
+            };
+            if is_silent {
+                recall.extra = "".into();
+            }
+        }
+        (recall.only, recall.at) = (state.only, self.clock.tick(turn.now));
+        Ok(self.accept(turn, caller, Body::Recall(recall), Answer::Done))
+    }
+
+    /// Sends a status message to the live sessions of its receivers.
+    pub(super) fn deliver_status(&self, turn: &mut Turn, message: &Arc<Message>) {
+        let (id, sender) = (message.conversation_id(), UserId::of(&message.from));
+        let sessions: Vec<_> = if message.kind == Kind::Chatroom {
+            self.rooms.receivers(id, message)
+        } else if message.kind.is_between_two() {
+            self.sessions.live(UserId::in_app(message.from.app(), &message.to)).collect()
+        } else {
+            let sees = |member: &UserId| {
+                let reader = self.sessions.users.get(member).and_then(|user| user.in_group(*member, id));
+                reader.is_some_and(|reader| reader.sees_message(message))
+                    || self.options.fault == Some(Fault::StatusToAll)
+            };
+            let members = self.sessions.members(id).filter(|member| *member != sender).filter(sees);
+            members.flat_map(|member| self.sessions.live(member)).collect()
+        };
+        for session in sessions {
+            turn.push(Effect::Status(session, message.clone()));
+        }
+    }
+}

@@ -1,0 +1,99 @@
+//! Keeps what is cached of connected users up to date: their groups, read marks and permissions.
+//!
+//! Nothing here depends on whether a fact is the latest with its key. A permission is only dropped, and read again when it is needed.
+
+use super::Sessions;
+use crate::{
+    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership},
+    model::{Kind, UserId},
+    read::Memberships,
+    replica::{Fault, Kick, Turn, rooms::Rooms},
+};
+
+impl Sessions {
+    /// Adds the groups that were read for a new session. Returns `false` if the user's sessions have to begin again.
+    pub(super) fn load_groups(&mut self, turn: &mut Turn, user: UserId, read: &Memberships) -> bool {
+        let is_right = self.users.get_mut(&user).is_some_and(|of| of.load(read));
+        for group in &read.groups {
+            self.members.entry(group.id).or_default().insert(user);
+        }
+        self.groups_changed(turn, user, is_right);
+        is_right
+    }
+
+    fn groups_changed(&mut self, turn: &mut Turn, user: UserId, is_right: bool) {
+        if !is_right {
+            return self.kick(turn, user, Kick::Stale);
+        }
+        for group in self.users.get_mut(&user).map(super::User::remove_old_groups).unwrap_or_default() {
+            self.leave(group, user);
+        }
+    }
+
+    /// An item was stored.
+    pub(super) fn update(&mut self, turn: &mut Turn, item: &Item, rooms: &Rooms) {
+        let about = item.concerned();
+        match &item.body {
+            Body::Fact(key, fact) if self.fault != Some(Fault::KeepPermission) => self.fact(key, fact, rooms),
+            Body::Read(mark) => {
+                if let Some(of) = self.users.get_mut(&about.user) {
+                    of.add_read(about.conversation, mark);
+                }
+            }
+            Body::Membership(Membership { kind, group, at, joined, .. }) => {
+                let Some(of) = self.users.get_mut(&about.user) else { return };
+                let at = if self.fault == Some(Fault::ArrivalOrder) { turn.now } else { *at };
+                // The group may have been muted while the user was not in it.
+                of.check_again(*kind, Some(group));
+                let is_right = of.change(about.conversation, at, *joined);
+                if is_right {
+                    self.members.entry(about.conversation).or_default().insert(about.user);
+                }
+                self.groups_changed(turn, about.user, is_right);
+            }
+            Body::Fact(..) | Body::Message(_) | Body::Recall(_) | Body::Unreadable => {}
+        }
+    }
+
+    fn fact(&mut self, key: &FactKey, fact: &Fact, rooms: &Rooms) {
+        let sibling = |id: &str| UserId::in_app(key.user().app(), id);
+        match key {
+            FactKey::Blocked(owner, other) => {
+                self.check_again(sibling(other), Kind::Private, Some(owner.id()))
+            }
+            FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, user) => {
+                self.check_again(sibling(user), group.kind, Some(group.key.id()));
+            }
+            FactKey::MutedInAll(kind, user) => self.check_again(UserId::of(user), *kind, None),
+            FactKey::Group(
+                setting @ (GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed),
+                group,
+            ) => {
+                let id = group.conversation();
+                for user in self.connected(group, rooms) {
+                    let Some(user) = self.users.get_mut(&user) else { continue };
+                    user.check_again(group.kind, Some(group.key.id()));
+                    if let Some(access) =
+                        user.groups.get_mut(&id).filter(|_| *setting == GroupSetting::Dismissed)
+                    {
+                        access.dismissed = access.dismissed.max(fact.at);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// The users of this node who are in a group or chatroom.
+    fn connected(&self, group: &GroupKey, rooms: &Rooms) -> Vec<UserId> {
+        let id = group.conversation();
+        rooms.users(id).map(|user| UserId::in_app(group.key.app(), user)).chain(self.members(id)).collect()
+    }
+
+    /// Drops the cached permission of a user to send messages to `to`, or to all of this kind.
+    pub fn check_again(&mut self, user: UserId, kind: Kind, to: Option<&str>) {
+        if let Some(user) = self.users.get_mut(&user) {
+            user.check_again(kind, to);
+        }
+    }
+}

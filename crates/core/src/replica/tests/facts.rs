@@ -1,0 +1,132 @@
+//! Facts and memberships that arrive from another node after later ones.
+
+use super::*;
+use crate::log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting};
+use std::sync::Arc;
+
+const SESSION: SessionId = SessionId(1);
+
+impl Node {
+    /// A node at which Ann is connected and that is linked to `WEST`.
+    fn with_ann() -> Self {
+        let mut east = Self::new(false);
+        east.link(WEST, Vector::new());
+        east.feed(east.open(SESSION));
+        east
+    }
+
+    pub(super) fn api(&mut self, request: Request) {
+        self.feed(Input::Request(Caller::Api(0), user("ann"), request));
+    }
+
+    fn set(&mut self, key: &FactKey, value: Option<FactValue>) {
+        self.api(Request::Set { key: key.clone(), value, replaces: Timestamp::ZERO });
+    }
+
+    /// Returns the effects of an item from `WEST`.
+    fn hear(&mut self, item: Arc<Item>) -> Vec<Effect> {
+        self.effects.clear();
+        self.feed(Input::Frame(
+            WEST,
+            Frame::Log { source: Source::Own, stream: 1, items: vec![item], skipped: Vector::new() },
+        ));
+        self.effects.drain(..).filter(|effect| !matches!(effect, Effect::Send(..))).collect()
+    }
+
+    fn enter(&mut self, room: &GroupKey) {
+        self.api(Request::EnterRoom { session: SESSION, room: room.clone(), stays: false });
+    }
+}
+
+#[test]
+fn a_fact_that_is_older_than_the_stored_one_has_no_effect() {
+    let room = GroupKey::new(Kind::Chatroom, user("room"));
+    let forever = Some(FactValue::Time(Timestamp::MAX));
+    let attribute = FactValue::Attribute { value: "old".into(), by: "bo".into(), auto_delete: false };
+    let pin = FactKey::Conversation(
+        crate::log::ConversationSetting::Pinned,
+        user("ann"),
+        Kind::Private,
+        "bo".into(),
+    );
+    let created = FactKey::Group(GroupSetting::Created, room.clone());
+    for (key, value) in [
+        (FactKey::Banned(user("ann")), forever.clone()),
+        (FactKey::Member(MemberSetting::Banned, room.clone(), "ann".into()), forever.clone()),
+        (FactKey::Attribute(room.clone(), "topic".into()), Some(attribute)),
+        (pin, forever.clone()),
+        (created.clone(), None),
+    ] {
+        let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
+        east.set(&created, forever.clone());
+        east.enter(&room);
+        east.now = east.now.plus(10_000);
+        east.set(&key, if value.is_some() { None } else { forever.clone() });
+        let lost = east.hear(west.fact(key.clone(), east.now.millis() - 1, value.clone()));
+        assert!(lost.is_empty(), "{key:?}: {lost:?}");
+        let valid = east.hear(west.fact(key.clone(), east.now.millis() + 1, value));
+        assert_eq!(valid.len(), 1, "{key:?}: {valid:?}");
+    }
+}
+
+#[test]
+fn a_ban_takes_effect_when_the_store_can_be_read_again() {
+    let mut east = Node::with_ann();
+    east.is_unavailable = true;
+    let ban = Fact { at: east.now, value: Some(FactValue::Time(Timestamp::MAX)) };
+    assert!(east.hear(Author::new(WEST.0).item(Body::Fact(FactKey::Banned(user("ann")), ban))).is_empty());
+    east.is_unavailable = false;
+    east.wait(1_000_000);
+    assert!(east.effects.iter().any(|effect| matches!(effect, Effect::Kick(SESSION, Kick::Banned(_)))));
+}
+
+#[test]
+fn an_old_join_does_not_revive_a_group_that_is_no_longer_cached() {
+    let (mut east, mut west, before) = (Node::with_ann(), Author::new(WEST.0), 1_799_999_000_000);
+    for group in ["club", "a", "b", "c", "d", "e", "f"] {
+        for joined in [true, false] {
+            east.api(Request::Member { kind: Kind::Group, group: group.into(), joined });
+        }
+    }
+    assert!(matches!(
+        east.hear(west.membership("ann", "club", before, true))[..],
+        [Effect::Kick(SESSION, Kick::Stale)]
+    ));
+    east.feed(east.open(SessionId(2)));
+    assert!(east.hear(west.message("bo", Kind::Group, "club", east.now.millis() + 1, "secret")).is_empty());
+}
+
+#[test]
+fn a_mute_applies_to_a_user_who_was_not_in_the_room_when_it_began() {
+    let (mut east, room) = (Node::with_ann(), GroupKey::new(Kind::Chatroom, user("bo")));
+    let send = |east: &mut Node, r| {
+        east.enter(&room);
+        east.now = east.now.plus(1_000);
+        east.feed(Input::Request(
+            Caller::Session(SESSION, r),
+            user("ann"),
+            Request::Send(east.message(Kind::Chatroom)),
+        ));
+        east.api(Request::LeaveRoom(SESSION, room.clone()));
+        east.effects
+            .iter()
+            .any(|effect| matches!(effect, Effect::Reply(Caller::Session(_, of), Ok(_)) if *of == r))
+    };
+    assert!(send(&mut east, 1));
+    east.set(&FactKey::Group(GroupSetting::Muted, room.clone()), Some(FactValue::Time(Timestamp::ZERO)));
+    assert!(!send(&mut east, 2));
+}
+
+#[test]
+fn only_current_groups_count_for_the_limit_of_a_client() {
+    let mut east = Node::with_ann();
+    let mut change = |group: &str, joined| {
+        east.api(Request::Member { kind: Kind::Group, group: group.into(), joined });
+        east.api(Request::MayJoin);
+        !matches!(east.effects.last(), Some(Effect::Reply(_, Err(Refused::Full { max: 3, .. }))))
+    };
+    assert_eq!(
+        [change("a", true), change("b", true), change("c", true), change("a", false)],
+        [true, true, false, true]
+    );
+}

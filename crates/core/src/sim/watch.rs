@@ -1,0 +1,123 @@
+//! Checks what nodes send to sessions, at the moment when they do it (R6).
+//!
+//! Nodes learn of joins, leaves and facts at different times. The checks therefore object only to what the node must have known to be wrong.
+
+use super::world::{Joined, World};
+use crate::{
+    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting},
+    model::{Kind, Timestamp, UserKey},
+    read::Entry,
+    replica::{Answer, Caller, Effect, Kick, SessionId},
+    store::Store as _,
+};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// A mute that a node had when a message arrived.
+pub struct Mute {
+    group: GroupKey,
+    user: Arc<str>,
+    fact: Fact,
+}
+
+impl World {
+    /// Checks the effects of a node's last turn.
+    pub fn watch(&mut self, at: usize) {
+        for effect in std::mem::take(&mut self.nodes[at].watched) {
+            if let Err(why) = self.check(at, &effect) {
+                self.nodes[at].halted = Some(why);
+            }
+        }
+    }
+
+    fn check(&mut self, at: usize, effect: &Effect) -> Result<(), &'static str> {
+        let user = |session: &SessionId| {
+            let device =
+                self.devices.iter().find(|device| device.session.is_some_and(|(_, of)| of == *session));
+            device.map(|device| &device.user)
+        };
+        let require = |holds: bool, why| if holds { Ok(()) } else { Err(why) };
+        match effect {
+            Effect::Entry(session, Entry::Item(item)) => {
+                let (Some(user), Some((from, group))) = (user(session), in_group(item)) else {
+                    return Ok(());
+                };
+                require(from.id() != "mallory", "a user who was never a member writes to a group")?;
+                // Every node has the facts that the author had (rule 2).
+                let known = self.known.get(&item.id).ok_or("an item has no author")?;
+                require(
+                    self.may_be_member(user, group, item.at(), known),
+                    "a user gets an item of a group without being a member",
+                )
+            }
+            Effect::Status(session, message) if message.kind == Kind::Group => {
+                let Some(user) = user(session) else { return Ok(()) };
+                let is_named = message.only.is_empty() || message.only.iter().any(|id| **id == *user.id());
+                let end = self.nodes[at].replica.as_ref().map_or(0, |replica| replica.position().seq);
+                let is_member = self.may_be_member(user, &message.to, message.at, &self.memberships(at, end));
+                require(is_named && is_member, "a user gets a status message that is for others")
+            }
+            Effect::Kick(_, Kick::Banned(until)) => {
+                require(!self.has_lost(at, *until), "a ban that was never valid ends a session")
+            }
+            Effect::Reply(Caller::Session(session, r), answer) => {
+                let Some(Mute { group, user, fact }) = self.mutes.remove(&(*session, *r)) else {
+                    return Ok(());
+                };
+                let is_accepted = matches!(answer, Ok(Answer::Sent { duplicate: false, .. }));
+                require(
+                    !is_accepted || self.mute(at, &group, &user) != Some(fact),
+                    "a muted user sends a message",
+                )
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Whether the user has joined the group before `at`, on any node, without a later leave among the `known` changes.
+    fn may_be_member(&self, user: &UserKey, group: &str, at: Timestamp, known: &BTreeSet<Joined>) -> bool {
+        let latest = |changes: &BTreeSet<Joined>, joined| {
+            let of_user = changes.iter().filter(|change| change.0 == *user && *change.1 == *group);
+            of_user.filter(|change| change.2 <= at && change.3 == joined).map(|change| change.2).max()
+        };
+        let joined = latest(&self.changes, true);
+        joined.is_some() && joined >= latest(known, false)
+    }
+
+    /// Whether the ban with this end was older than another fact with its key when the node stored it.
+    fn has_lost(&self, at: usize, until: Timestamp) -> bool {
+        let log = self.nodes[at].store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap();
+        let bans = log.iter().filter_map(|(_, item)| match &item.body {
+            Body::Fact(FactKey::Banned(_), fact) => Some(fact),
+            _ => None,
+        });
+        let bans: Vec<_> = bans.collect();
+        let place = bans.iter().position(|fact| fact.time() == Some(until));
+        place.is_some_and(|place| bans[..place].iter().any(|earlier| *earlier > bans[place]))
+    }
+
+    /// The valid mute of a member on the disk of a node.
+    fn mute(&self, at: usize, group: &GroupKey, user: &Arc<str>) -> Option<Fact> {
+        let fact = |key| self.nodes[at].store.fact(&key).unwrap();
+        let dismissed = fact(FactKey::Group(GroupSetting::Dismissed, group.clone())).map(|fact| fact.at);
+        let mute = fact(FactKey::Member(MemberSetting::Muted, group.clone(), user.clone()));
+        mute.filter(|mute| mute.value.is_some() && Some(mute.at) > dismissed)
+    }
+
+    /// A message to a group arrives at a node. Remembers whether its sender is muted there.
+    pub fn note_mute(&mut self, at: usize, request: (SessionId, u64), user: &UserKey, group: &str) {
+        let (group, user) = (GroupKey::new(Kind::Group, user.sibling(group).unwrap()), user.id().into());
+        // A shared store can have facts that the node has not read yet.
+        if let Some(fact) = self.mute(at, &group, &user).filter(|_| !self.nodes[at].shares_store) {
+            self.mutes.insert(request, Mute { group, user, fact });
+        }
+    }
+}
+
+/// The sender and the group of a message or recall.
+pub fn in_group(item: &Item) -> Option<(&UserKey, &str)> {
+    match &item.body {
+        Body::Message(message) if message.kind == Kind::Group => Some((&message.from, &message.to)),
+        Body::Recall(recall) if recall.kind == Kind::Group => Some((&recall.from, &recall.to)),
+        _ => None,
+    }
+}
