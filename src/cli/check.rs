@@ -27,7 +27,9 @@ pub(super) fn run(loaded: &Loaded, file: Option<&Path>) -> anyhow::Result<()> {
 }
 
 fn check_database(config: &Config) -> anyhow::Result<()> {
-    let Some(Inspection { version, schema, usage }) = Storage::inspect_database(config)? else {
+    let Some(Inspection { version, schema, usage, is_pooled, unsafe_settings }) =
+        Storage::inspect_database(config)?
+    else {
         return Ok(());
     };
     let tables = match schema {
@@ -35,10 +37,23 @@ fn check_database(config: &Config) -> anyhow::Result<()> {
         Schema::Older => {
             "The tables have an older format. Stop all nodes of older versions. The next node that starts will upgrade the tables."
         }
+        Schema::Unindexed => {
+            "The next node that starts will add indexes to the tables. Nodes of older versions can keep running."
+        }
         Schema::Current => "The tables are up to date.",
     };
     let database = Database::new(usage, (config.store.max_size as u64) << 20);
     output::line(&format!("\nPostgreSQL {version} is reachable. {tables}\n{database}"))?;
+    if is_pooled {
+        output::line(
+            "The connection goes through a pooler, such as PgBouncer. This is safe, but a direct connection is faster.",
+        )?;
+    }
+    for setting in unsafe_settings {
+        output::line(&format!(
+            "Warning: {setting} is off in the database. A power failure can lose acknowledged messages."
+        ))?;
+    }
     let problems = database.problems();
     anyhow::ensure!(problems.is_empty(), problems.join("\n"));
     Ok(())

@@ -4,10 +4,11 @@ use crate::{
     Embedded,
     acknowledged::{AckFile, Acknowledged},
     codec::{
-        self, BATCH_KEY, BatchHeader, BatchId, FACT_LOG, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches,
-        MAX_KEY, STATE_KEY,
+        self, BATCH_KEY, BatchHeader, BatchId, FACT_LOG, GROUPS, HISTORY, KEYSPACES, LAST_BATCH_KEY, LOG,
+        LastBatches, MAX_KEY, NOTES, SECOND_ROWS, STATE_KEY,
     },
     embedded::malformed,
+    lists,
     read::View,
     space::Purpose,
 };
@@ -18,6 +19,7 @@ use hongyan_core::{
     store::{Appended, Batch, Change, Lookup, Plan, Result, Row, Seq, State, StoreError},
 };
 use std::{
+    borrow::Cow,
     sync::{Arc, atomic::Ordering},
     time::Instant,
 };
@@ -44,6 +46,15 @@ impl Writer {
     /// The last acknowledged batch.
     pub(crate) const fn record(&self) -> Acknowledged {
         *self.acks.record()
+    }
+
+    /// Records the recalls among changes that were written.
+    pub(crate) fn written(&mut self, changes: &[Change]) {
+        for change in changes {
+            if let Change::Recalled((message, ..)) = change {
+                self.newest_recall = self.newest_recall.max(*message);
+            }
+        }
     }
 
     /// Records that the store was closed normally.
@@ -117,7 +128,7 @@ impl<'a> Rows<'a> {
     fn log(&mut self, seq: Seq, item: &Item) {
         let mut value = std::mem::take(&mut self.buffers.1);
         codec::log_value(&mut value, self.id.number, item);
-        if item.body.is_fact() {
+        if item.id.series.facts {
             self.put(FACT_LOG, &seq.to_be_bytes(), &value);
         } else {
             self.put(LOG, &seq.to_be_bytes(), &value);
@@ -135,18 +146,41 @@ impl<'a> Rows<'a> {
         Ok(())
     }
 
-    pub(crate) fn change(&mut self, change: &Change) -> Result<()> {
+    /// Adds changes, and what they change in the lists. `view` is the store before them.
+    pub(crate) fn changes(&mut self, view: &View<'_>, changes: &[Change]) -> Result<()> {
+        changes.iter().try_for_each(|change| self.change(change))?;
+        lists::update(view, changes, self)
+    }
+
+    fn change(&mut self, change: &Change) -> Result<()> {
         if let Change::Log(seq, item) = change {
             self.log(*seq, item);
             return Ok(());
         }
+        if let Change::LogDeleted(seq) = change {
+            // Only facts are deleted one by one, see `trim`.
+            self.remove(FACT_LOG, &seq.to_be_bytes());
+            return Ok(());
+        }
         let mut buffers = std::mem::take(&mut self.buffers);
-        let encoded = codec::rows(change, &mut buffers, |keyspace, key, value| match value {
-            Some(value) => self.put(keyspace, key, value),
-            None => self.remove(keyspace, key),
+        let encoded = codec::rows(change, &mut buffers, |table, key, value| {
+            let (keyspace, key) = match table {
+                SECOND_ROWS => (HISTORY, Cow::Owned(codec::second_key(key))),
+                NOTES => (GROUPS, Cow::Owned(codec::note_key(key))),
+                _ => (table, Cow::Borrowed(key)),
+            };
+            match value {
+                Some(value) => self.put(keyspace, &key, value),
+                None => self.remove(keyspace, &key),
+            }
         });
         self.buffers = buffers;
         encoded.map_err(|error| malformed(&self.store.meta, error))
+    }
+
+    /// The same as [`Self::commit`], but writes no batch without rows.
+    pub(crate) fn commit_any(self, writer: &mut Writer, purpose: Purpose) -> Result<()> {
+        if self.rows.is_empty() { Ok(()) } else { self.commit(writer, purpose) }
     }
 
     /// Writes the rows to disk and makes them readable.
@@ -206,23 +240,29 @@ impl Embedded {
         }
         let mut rows = Rows::new(self, &writer, batch.at, state.seq, changes.len());
         rows.state(state)?;
-        let mut newest_recall = writer.newest_recall;
-        for change in &changes {
-            if let Change::Recalled((message, ..)) = change {
-                newest_recall = newest_recall.max(*message);
-            }
-            rows.change(change)?;
-        }
+        rows.changes(&tables.view, &changes)?;
         rows.commit(&mut writer, Purpose::Store)?;
-        writer.newest_recall = newest_recall;
+        writer.written(&changes);
         *self.state.write() = state.clone();
         Ok(appended)
+    }
+
+    pub(crate) fn append_checkpoint(&self, now: Timestamp) -> Result<()> {
+        let mut writer = self.writer.lock();
+        let mut state = self.state.read().clone();
+        let Some(change) = state.add_checkpoint(now) else { return Ok(()) };
+        let mut rows = Rows::new(self, &writer, now, state.seq, 1);
+        rows.change(&change)?;
+        // Without a checkpoint, the newest items could not be deleted from a full disk.
+        rows.commit(&mut writer, Purpose::Delete)?;
+        *self.state.write() = state;
+        Ok(())
     }
 }
 
 /// Gives the indexer access to the tables while it plans a batch.
 pub(crate) struct Tables<'a> {
-    view: View<'a>,
+    pub(crate) view: View<'a>,
     newest_recall: MessageId,
 }
 
@@ -234,7 +274,7 @@ impl<'a> Tables<'a> {
 
 impl Lookup for Tables<'_> {
     fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let rows = self.view.history(conversation, id..=id, false, Seq::MAX, usize::MAX)?;
+        let rows = self.view.history(HISTORY, conversation, id..=id, false, Seq::MAX, usize::MAX)?;
         Ok(rows.into_iter().map(|(_, row)| row).collect())
     }
 

@@ -7,8 +7,8 @@ use crate::{
     backpressure::Backpressure,
     check::{self, Check},
     codec::{
-        self, BATCH_KEY, CHECKPOINTS, Decoded, FACT_LOG, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches,
-        Malformed, RECALLS, STATE_KEY,
+        self, BATCH_KEY, CHECKPOINTS, Decoded, FACT_LOG, HISTORY, KEYSPACES, LAST_BATCH_KEY, LOG,
+        LastBatches, Malformed, RECALLS, SECOND_ROWS, STATE_KEY,
     },
     damage::{Damage, explain, open_engine},
     error::io_error,
@@ -18,10 +18,10 @@ use crate::{
 use fjall::{Database, Keyspace};
 use hongyan_core::{
     log::{Changes, Fact, FactKey, Item},
-    model::{ConversationId, MessageId, Timestamp, UserId, UserKey},
+    model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
     store::{
-        Appended, Batch, Checkpoint, GroupOf, HistoryRow, Indexer, Result, Row, Seq, State, Store,
-        StoreError, Stored, Summary, SummaryChange,
+        Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Note, Result, Row, Seq, State,
+        Store, StoreError, Stored, Summary, SummaryChange,
     },
 };
 use parking_lot::{Mutex, RwLock};
@@ -64,7 +64,7 @@ impl Embedded {
         let path = path.as_ref().to_path_buf();
         create_directory(&path)?;
         let (acks, found) = AckFile::open(&path)?;
-        format::upgrade(&path)?;
+        format::check(&path)?;
         let check = check::check(&path, &found, &repair::accepted(&path)?)?;
         if let Some(finding) = check.findings.first() {
             return Err(finding.error());
@@ -77,8 +77,9 @@ impl Embedded {
         let _ = self.commits.set(Box::new(observer));
     }
 
-    /// Starts the engine on files that were checked.
+    /// Starts the engine on files that were checked, and upgrades them.
     pub(crate) fn start(path: PathBuf, options: &Options, mut acks: AckFile, check: &Check) -> Result<Self> {
+        format::upgrade(&path)?;
         let torn =
             check.torn.as_ref().map(|(journal, bytes)| repair::truncate(journal, bytes)).transpose()?;
         let db = open_engine(&path, options)?;
@@ -125,7 +126,7 @@ impl Embedded {
         let last_item = last_row(&path, &keyspaces[LOG], |key, _| codec::read_seq(key))?.unwrap_or_default();
         let mut state = read_state(&path, &meta, &keyspaces)?;
         state.seq = state.seq.max(check.highest.seq);
-        Ok(Self {
+        let store = Self {
             space: Space::new(&path, options.reserve),
             path,
             complete: AtomicU64::new(db.visible_seqno()),
@@ -138,7 +139,13 @@ impl Embedded {
             commits: OnceLock::new(),
             state: RwLock::new(state),
             writer: Mutex::new(Writer::new(newest_recall.unwrap_or_default(), last_item, acks)),
-        })
+        };
+        if format::needs_rebuild(&store.path) {
+            store.rebuild()?;
+            format::rebuilt(&store.path)?;
+        }
+        store.index_readable()?;
+        Ok(store)
     }
 }
 
@@ -227,7 +234,7 @@ impl Store for Embedded {
         self.view().inbox(user, after, upto, limit)
     }
 
-    fn history(
+    fn messages(
         &self,
         conversation: ConversationId,
         ids: RangeInclusive<MessageId>,
@@ -235,7 +242,18 @@ impl Store for Embedded {
         upto: Seq,
         limit: usize,
     ) -> Result<Vec<HistoryRow>> {
-        self.view().history(conversation, ids, reverse, upto, limit)
+        self.view().history(HISTORY, conversation, ids, reverse, upto, limit)
+    }
+
+    fn second_rows(
+        &self,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<HistoryRow>> {
+        self.view().history(SECOND_ROWS, conversation, ids, reverse, upto, limit)
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
@@ -246,8 +264,32 @@ impl Store for Embedded {
         self.view().facts(after, limit)
     }
 
-    fn groups(&self, user: &UserKey, limit: usize) -> Result<Vec<GroupOf>> {
-        self.view().groups(user, limit)
+    fn facts_of(&self, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
+        let view = self.view();
+        keys.iter().map(|key| view.fact(key)).collect()
+    }
+
+    fn names(
+        &self,
+        app: &str,
+        prefix: &str,
+        after: Option<(&str, &str)>,
+        limit: usize,
+    ) -> Result<Vec<(Arc<str>, Arc<str>)>> {
+        self.view().names(codec::names(app, prefix, after), limit)
+    }
+
+    fn current_groups(
+        &self,
+        user: &UserKey,
+        after: Option<&Conversation>,
+        limit: usize,
+    ) -> Result<Vec<GroupOf>> {
+        self.view().listed_groups(user, codec::current_groups(user, after), false, limit)
+    }
+
+    fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>> {
+        self.view().listed_groups(user, codec::former_groups(user, after), true, limit)
     }
 
     fn member(&self, group: ConversationId, user: &str) -> Result<Changes> {
@@ -256,10 +298,6 @@ impl Store for Embedded {
 
     fn members(&self, group: ConversationId, after: &str, limit: usize) -> Result<Vec<(Arc<str>, Changes)>> {
         self.view().members(group, after, limit)
-    }
-
-    fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)> {
-        self.view().summaries(user)
     }
 
     fn summaries_after(
@@ -277,6 +315,23 @@ impl Store for Embedded {
 
     fn summarize(&self, user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> Result<()> {
         self.write_summaries(user, from, upto, changed)
+    }
+
+    fn write_checkpoint(&self, now: Timestamp) -> Result<()> {
+        self.append_checkpoint(now)
+    }
+
+    fn notes(&self, range: RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>> {
+        self.view().notes(&range, limit)
+    }
+
+    fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {
+        let view = self.view();
+        notes.iter().map(|note| view.note(note)).collect()
+    }
+
+    fn clean(&self, changes: &[Change]) -> Result<()> {
+        self.write_deletions(changes)
     }
 
     fn trim(&self, before: Timestamp, limit: usize) -> Result<bool> {

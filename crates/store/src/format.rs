@@ -1,6 +1,7 @@
 //! The version of the data directory's format.
 //!
-//! A store with an older format is upgraded when it is opened. One with a newer format is not opened.
+//! A store with an older format is upgraded when it is opened. One with a newer format is not opened. An upgrade
+//! that rewrites rows only requests a rebuild. The version rises first, so that older programs never open rows that are half converted.
 
 use crate::{error::io_error, manifest};
 use hongyan_core::store::{Result, StoreError};
@@ -9,6 +10,9 @@ use std::{fs, io::ErrorKind, path::Path};
 /// Name of the file with the version.
 pub(crate) const FILE: &str = "format";
 
+/// This file exists until `Embedded::rebuild` has finished.
+const REBUILD: &str = "rebuild";
+
 /// Upgrades a store by one version. Must not fail halfway: a crash repeats it.
 type Upgrade = fn(&Path) -> Result<()>;
 
@@ -16,7 +20,30 @@ type Upgrade = fn(&Path) -> Result<()>;
 const UPGRADES: &[Upgrade] = &[
     // Builds before the first release had no version. Otherwise, the format is the same.
     |_| Ok(()),
+    // Format 2 adds lists and notes, and separates second rows from messages.
+    request_rebuild,
 ];
+
+/// The store will rebuild its derived rows when it is opened next.
+pub(crate) fn request_rebuild(directory: &Path) -> Result<()> {
+    let path = directory.join(REBUILD);
+    manifest::replace(&path, &[]).map_err(io_error(&path))
+}
+
+pub(crate) fn needs_rebuild(directory: &Path) -> bool {
+    directory.join(REBUILD).exists()
+}
+
+/// The rebuild has finished.
+pub(crate) fn rebuilt(directory: &Path) -> Result<()> {
+    let path = directory.join(REBUILD);
+    fs::remove_file(&path).map_err(io_error(&path))
+}
+
+/// Fails if this program cannot open the store. Changes nothing.
+pub(crate) fn check(directory: &Path) -> Result<()> {
+    version(directory, UPGRADES).map(drop)
+}
 
 /// Upgrades the store if necessary.
 ///
@@ -26,7 +53,7 @@ pub(crate) fn upgrade(directory: &Path) -> Result<()> {
     upgrade_with(directory, UPGRADES)
 }
 
-fn upgrade_with(directory: &Path, upgrades: &[Upgrade]) -> Result<()> {
+fn version(directory: &Path, upgrades: &[Upgrade]) -> Result<usize> {
     let path = directory.join(FILE);
     let version = match fs::read_to_string(&path) {
         Ok(text) => text.trim().parse().map_err(|_| StoreError::Damaged {
@@ -40,11 +67,19 @@ fn upgrade_with(directory: &Path, upgrades: &[Upgrade]) -> Result<()> {
     if version > upgrades.len() {
         return Err(StoreError::Newer { path: directory.into(), version, supported: upgrades.len() });
     }
+    Ok(version)
+}
+
+fn upgrade_with(directory: &Path, upgrades: &[Upgrade]) -> Result<()> {
+    let (path, version) = (directory.join(FILE), version(directory, upgrades)?);
     for (from, upgrade) in upgrades.iter().enumerate().skip(version) {
         upgrade(directory)?;
         manifest::replace(&path, format!("{}\n", from + 1).as_bytes()).map_err(io_error(&path))?;
-        if from > 0 {
-            tracing::info!(version = from + 1, "the store has been upgraded");
+        if version > 0 {
+            tracing::info!(
+                version = from + 1,
+                "upgrading the store. Older versions of Hongyan can no longer open it"
+            );
         }
     }
     Ok(())
@@ -59,18 +94,18 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (path, version) = (directory.path(), || fs::read_to_string(directory.path().join(FILE)).unwrap());
         upgrade(path).unwrap();
-        assert_eq!(version(), "1\n");
+        assert_eq!(version(), "2\n");
         let second: Upgrade = |path| fs::write(path.join("second"), "").map_err(io_error(path));
         let fails: Upgrade = |_| Err(StoreError::Full);
         let later = [UPGRADES, &[second, fails]].concat();
         assert!(matches!(upgrade_with(path, &later), Err(StoreError::Full)));
-        // The next attempt continues with the third step.
-        assert_eq!((version().as_str(), path.join("second").exists()), ("2\n", true));
+        // The next attempt continues with the step that has failed.
+        assert_eq!((version().as_str(), path.join("second").exists()), ("3\n", true));
         let error = upgrade(path).unwrap_err().to_string();
         assert!(
-            error.contains("has format 2, but this version of Hongyan supports only formats up to 1"),
+            error.contains("has format 3, but this version of Hongyan supports only formats up to 2"),
             "{error}"
         );
-        assert_eq!(version(), "2\n");
+        assert_eq!(version(), "3\n");
     }
 }

@@ -15,9 +15,10 @@
 //! | `embedded` | opens the store |
 //! | `append`, `summaries`, `trim` | write |
 //! | `read` | reads |
+//! | `lists` | each user's groups, and users by name |
 //! | `codec` | keys and values as bytes |
 //! | `options`, `backpressure`, `space` | settings, limits for memory and disk |
-//! | `format`, `backup` | versions of the format, copies of the store |
+//! | `format`, `rebuild`, `backup` | versions of the format, upgrades, copies of the store |
 //! | `acknowledged`, `check`, `journal`, `manifest` | find missing and damaged data before the engine can truncate its files |
 //! | `postgres` | the store in a database |
 //! | `damage`, `repair`, `reindex` | name damaged files, drop unreadable data, and restore the index |
@@ -33,10 +34,12 @@ mod embedded;
 mod error;
 mod format;
 mod journal;
+mod lists;
 mod manifest;
 mod options;
 mod postgres;
 mod read;
+mod rebuild;
 mod reindex;
 mod repair;
 mod space;

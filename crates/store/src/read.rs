@@ -5,15 +5,15 @@ use crate::{
     append::Writer,
     codec::{
         self, CHECKPOINTS, Decoded, FACT_LOG, FACTS, GROUPS, HISTORY, INBOX, LOG, MEMBERS, Malformed,
-        RECALLS, SUMMARIES,
+        RECALLS, SECOND_ROWS, SUMMARIES,
     },
     embedded::malformed,
 };
 use fjall::{Readable, Slice, Snapshot};
 use hongyan_core::{
     log::{Changes, Fact, FactKey, Item, RecallKey},
-    model::{ConversationId, MessageId, Timestamp, UserId, UserKey},
-    store::{Checkpoint, GroupOf, HistoryRow, Result, Row, Seq, Stored, Summary},
+    model::{ConversationId, MessageId, Timestamp, UserId},
+    store::{Checkpoint, HistoryRow, Note, Result, Row, Seq, Stored, Summary, index::is_placeholder},
 };
 use std::{
     ops::{
@@ -120,6 +120,10 @@ impl View<'_> {
         let mut facts = self.log_rows(FACT_LOG, after + 1, upto);
         let (mut item, mut fact) = (items.next().transpose()?, facts.next().transpose()?);
         while found.len() < limit && total <= bytes {
+            if item.as_ref().zip(fact.as_ref()).is_some_and(|(item, fact)| item.0 == fact.0) {
+                // An upgrade has copied this fact, see `rebuild`.
+                item = items.next().transpose()?;
+            }
             let is_fact = match (&item, &fact) {
                 (Some((item, _)), Some((fact, _))) => fact < item,
                 (None, None) => break,
@@ -142,7 +146,7 @@ impl View<'_> {
         let item = |seq: &Seq| {
             let get = |keyspace| self.get(keyspace, &seq.to_be_bytes(), codec::read_log);
             let item = if *seq > self.trimmed { get(LOG)? } else { None };
-            item.map_or_else(|| get(FACT_LOG), |item| Ok(Some(item)))
+            item.map_or_else(|| get(FACT_LOG), |item| Ok(Some(item).filter(|item| !is_placeholder(item))))
         };
         seqs.iter().map(item).collect()
     }
@@ -180,8 +184,10 @@ impl View<'_> {
         Ok(found)
     }
 
+    /// Rows of `HISTORY` or `SECOND_ROWS`.
     pub(crate) fn history(
         &self,
+        table: usize,
         conversation: ConversationId,
         ids: RangeInclusive<MessageId>,
         reverse: bool,
@@ -192,10 +198,16 @@ impl View<'_> {
         if ids.is_empty() || limit == 0 {
             return Ok(found);
         }
-        let from = codec::history_key(conversation, *ids.start(), 0);
-        let to = codec::history_key(conversation, *ids.end(), Seq::MAX);
+        let is_second = table == SECOND_ROWS;
+        let [from, to] = [(*ids.start(), 0), (*ids.end(), Seq::MAX)].map(|(id, seq)| {
+            let key = codec::history_key(conversation, id, seq);
+            if is_second { codec::second_key(&key) } else { key.to_vec() }
+        });
+        // The conversation, followed by the end of each key.
+        let mut short = codec::history_key(conversation, MessageId(0), 0);
         self.scan(HISTORY, within(&from, &to), reverse, |key, value| {
-            let row = codec::read_history(key, value)?;
+            short[16..].copy_from_slice(key.last_chunk::<24>().ok_or(Malformed("a key is too short"))?);
+            let row = codec::read_history(&short, value)?;
             if row.1.seq <= upto {
                 found.push(row);
             }
@@ -207,7 +219,7 @@ impl View<'_> {
     pub(crate) fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
         let mut bytes = Vec::new();
         codec::fact_key(&mut bytes, key);
-        self.get(FACTS, &bytes, |value| Ok(postcard::from_bytes(value)?))
+        self.get(FACTS, &bytes, codec::read_fact)
     }
 
     pub(crate) fn facts(&self, after: &FactKey, limit: usize) -> Result<Vec<(FactKey, Fact)>> {
@@ -217,13 +229,15 @@ impl View<'_> {
         }
         codec::fact_key(&mut bytes, after);
         self.scan(FACTS, (Excluded(&bytes), Unbounded), false, |key, value| {
-            found.push((codec::read_fact_key(key)?, postcard::from_bytes(value)?));
+            if let Ok(key) = codec::read_fact_key(key) {
+                found.push((key, codec::read_fact(value)?));
+            }
             Ok(if found.len() == limit { Break(()) } else { Continue(()) })
         })?;
         Ok(found)
     }
 
-    /// Collects the joins and leaves of each group or member whose keys are in `range`.
+    /// Collects the joins and leaves of each member whose keys are in `range`.
     fn changes<N: PartialEq>(
         &self,
         keyspace: usize,
@@ -251,16 +265,6 @@ impl View<'_> {
         Ok(found)
     }
 
-    pub(crate) fn groups(&self, user: &UserKey, limit: usize) -> Result<Vec<GroupOf>> {
-        let from = codec::groups_prefix(user);
-        // No kind has this number.
-        let end = [&from[..], &[u8::MAX]].concat();
-        let found =
-            self.changes(GROUPS, within(&from, &end), limit, |key| codec::read_group(&key[from.len()..]))?;
-        let group = |((kind, group), changes)| GroupOf { kind, group, changes };
-        Ok(found.into_iter().map(group).collect())
-    }
-
     pub(crate) fn member(&self, group: ConversationId, user: &str) -> Result<Changes> {
         let from = [&group.0.to_be_bytes()[..], user.as_bytes(), &[0]].concat();
         let end = [&group.0.to_be_bytes()[..], user.as_bytes(), &[1]].concat();
@@ -280,20 +284,6 @@ impl View<'_> {
         // No UTF-8 text begins with this byte.
         let end = [&prefix[..], &[u8::MAX]].concat();
         self.changes(MEMBERS, within(&from, &end), limit, |key| codec::read_member(&key[prefix.len()..]))
-    }
-
-    pub(crate) fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)> {
-        let (mut complete, mut found) = (0, Vec::new());
-        let (from, end) = (user.0.to_be_bytes(), codec::summary_key(user, ConversationId(u128::MAX)));
-        self.scan(SUMMARIES, within(&from, &end), false, |key, value| {
-            if key.len() == from.len() {
-                complete = codec::read_seq(value)?;
-            } else {
-                found.push(postcard::from_bytes(value).map_err(Malformed::from)?);
-            }
-            Ok(Continue(()))
-        })?;
-        Ok((complete, found))
     }
 
     pub(crate) fn summaries_after(
@@ -326,6 +316,23 @@ impl View<'_> {
             self.get(SUMMARIES, &codec::summary_key(user, *id), |value| Ok(postcard::from_bytes(value)?))
         };
         Ok((self.summaries_complete(user)?, ids.iter().map(summary).collect::<Result<_>>()?))
+    }
+
+    pub(crate) fn notes(&self, range: &RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>> {
+        let mut found = Vec::new();
+        let (from, upto) = (codec::note_key(&range.start().0), codec::note_key(&range.end().0));
+        self.scan(GROUPS, within(&from, &upto), false, |key, value| {
+            if found.len() == limit {
+                return Ok(Break(()));
+            }
+            found.push((Note(key[1..].to_vec()), codec::read_seq(value)?));
+            Ok(Continue(()))
+        })?;
+        Ok(found)
+    }
+
+    pub(crate) fn note(&self, note: &Note) -> Result<Option<Seq>> {
+        self.get(GROUPS, &codec::note_key(&note.0), codec::read_seq)
     }
 
     /// Whether a message was recalled.

@@ -1,4 +1,4 @@
-//! Rebuilds index rows that were lost.
+//! Indexes items that are in the log: those whose rows were lost, and those that an earlier version could not read.
 
 use crate::{
     Embedded,
@@ -7,9 +7,9 @@ use crate::{
     space::Purpose,
 };
 use hongyan_core::{
-    log::Item,
+    log::{Body, Item},
     model::Timestamp,
-    store::{Batch, Change, Result, Seq, State, Stored},
+    store::{Batch, Change, Note, Result, Seq, State, Stored},
 };
 use std::{
     ops::{
@@ -22,6 +22,8 @@ use std::{
 /// Maximum number of items that are read at once, and their maximum size in bytes.
 const ITEMS: usize = 1_000;
 const BYTES: usize = 16 << 20;
+/// Number of noted items that are read at once.
+const UNREADABLE: usize = 100;
 
 impl Embedded {
     /// Indexes the items that were written by the batch `first` or later. The rows are the same as those that were lost.
@@ -35,6 +37,30 @@ impl Embedded {
             for run in items.chunk_by(|(before, _), (seq, _)| before + 1 == *seq) {
                 self.reindex_run(run)?;
             }
+        }
+    }
+
+    /// Indexes the items that have a [`Note::unreadable`], as far as this version can read them.
+    pub(crate) fn index_readable(&self) -> Result<()> {
+        let mut after = 0;
+        loop {
+            let mut writer = self.writer.lock();
+            let tables = Tables::new(self.writer_view(&writer), &writer);
+            let notes = tables.view.notes(&Note::unreadable_after(after), UNREADABLE)?;
+            let Some((_, last)) = notes.last() else { return Ok(()) };
+            after = *last;
+            let mut readable = Vec::new();
+            for (_, seq) in notes {
+                let item = tables.view.items(&[seq])?.pop().flatten();
+                if let Some(item) = item.filter(|item| item.body != Body::Unreadable) {
+                    readable.push(((seq, item), tables.view.checkpoint(seq - 1)?));
+                }
+            }
+            let changes = self.indexer.plan_again(&readable, &tables)?;
+            let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, changes.len());
+            rows.changes(&tables.view, &changes)?;
+            rows.commit_any(&mut writer, Purpose::Delete)?;
+            writer.written(&changes);
         }
     }
 
@@ -67,18 +93,15 @@ impl Embedded {
             let batch =
                 Batch { items: now.iter().map(|(_, item)| item.clone()).collect(), ..Batch::default() };
             let tables = Tables::new(view, &writer);
-            let changes = indexer.plan(&state, &batch, &tables)?.changes;
+            let mut changes = indexer.plan(&state, &batch, &tables)?.changes;
             let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, changes.len());
             // Items themselves are written only if a recall erases them.
             let is_stored = |seq: Seq, item: &Arc<Item>| {
                 let index = now.binary_search_by_key(&seq, |(seq, _)| *seq);
                 index.is_ok_and(|index| now[index].1 == *item)
             };
-            for change in &changes {
-                if !matches!(change, Change::Log(seq, item) if is_stored(*seq, item)) {
-                    rows.change(change)?;
-                }
-            }
+            changes.retain(|change| !matches!(change, Change::Log(seq, item) if is_stored(*seq, item)));
+            rows.changes(&tables.view, &changes)?;
             rows.commit(&mut writer, Purpose::Store)?;
         }
         Ok(())

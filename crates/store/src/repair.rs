@@ -86,7 +86,7 @@ pub fn inspect(path: &Path) -> Result<Vec<Finding>> {
 fn open_existing(path: &Path) -> Result<(AckFile, Found)> {
     fs::read_dir(path).map_err(io_error(path))?;
     let opened = AckFile::open(path)?;
-    format::upgrade(path)?;
+    format::check(path)?;
     Ok(opened)
 }
 
@@ -116,6 +116,8 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
         let check = check_all(path, &found, &accepted(path)?)?;
         if check.findings.is_empty() {
             if !report.findings.is_empty() {
+                // The lists may lack rows, or have outdated ones.
+                format::request_rebuild(path)?;
                 let store = Embedded::start(path.into(), options, acks, &check)?;
                 store.reindex(first_lost(&report.findings))?;
             }

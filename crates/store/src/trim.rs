@@ -9,22 +9,19 @@
 use crate::{
     Embedded,
     append::Rows,
-    codec::{self, CHECKPOINTS, FACT_LOG, LOG},
+    codec::{self, CHECKPOINTS, LOG},
     read::View,
     space::Purpose,
 };
 use hongyan_core::{
-    log::{Body, Item},
+    log::Body,
     model::Timestamp,
-    store::{Change, Checkpoint, Result, Seq},
+    store::{Change, Checkpoint, Result, Seq, index::is_kept},
 };
 use lsm_tree::AbstractTree;
-use std::{
-    ops::{
-        Bound::{Included, Unbounded},
-        ControlFlow::{Break, Continue},
-    },
-    sync::Arc,
+use std::ops::{
+    Bound::{Included, Unbounded},
+    ControlFlow::{Break, Continue},
 };
 
 /// Maximum size of the items that one call reads, in bytes.
@@ -51,18 +48,13 @@ impl Embedded {
             while let Some(checkpoint) = next.next_if(|checkpoint| checkpoint.seq < *seq) {
                 previous = checkpoint.clone();
             }
-            if is_valid(&view, item)? {
+            let valid = if let Body::Fact(key, _) = &item.body { view.fact(key)? } else { None };
+            if is_kept(item, valid.as_ref()) {
                 continue;
             }
-            for change in self.indexer.deletion(*seq, item, &previous) {
-                match change {
-                    Change::LogDeleted(seq) if item.body.is_fact() => {
-                        rows.remove(FACT_LOG, &seq.to_be_bytes());
-                    }
-                    Change::LogDeleted(_) => {}
-                    change => rows.change(&change)?,
-                }
-            }
+            let mut changes = self.indexer.deletion(*seq, item, &previous);
+            changes.retain(|change| item.id.series.facts || !matches!(change, Change::LogDeleted(_)));
+            rows.changes(&view, &changes)?;
         }
         state.trimmed = old.last().map(|(seq, _)| *seq).filter(|_| more).unwrap_or(upto);
         rows.state(&state)?;
@@ -76,6 +68,13 @@ impl Embedded {
             self.drop_tables(trimmed)?;
         }
         Ok(more)
+    }
+
+    pub(crate) fn write_deletions(&self, changes: &[Change]) -> Result<()> {
+        let mut writer = self.writer.lock();
+        let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, changes.len());
+        rows.changes(&self.writer_view(&writer), changes)?;
+        rows.commit_any(&mut writer, Purpose::Delete)
     }
 
     /// Deletes the tables of `log` that contain only rows up to `trimmed`. The one with the last row stays, because that row
@@ -103,13 +102,4 @@ fn checkpoints_before(view: &View<'_>, after: Seq, before: Timestamp) -> Result<
         Ok(if found.len() == MAX_CHECKPOINTS { Break(()) } else { Continue(()) })
     })?;
     Ok(found)
-}
-
-/// Whether an item is a fact that has not been replaced.
-fn is_valid(view: &View<'_>, item: &Arc<Item>) -> Result<bool> {
-    Ok(match &item.body {
-        Body::Fact(key, fact) => view.fact(key)?.is_none_or(|valid| valid <= *fact),
-        Body::Membership(_) => true,
-        _ => false,
-    })
 }

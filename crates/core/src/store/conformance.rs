@@ -7,7 +7,9 @@
 //! Most of them check the rows of a few items by hand. The last one runs random batches on the store and on
 //! [`MemoryStore`], and compares all reads.
 
+mod deletion;
 mod items;
+mod lists;
 mod random;
 
 use super::{Batch, Indexer, MemoryStore, Newest, Seq, State, Store, StoreError, Summary, What};
@@ -15,7 +17,15 @@ use crate::{
     log::{Body, Fact, FactKey, FactValue, Item, ItemId, Recall, Series, Vector},
     model::{ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
+pub use deletion::{
+    checkpoints_are_written_by_time, delayed_messages_expire_on_time, superseded_facts_are_deleted,
+    trimming_keeps_unknown_facts, unknown,
+};
 pub use items::{Author, cid, user};
+pub use lists::{
+    groups_are_current_or_former, messages_are_read_without_second_rows, summaries_are_read_in_pages,
+    users_are_listed_by_name,
+};
 pub use random::same_as_memory;
 use std::{ops::RangeInclusive, sync::Arc};
 
@@ -80,6 +90,14 @@ macro_rules! store_conformance {
             trimming_keeps_valid_facts,
             items_are_stored_once,
             nodes_that_share_a_store_read_the_same_log,
+            groups_are_current_or_former,
+            users_are_listed_by_name,
+            messages_are_read_without_second_rows,
+            summaries_are_read_in_pages,
+            checkpoints_are_written_by_time,
+            delayed_messages_expire_on_time,
+            superseded_facts_are_deleted,
+            trimming_keeps_unknown_facts,
             same_as_memory
         );
     };

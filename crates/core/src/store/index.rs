@@ -1,17 +1,21 @@
 //! Determines which rows a batch of items adds, changes and removes. All stores use this.
 
-use super::{Batch, Checkpoint, Result, Row, Seq, State, What};
+use super::{Batch, Checkpoint, Note, Result, Row, Seq, State, Stored, What};
 use crate::{
     hash::{Map, Set, map, set},
     log::{Body, Concerned, Fact, FactKey, FactValue, GroupKey, Item, Membership, ReadMark, RecallKey},
-    model::{ConversationId, Flags, MessageId, UserId},
+    model::{ConversationId, Flags, MessageId, Timestamp, UserId},
 };
 use std::sync::Arc;
+
+mod kinds;
+
+pub use kinds::{is_kept, is_placeholder, is_recent_kind, is_superseded};
 
 /// What the index needs to know of earlier batches.
 #[expect(clippy::missing_errors_doc, reason = "every method fails if the disk or the database does")]
 pub trait Lookup {
-    /// The rows of `history` with this conversation and sort id.
+    /// The rows of the message with this id and of its duplicates.
     fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>>;
     /// The item at this position.
     fn item(&self, seq: Seq) -> Result<Option<Arc<Item>>>;
@@ -28,10 +32,12 @@ pub enum Change {
     Log(Seq, Arc<Item>),
     /// Deletes an item.
     LogDeleted(Seq),
-    /// Writes a row of a conversation's history.
+    /// Writes a row of a conversation's history. All but [`What::Message`] are second rows.
     History(MessageId, Row),
-    /// Deletes a row of a conversation's history.
+    /// Deletes the row of a message.
     HistoryDeleted(ConversationId, MessageId, Seq),
+    /// Deletes a second row.
+    SecondRowDeleted(ConversationId, MessageId, Seq),
     /// Writes a row of a user's inbox.
     Inbox(UserId, Row),
     /// Deletes a row of a user's inbox.
@@ -44,6 +50,8 @@ pub enum Change {
     Recalled(RecallKey),
     /// Writes a checkpoint.
     Checkpoint(Checkpoint),
+    /// Writes or deletes a note.
+    Note(Note, Option<Seq>),
 }
 
 /// The rows of a batch.
@@ -60,6 +68,13 @@ pub struct Plan {
 /// A message gets a second row if it is older than the newest checkpoint by more than this, in microseconds. To find everything
 /// that was stored after a checkpoint, readers therefore start this much before the checkpoint's time.
 pub const LATE_AFTER: u64 = 60_000_000;
+
+/// An item gets a [`Note::delayed`] if it is stored more than this after it was accepted, in microseconds. Items that were accepted within
+/// this time share a note.
+const DELAYED_AFTER: u64 = 1_000_000;
+/// Limits of the items that one such note covers: their number, and their size in bytes.
+const DELAYED_ITEMS: u64 = 256;
+const DELAYED_BYTES: usize = 1 << 20;
 
 /// Settings of the index. They are part of the data: a store keeps those with which it was created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -98,13 +113,7 @@ impl Indexer {
     /// If the store cannot be read.
     pub fn plan(&self, state: &State, batch: &Batch, tables: &dyn Lookup) -> Result<Plan> {
         let mut state = state.clone();
-        let mut planner = Planner {
-            tables,
-            changes: Vec::with_capacity(batch.items.len() * 4),
-            messages: batch.items.iter().any(|item| matches!(item.body, Body::Recall(_))).then(map),
-            facts: map(),
-            recalled: set(),
-        };
+        let mut planner = Planner::new(tables, batch.items.iter());
         let mut items = Vec::with_capacity(batch.items.len());
         for item in &batch.items {
             #[cfg(test)]
@@ -117,19 +126,37 @@ impl Indexer {
             state.push(item, batch.at);
             let recalled = planner.is_recalled(item)?;
             let item = if recalled { item.erased() } else { item.clone() };
-            planner.item(self, &state, &item, recalled)?;
+            planner.item(self, state.seq, &state.checkpoint, &item, recalled)?;
             items.push(item);
             if state.seq - state.checkpoint.seq >= self.checkpoint_every {
-                // Other nodes may have appended newer items to a shared store before this batch.
-                let at = state.checkpoint.at.max(batch.at).max(state.latest);
-                state.checkpoint = Checkpoint { seq: state.seq, vector: state.vector.clone(), at };
-                planner.changes.push(Change::Checkpoint(state.checkpoint.clone()));
+                planner.changes.extend(state.add_checkpoint(batch.at));
             }
         }
+        note_delayed(&items, state.seq, batch.at, &mut planner.changes);
         state.vector.merge(&batch.skipped);
         state.complete |= batch.complete;
         state.nodes.extend(&batch.nodes);
         Ok(Plan { state, items, changes: planner.changes })
+    }
+
+    /// Determines the rows of items that are in the log, but were stored by a version that could not read them. Each comes with the newest
+    /// checkpoint before it. Indexing an item twice does no harm.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn plan_again(&self, items: &[(Stored, Checkpoint)], tables: &dyn Lookup) -> Result<Vec<Change>> {
+        let mut planner = Planner::new(tables, items.iter().map(|((_, item), _)| item));
+        for ((seq, item), checkpoint) in items {
+            planner.changes.push(Change::Note(Note::unreadable(*seq), None));
+            let recalled = planner.is_recalled(item)?;
+            let item = if recalled { item.erased() } else { item.clone() };
+            planner.item(self, *seq, checkpoint, &item, recalled)?;
+            if !recalled {
+                // The last change writes the item.
+                planner.changes.pop();
+            }
+        }
+        Ok(planner.changes)
     }
 
     /// Whether a message gets a second row, because readers of the newest rows would not find its first one.
@@ -151,31 +178,84 @@ impl Indexer {
             Body::Message(_) => {
                 changes.push(Change::HistoryDeleted(about.conversation, about.message, seq));
                 if self.is_late(about.message, checkpoint) {
-                    changes.push(Change::HistoryDeleted(about.conversation, second, seq));
+                    changes.push(Change::SecondRowDeleted(about.conversation, second, seq));
                 }
             }
-            Body::Recall(_) => changes.push(Change::HistoryDeleted(about.conversation, second, seq)),
+            Body::Recall(_) => changes.push(Change::SecondRowDeleted(about.conversation, second, seq)),
             Body::Read(_) => {}
-            Body::Fact(..) | Body::Membership(_) | Body::Unreadable => return changes,
+            Body::Fact(..) | Body::Membership(_) => return changes,
+            Body::Unreadable => {
+                changes.extend((!is_placeholder(item)).then(|| Change::Note(Note::unreadable(seq), None)));
+                return changes;
+            }
         }
         changes.extend(
             std::iter::once(about.user).chain(about.other).map(|user| Change::InboxDeleted(user, seq)),
         );
         changes
     }
+
+    /// The same as [`Self::deletion`], but a placeholder remains in the log.
+    #[must_use]
+    pub fn expiry(&self, seq: Seq, item: &Item, checkpoint: &Checkpoint) -> Vec<Change> {
+        let mut changes = self.deletion(seq, item, checkpoint);
+        changes.retain(|change| !matches!(change, Change::LogDeleted(_)));
+        changes.extend(kinds::placeholder(item.id).map(|placeholder| Change::Log(seq, placeholder)));
+        changes
+    }
 }
 
-impl Planner<'_> {
+/// Adds the notes for delayed items. `items` end at the position `end`, and are stored at the time `now`.
+fn note_delayed(items: &[Arc<Item>], end: Seq, now: Timestamp, changes: &mut Vec<Change>) {
+    let is_delayed = |item: &Item| {
+        now.since(item.at()) > DELAYED_AFTER
+            && !item.id.series.facts
+            && !matches!(item.body, Body::Unreadable)
+    };
+    let mut items =
+        (end + 1 - items.len() as Seq..).zip(items).filter(|(_, item)| is_delayed(item)).peekable();
+    while let Some((first, oldest)) = items.next() {
+        let (mut last, mut newest, mut bytes) = (first, oldest.at(), 0);
+        while let Some((seq, item)) = items.next_if(|(seq, item)| {
+            item.at().0.abs_diff(oldest.at().0) <= DELAYED_AFTER
+                && seq - first < DELAYED_ITEMS
+                && bytes < DELAYED_BYTES
+        }) {
+            (last, newest, bytes) = (seq, newest.max(item.at()), bytes + item.bytes().len());
+        }
+        changes.push(Change::Note(Note::delayed(newest, first), Some(last)));
+    }
+}
+
+impl<'a> Planner<'a> {
+    fn new<'i>(tables: &'a dyn Lookup, mut items: impl ExactSizeIterator<Item = &'i Arc<Item>>) -> Self {
+        Self {
+            tables,
+            changes: Vec::with_capacity(items.len() * 4),
+            messages: items.any(|item| matches!(item.body, Body::Recall(_))).then(map),
+            facts: map(),
+            recalled: set(),
+        }
+    }
+
     /// Whether an item is a message that arrives after its recall.
     fn is_recalled(&self, item: &Item) -> Result<bool> {
         let key = item.concerned().recall_key();
         Ok(item.message().is_some() && (self.recalled.contains(&key) || self.tables.is_recalled(&key)?))
     }
 
-    fn item(&mut self, indexer: &Indexer, state: &State, item: &Arc<Item>, recalled: bool) -> Result<()> {
+    /// Adds the changes for an item. The last one writes the item itself.
+    fn item(
+        &mut self,
+        indexer: &Indexer,
+        seq: Seq,
+        checkpoint: &Checkpoint,
+        item: &Arc<Item>,
+        recalled: bool,
+    ) -> Result<()> {
         let about = item.concerned();
         let mut row = Row {
-            seq: state.seq,
+            seq,
             item: item.id,
             conversation: about.conversation,
             message: about.message,
@@ -184,11 +264,11 @@ impl Planner<'_> {
             sender: about.user.short(),
             at: item.at(),
         };
-        let second = about.message.with_time(state.checkpoint.at);
+        let second = about.message.with_time(checkpoint.at);
         match &item.body {
             Body::Message(message) => {
                 row.flags = message.flags.with(Flags::RECALLED, recalled);
-                if indexer.is_late(about.message, &state.checkpoint) {
+                if indexer.is_late(about.message, checkpoint) {
                     let row = Row { what: What::Late, ..row.clone() };
                     self.changes.push(Change::History(second, row));
                 }
@@ -200,7 +280,6 @@ impl Planner<'_> {
                 if message.kind.is_between_two() {
                     self.inbox(sender.then_some(about.user), about.other, row);
                 }
-                self.changes.push(Change::Log(state.seq, item.clone()));
             }
             Body::Recall(recall) => {
                 self.erase(about)?;
@@ -212,7 +291,6 @@ impl Planner<'_> {
                 if recall.kind.is_between_two() {
                     self.inbox(Some(about.user), about.other, row);
                 }
-                self.changes.push(Change::Log(state.seq, item.clone()));
             }
             Body::Read(mark) => {
                 if !mark.conversation.kind.is_between_two() {
@@ -222,20 +300,19 @@ impl Planner<'_> {
                 self.inbox(Some(about.user), None, row.clone());
                 row.what = What::Receipt;
                 self.inbox(None, about.other.filter(|other| *other != about.user), row);
-                self.changes.push(Change::Log(state.seq, item.clone()));
             }
             Body::Fact(key, fact) => {
                 if self.fact(key)?.is_none_or(|known| known < *fact) {
                     self.set(key.clone(), fact.clone());
                 }
-                self.changes.push(Change::Log(state.seq, item.clone()));
             }
             Body::Membership(change) => {
                 self.changes.push(Change::Membership(change.clone()));
-                self.changes.push(Change::Log(state.seq, item.clone()));
             }
-            Body::Unreadable => self.changes.push(Change::Log(state.seq, item.clone())),
+            Body::Unreadable if is_placeholder(item) => {}
+            Body::Unreadable => self.changes.push(Change::Note(Note::unreadable(seq), Some(seq))),
         }
+        self.changes.push(Change::Log(seq, item.clone()));
         Ok(())
     }
 

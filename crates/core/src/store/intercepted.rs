@@ -1,8 +1,8 @@
 //! A store whose calls can fail, panic or hang, for tests.
 
 use super::{
-    Appended, Batch, Checkpoint, GroupOf, HistoryRow, Result, Row, Seq, State, Store, Stored, Summary,
-    SummaryChange,
+    Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Note, Result, Row, Seq, State, Store, Stored,
+    Summary, SummaryChange,
 };
 use crate::{
     log::{Changes, Fact, FactKey, Item},
@@ -63,5 +63,9 @@ intercept! {
     member(group: ConversationId, user: &str) -> Changes;
     summaries(user: UserId) -> (Seq, Vec<Summary>);
     summarize(user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> ();
+    write_checkpoint(now: Timestamp) -> ();
+    notes(range: RangeInclusive<Note>, limit: usize) -> Vec<(Note, Seq)>;
+    notes_of(notes: &[Note]) -> Vec<Option<Seq>>;
+    clean(changes: &[Change]) -> ();
     trim(before: Timestamp, limit: usize) -> bool;
 }

@@ -1,33 +1,22 @@
 //! A store in memory, for tests and the simulator.
 
+mod tables;
+
 use super::{
-    Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Lookup, MAX_NEW, Result, Row, Seq,
-    State, Store, StoreError, Stored, Summary, SummaryChange,
+    Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Lookup, MAX_NEW, Note, Result, Row,
+    Seq, State, Store, StoreError, Stored, Summary, SummaryChange,
+    index::{is_kept, is_placeholder},
 };
 use crate::{
-    log::{Body, Changes, Fact, FactKey, Item, RecallKey},
-    model::{ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
+    log::{Body, Changes, Fact, FactKey, Item},
+    model::{Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
 };
 use bytes::Bytes;
 use std::{
-    collections::{BTreeMap, BTreeSet},
     ops::{Bound, RangeInclusive},
     sync::{Arc, PoisonError, RwLock, RwLockReadGuard, RwLockWriteGuard},
 };
-
-#[derive(Clone, Debug, Default)]
-struct Tables {
-    state: State,
-    log: BTreeMap<Seq, Arc<Item>>,
-    history: BTreeMap<(ConversationId, MessageId, Seq), Row>,
-    inbox: BTreeMap<(UserId, Seq), Row>,
-    facts: BTreeMap<FactKey, Fact>,
-    groups: BTreeMap<(UserKey, Kind, Arc<str>), Changes>,
-    members: BTreeMap<(ConversationId, Arc<str>), Changes>,
-    recalls: BTreeSet<RecallKey>,
-    checkpoints: BTreeMap<Seq, Checkpoint>,
-    summaries: BTreeMap<UserId, (Seq, BTreeMap<ConversationId, Summary>)>,
-}
+use tables::Tables;
 
 /// A store in memory. A clone is an independent copy of the data.
 #[derive(Debug, Default)]
@@ -77,69 +66,6 @@ impl MemoryStore {
 
     fn write(&self) -> RwLockWriteGuard<'_, Tables> {
         self.tables.write().unwrap_or_else(PoisonError::into_inner)
-    }
-}
-
-impl Lookup for Tables {
-    fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let all = (conversation, id, 0)..=(conversation, id, Seq::MAX);
-        Ok(self.history.range(all).map(|(_, row)| row.clone()).collect())
-    }
-
-    fn item(&self, seq: Seq) -> Result<Option<Arc<Item>>> {
-        Ok(self.log.get(&seq).cloned())
-    }
-
-    fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
-        Ok(self.facts.get(key).cloned())
-    }
-
-    fn is_recalled(&self, message: &RecallKey) -> Result<bool> {
-        Ok(self.recalls.contains(message))
-    }
-}
-
-impl Tables {
-    fn checkpoint(&self, seq: Seq) -> Checkpoint {
-        self.checkpoints.range(..=seq).next_back().map(|(_, found)| found.clone()).unwrap_or_default()
-    }
-
-    fn apply(&mut self, change: Change) {
-        match change {
-            Change::Log(seq, item) => {
-                self.log.insert(seq, item);
-            }
-            Change::LogDeleted(seq) => {
-                self.log.remove(&seq);
-            }
-            Change::History(id, row) => {
-                self.history.insert((row.conversation, id, row.seq), row);
-            }
-            Change::HistoryDeleted(conversation, id, seq) => {
-                self.history.remove(&(conversation, id, seq));
-            }
-            Change::Inbox(user, row) => {
-                self.inbox.insert((user, row.seq), row);
-            }
-            Change::InboxDeleted(user, seq) => {
-                self.inbox.remove(&(user, seq));
-            }
-            Change::Fact(key, fact) => {
-                self.facts.insert(key, fact);
-            }
-            Change::Membership(change) => {
-                let member = (change.conversation(), change.user.id().into());
-                self.members.entry(member).or_default().add(change.at, change.joined);
-                let group = (change.user, change.kind, change.group);
-                self.groups.entry(group).or_default().add(change.at, change.joined);
-            }
-            Change::Recalled(message) => {
-                self.recalls.insert(message);
-            }
-            Change::Checkpoint(checkpoint) => {
-                self.checkpoints.insert(checkpoint.seq, checkpoint);
-            }
-        }
     }
 }
 
@@ -200,7 +126,7 @@ impl Store for MemoryStore {
 
     fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {
         let tables = self.read();
-        Ok(seqs.iter().map(|seq| tables.log.get(seq).cloned()).collect())
+        Ok(seqs.iter().map(|seq| tables.log.get(seq).filter(|item| !is_placeholder(item)).cloned()).collect())
     }
 
     fn checkpoint(&self, seq: Seq) -> Result<Checkpoint> {
@@ -216,7 +142,7 @@ impl Store for MemoryStore {
         Ok(rows.take(limit).map(|(_, row)| row.clone()).collect())
     }
 
-    fn history(
+    fn messages(
         &self,
         conversation: ConversationId,
         ids: RangeInclusive<MessageId>,
@@ -224,19 +150,18 @@ impl Store for MemoryStore {
         upto: Seq,
         limit: usize,
     ) -> Result<Vec<HistoryRow>> {
-        if ids.is_empty() {
-            return Ok(Vec::new());
-        }
-        let tables = self.read();
-        let rows =
-            tables.history.range((conversation, *ids.start(), 0)..=(conversation, *ids.end(), Seq::MAX));
-        let known = |(_, row): &(_, &Row)| row.seq <= upto;
-        let found = |(key, row): (&(_, MessageId, _), &Row)| (key.1, row.clone());
-        Ok(if reverse {
-            rows.rev().filter(known).take(limit).map(found).collect()
-        } else {
-            rows.filter(known).take(limit).map(found).collect()
-        })
+        Ok(tables::rows(&self.read().history, conversation, ids, reverse, upto, limit))
+    }
+
+    fn second_rows(
+        &self,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<HistoryRow>> {
+        Ok(tables::rows(&self.read().second_rows, conversation, ids, reverse, upto, limit))
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
@@ -249,17 +174,44 @@ impl Store for MemoryStore {
         Ok(facts.take(limit).map(|(key, fact)| (key.clone(), fact.clone())).collect())
     }
 
-    fn groups(&self, user: &UserKey, limit: usize) -> Result<Vec<GroupOf>> {
+    fn names(
+        &self,
+        app: &str,
+        prefix: &str,
+        after: Option<(&str, &str)>,
+        limit: usize,
+    ) -> Result<Vec<(Arc<str>, Arc<str>)>> {
+        // No id is empty.
+        let (name, id) = after.unwrap_or_default().max((prefix, ""));
         let tables = self.read();
-        let groups = tables.groups.range((user.clone(), Kind::Private, "".into())..);
-        let groups = groups.take_while(|((of, ..), _)| of == user).take(limit);
-        Ok(groups
-            .map(|((_, kind, group), changes)| GroupOf {
-                kind: *kind,
-                group: group.clone(),
-                changes: changes.clone(),
-            })
-            .collect())
+        let names =
+            tables.names.range((Bound::Excluded((app.into(), name.into(), id.into())), Bound::Unbounded));
+        let names = names.take_while(|(of, name, _)| **of == *app && name.starts_with(prefix));
+        Ok(names.take(limit).map(|(_, name, id)| (name.clone(), id.clone())).collect())
+    }
+
+    fn current_groups(
+        &self,
+        user: &UserKey,
+        after: Option<&Conversation>,
+        limit: usize,
+    ) -> Result<Vec<GroupOf>> {
+        let (kind, group) =
+            after.map_or((Kind::Private, "".into()), |after| (after.kind, after.target.clone()));
+        let tables = self.read();
+        let groups = tables.current.range((Bound::Excluded((user.clone(), kind, group)), Bound::Unbounded));
+        let groups = groups.take_while(|(of, ..)| of == user).take(limit);
+        Ok(groups.map(|(_, kind, group)| tables.group(user, *kind, group)).collect())
+    }
+
+    fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>> {
+        let tables = self.read();
+        let end = match after {
+            Some(after) => (user.clone(), after.changed(), after.kind, after.group.clone()),
+            None => (user.clone(), Timestamp(u64::MAX), Kind::System, "".into()),
+        };
+        let groups = tables.former.range(..end).rev().take_while(|(of, ..)| of == user).take(limit);
+        Ok(groups.map(|(_, _, kind, group)| tables.group(user, *kind, group)).collect())
     }
 
     fn member(&self, group: ConversationId, user: &str) -> Result<Changes> {
@@ -272,12 +224,6 @@ impl Store for MemoryStore {
         let members = tables.members.range((Bound::Excluded((group, after.into())), Bound::Unbounded));
         let members = members.take_while(|((of, _), _)| *of == group).take(limit);
         Ok(members.map(|((_, user), changes)| (user.clone(), changes.clone())).collect())
-    }
-
-    fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)> {
-        let tables = self.read();
-        let found = tables.summaries.get(&user);
-        Ok(found.map(|(upto, all)| (*upto, all.values().cloned().collect())).unwrap_or_default())
     }
 
     fn summaries_after(
@@ -316,6 +262,33 @@ impl Store for MemoryStore {
         Ok(())
     }
 
+    fn write_checkpoint(&self, now: Timestamp) -> Result<()> {
+        let mut tables = self.write();
+        if let Some(change) = tables.state.add_checkpoint(now) {
+            tables.apply(change);
+        }
+        let mut seen = self.seen.write().unwrap_or_else(PoisonError::into_inner);
+        if seen.seq == tables.state.seq {
+            seen.checkpoint = tables.state.checkpoint.clone();
+        }
+        Ok(())
+    }
+
+    fn notes(&self, range: RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>> {
+        Ok(self.read().notes.range(range).take(limit).map(|(note, seq)| (note.clone(), *seq)).collect())
+    }
+
+    fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {
+        let tables = self.read();
+        Ok(notes.iter().map(|note| tables.notes.get(note).copied()).collect())
+    }
+
+    fn clean(&self, changes: &[Change]) -> Result<()> {
+        let mut tables = self.write();
+        changes.iter().for_each(|change| tables.apply(change.clone()));
+        Ok(())
+    }
+
     fn trim(&self, before: Timestamp, limit: usize) -> Result<bool> {
         let mut tables = self.write();
         let from = tables.state.trimmed;
@@ -328,12 +301,8 @@ impl Store for MemoryStore {
             .map(|(seq, item)| (*seq, item.clone()))
             .collect();
         for (seq, item) in &old {
-            let valid = match &item.body {
-                Body::Fact(key, fact) => tables.facts.get(key).is_none_or(|valid| valid <= fact),
-                Body::Membership(_) => true,
-                _ => false,
-            };
-            if !valid {
+            let valid = if let Body::Fact(key, _) = &item.body { tables.facts.get(key) } else { None };
+            if !is_kept(item, valid) {
                 let checkpoint = tables.checkpoint(*seq - 1);
                 let changes = self.indexer.deletion(*seq, item, &checkpoint);
                 changes.into_iter().for_each(|change| tables.apply(change));

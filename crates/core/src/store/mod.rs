@@ -7,38 +7,48 @@
 //! | --- | --- |
 //! | log | seq → item |
 //! | history | conversation, message id, seq → [`Row`] |
+//! | second rows | conversation, sort id, seq → [`Row`] of a late message or a recall |
 //! | inbox | user, seq → [`Row`] |
 //! | facts | key → fact |
 //! | members | group, user, time and user, group, time → joined or left |
 //! | recalls | message id |
 //! | checkpoints | seq → version vector and time |
 //! | summaries | user, conversation → [`Summary`] |
+//! | lists | each user's current and former groups, and users by name |
+//! | notes | [`Note`] → seq |
 //!
 //! All reads are bounded. Those with an argument `upto` ignore later items: a node must not act on items that it has not
 //! processed yet.
 
+mod cleanup;
 #[cfg(any(test, feature = "testing"))]
 pub mod conformance;
 mod copy;
+mod error;
 pub mod index;
 mod intercepted;
+mod lists;
 mod memory;
-mod simple;
+mod notes;
+mod rows;
 
+pub use cleanup::{compact, expire};
 pub use copy::copy;
+pub use error::{Result, StoreError};
 pub use index::{Change, Indexer, Lookup, Plan};
 pub use intercepted::Intercepted;
+pub use lists::{GroupOf, MAX_SEARCH_NAME, search_name};
 pub use memory::MemoryStore;
+pub use notes::Note;
+pub use rows::{HistoryRow, Newest, Row, Summary, SummaryChange, What};
 
 use crate::{
-    log::{Changes, Fact, FactKey, Item, ItemId, Vector},
-    model::{
-        Clock, Conversation, ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey,
-    },
+    log::{Changes, Fact, FactKey, Item, Vector},
+    model::{Clock, Conversation, ConversationId, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeSet, ops::RangeInclusive, path::PathBuf, sync::Arc};
+use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
 
 /// The position of an item in the log of one node. Other nodes have other positions for the same item.
 pub type Seq = u64;
@@ -117,6 +127,17 @@ impl State {
             self.latest = self.latest.max(item.at());
         }
     }
+
+    /// Puts a checkpoint at the end of the log, unless there is one. Returns the change that writes it.
+    pub fn add_checkpoint(&mut self, now: Timestamp) -> Option<Change> {
+        if self.seq <= self.checkpoint.seq {
+            return None;
+        }
+        // Other nodes may have appended newer items to a shared store.
+        let at = self.checkpoint.at.max(now).max(self.latest);
+        self.checkpoint = Checkpoint { seq: self.seq, vector: self.vector.clone(), at };
+        Some(Change::Checkpoint(self.checkpoint.clone()))
+    }
 }
 
 /// What the log contained at some point.
@@ -132,153 +153,6 @@ pub struct Checkpoint {
 
 /// An item and its position.
 pub type Stored = (Seq, Arc<Item>);
-
-/// A row of `history` or `inbox`: what most readers need to know about an item, so that they do not have to load it.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Row {
-    /// Position of the item in the log.
-    pub seq: Seq,
-    /// The item.
-    pub item: ItemId,
-    /// Its conversation.
-    pub conversation: ConversationId,
-    /// The message that was sent, recalled or read last.
-    pub message: MessageId,
-    /// What it does to the conversation.
-    pub what: What,
-    /// Flags of the message.
-    pub flags: Flags,
-    /// [`UserId::short`] of the sender or reader.
-    pub sender: u64,
-    /// When it was accepted. Decides which members of a group see it.
-    pub at: Timestamp,
-}
-
-/// What an item does to a conversation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum What {
-    /// It is a message.
-    Message,
-    /// It is a late message. This second row in `history` is sorted by the time of storage, so that readers of the newest rows
-    /// find it.
-    Late,
-    /// It recalls a message. In `history`, its row is sorted by the time of storage, too.
-    Recall,
-    /// The user of the inbox has read the conversation.
-    Read,
-    /// The other user has read the conversation.
-    Receipt,
-}
-
-/// A conversation in a user's list. All summaries of a user are up to date up to one `seq`, which is stored with them.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Summary {
-    /// The conversation.
-    pub conversation: Conversation,
-    /// The message with the greatest id, of those that appear in history.
-    pub newest: Option<Newest>,
-    /// Covers the messages that the user has read.
-    pub read: Vector,
-    /// The conversation is not listed while this covers its newest message.
-    pub removed: Vector,
-    /// The newest message that the other user has read.
-    pub receipt: MessageId,
-}
-
-/// The newest message of a conversation.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Newest {
-    /// Its id.
-    pub message: MessageId,
-    /// Its item. Of several duplicates, the lowest.
-    pub item: ItemId,
-    /// The item's position.
-    pub seq: Seq,
-}
-
-/// A group and a user's joins and leaves.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct GroupOf {
-    /// Kind of the group.
-    pub kind: Kind,
-    /// Id of the group.
-    pub group: Arc<str>,
-    /// When the user was a member.
-    pub changes: Changes,
-}
-
-/// Why the store failed.
-#[derive(Clone, Debug, thiserror::Error)]
-#[non_exhaustive]
-pub enum StoreError {
-    /// Another process uses the data directory.
-    #[error("{} is in use by another process. Use another data directory (--data)", path.display())]
-    Locked {
-        /// The directory.
-        path: PathBuf,
-    },
-    /// A newer version of the program has written the data.
-    #[error(
-        "{} has format {version}, but this version of Hongyan supports only formats up to {supported}. Install the version that \
-         has written it, or a newer one",
-        path.display()
-    )]
-    Newer {
-        /// The directory.
-        path: PathBuf,
-        /// Its format.
-        version: usize,
-        /// The newest format that this program supports.
-        supported: usize,
-    },
-    /// No space is left. Nothing was written; the call may be repeated later.
-    #[error("the disk is full")]
-    Full,
-    /// The database has reached the configured size. Nothing was written; the call may be repeated later.
-    #[error(
-        "the database is larger than store.max_size. Make sure that its disk has space, then raise this limit on all nodes"
-    )]
-    TooLarge,
-    /// A write has not finished for several seconds. It may still succeed.
-    #[error("the store does not respond")]
-    Stalled,
-    /// The database is unreachable or refuses requests. A write may have succeeded.
-    #[error("the database is not available: {0}")]
-    Unavailable(String),
-    /// Other nodes have deleted items of a shared store before this one has read them. It has to start again.
-    #[error("this node was stopped for longer than messages are kept")]
-    TooOld,
-    /// A shared store lacks items that this node has read from it. The node has to start again.
-    #[error(
-        "the database has lost its newest messages: a backup was restored, or an asynchronous standby has become the primary. Start this \
-         node again to continue with the remaining data"
-    )]
-    RolledBack,
-    /// Something that was written cannot be read.
-    #[error("{} is damaged: {what}. {advice}", file.display())]
-    Damaged {
-        /// The file, or the directory if the file is not known.
-        file: PathBuf,
-        /// What was found, and what is lost.
-        what: String,
-        /// What to do about it.
-        advice: String,
-    },
-    /// The store failed. After a failed write it is unknown whether anything was written, and the node has to stop.
-    #[error("the store failed: {0}")]
-    Failed(String),
-}
-
-impl StoreError {
-    /// Whether the same call may succeed later.
-    #[must_use]
-    pub const fn is_temporary(&self) -> bool {
-        matches!(self, Self::Full | Self::TooLarge | Self::Stalled | Self::Unavailable(_))
-    }
-}
-
-/// The result of a read or write.
-pub type Result<T, E = StoreError> = std::result::Result<T, E>;
 
 /// A store. Its methods block until the disk has answered.
 #[expect(clippy::missing_errors_doc, reason = "every method fails if the disk or the database does")]
@@ -304,7 +178,7 @@ pub trait Store: Send + Sync + 'static {
     /// If the next [`append`](Self::append) has nothing to write, it may return only the cached items, even if the log has newer ones.
     fn cache(&self, _commit: Bytes) {}
 
-    /// Items after `after` up to `upto`, oldest first, without deleted ones. Ends after `limit` items, or after the item that
+    /// Items after `after` up to `upto`, oldest first, without deleted ones, but with [placeholders](index::is_placeholder). Ends after `limit` items, or after the item that
     /// makes the total size exceed `bytes`.
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>>;
 
@@ -317,7 +191,7 @@ pub trait Store: Send + Sync + 'static {
     /// Rows of a user's inbox after `after` up to `upto`, oldest first.
     fn inbox(&self, user: UserId, after: Seq, upto: Seq, limit: usize) -> Result<Vec<Row>>;
 
-    /// Rows of a conversation with ids in `ids` and positions up to `upto`, in the order of their ids or in reverse.
+    /// The rows of [`messages`](Self::messages) and [`second_rows`](Self::second_rows) together.
     fn history(
         &self,
         conversation: ConversationId,
@@ -325,7 +199,16 @@ pub trait Store: Send + Sync + 'static {
         reverse: bool,
         upto: Seq,
         limit: usize,
-    ) -> Result<Vec<HistoryRow>>;
+    ) -> Result<Vec<HistoryRow>> {
+        let mut rows = self.messages(conversation, ids.clone(), reverse, upto, limit)?;
+        rows.extend(self.second_rows(conversation, ids, reverse, upto, limit)?);
+        rows.sort_by_key(|(id, row)| (*id, row.seq));
+        if reverse {
+            rows.reverse();
+        }
+        rows.truncate(limit);
+        Ok(rows)
+    }
 
     /// Rows of a conversation's messages with ids in `ids` and positions up to `upto`, in the order of their ids or in reverse.
     fn messages(
@@ -335,9 +218,7 @@ pub trait Store: Send + Sync + 'static {
         reverse: bool,
         upto: Seq,
         limit: usize,
-    ) -> Result<Vec<HistoryRow>> {
-        simple::rows(self, conversation, ids, reverse, upto, limit, true)
-    }
+    ) -> Result<Vec<HistoryRow>>;
 
     /// The same for second rows: [`What::Late`] and [`What::Recall`].
     fn second_rows(
@@ -347,9 +228,7 @@ pub trait Store: Send + Sync + 'static {
         reverse: bool,
         upto: Seq,
         limit: usize,
-    ) -> Result<Vec<HistoryRow>> {
-        simple::rows(self, conversation, ids, reverse, upto, limit, false)
-    }
+    ) -> Result<Vec<HistoryRow>>;
 
     /// For each conversation, the last row of [`messages`](Self::messages) and the greatest sort id of
     /// [`second_rows`](Self::second_rows).
@@ -374,7 +253,7 @@ pub trait Store: Send + Sync + 'static {
         keys.iter().map(|key| self.fact(key)).collect()
     }
 
-    /// Users of an app whose name, in lower case, begins with `prefix`. Returns pairs of this name and the user's id, in order,
+    /// Users of an app whose [`search_name`] begins with `prefix`. Returns pairs of this name and the user's id, in order,
     /// after the pair `after`.
     fn names(
         &self,
@@ -382,15 +261,22 @@ pub trait Store: Send + Sync + 'static {
         prefix: &str,
         after: Option<(&str, &str)>,
         limit: usize,
-    ) -> Result<Vec<(Arc<str>, Arc<str>)>> {
-        simple::names(self, app, prefix, after, limit)
-    }
+    ) -> Result<Vec<(Arc<str>, Arc<str>)>>;
 
     /// Facts with keys greater than `after`, in order. To list the facts of a user or app, stop at the first key of another.
+    ///
+    /// A later version may have written to a shared store. Keys that this one does not know are skipped, and unknown values count as removed.
     fn facts(&self, after: &FactKey, limit: usize) -> Result<Vec<(FactKey, Fact)>>;
 
-    /// The groups of which the user is or was a member, at most `limit`.
-    fn groups(&self, user: &UserKey, limit: usize) -> Result<Vec<GroupOf>>;
+    /// The first `limit` of the user's [current](Self::current_groups) and [former](Self::former_groups) groups, by kind and id. Reads all
+    /// former ones.
+    fn groups(&self, user: &UserKey, limit: usize) -> Result<Vec<GroupOf>> {
+        let mut groups = self.current_groups(user, None, limit)?;
+        groups.extend(self.former_groups(user, None, usize::MAX)?);
+        groups.sort_by(|a, b| (a.kind, &a.group).cmp(&(b.kind, &b.group)));
+        groups.truncate(limit);
+        Ok(groups)
+    }
 
     /// The groups of which the user is a member, ordered by kind and id, after the group `after`.
     fn current_groups(
@@ -398,20 +284,10 @@ pub trait Store: Send + Sync + 'static {
         user: &UserKey,
         after: Option<&Conversation>,
         limit: usize,
-    ) -> Result<Vec<GroupOf>> {
-        let mut groups = self.groups(user, usize::MAX)?;
-        groups.retain(|of| {
-            of.changes.is_member()
-                && after.is_none_or(|after| (of.kind, &of.group) > (after.kind, &after.target))
-        });
-        groups.truncate(limit);
-        Ok(groups)
-    }
+    ) -> Result<Vec<GroupOf>>;
 
-    /// The groups that the user has left, the latest leave first. `after` is the last one of the previous page.
-    fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>> {
-        simple::former_groups(self, user, after, limit)
-    }
+    /// The groups that the user has left, ordered by time of leaving, kind and id, in reverse. `after` is the last one of the previous page.
+    fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>>;
 
     /// Users who are or were members of a group, in order of their ids, after the user with the id `after`.
     fn members(&self, group: ConversationId, after: &str, limit: usize) -> Result<Vec<(Arc<str>, Changes)>>;
@@ -419,8 +295,11 @@ pub trait Store: Send + Sync + 'static {
     /// When a user was a member of a group.
     fn member(&self, group: ConversationId, user: &str) -> Result<Changes>;
 
-    /// The user's conversations, at most [`MAX_SUMMARIES`], and the position up to which they are complete.
-    fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)>;
+    /// All summaries of the user, and the position up to which they are complete.
+    fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)> {
+        let (complete, all) = self.summaries_after(user, None, usize::MAX)?;
+        Ok((complete, all.into_iter().map(|(_, summary)| summary).collect()))
+    }
 
     /// The user's summaries after the conversation `after`, in the order of the ids, and the position up to which they are complete.
     fn summaries_after(
@@ -437,9 +316,21 @@ pub trait Store: Send + Sync + 'static {
     /// no longer complete up to exactly `from`, because somebody else has updated them.
     fn summarize(&self, user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> Result<()>;
 
-    /// Deletes items that were stored before `before`, except valid facts, beginning with the oldest. Stops after `limit`
-    /// items. Returns whether there are more.
+    /// Writes a checkpoint at the end of the log, unless there is one. `now` is the time.
+    fn write_checkpoint(&self, now: Timestamp) -> Result<()>;
+
+    /// Deletes items up to the last checkpoint that is older than `before`, except those that are [kept](index::is_kept), beginning with the
+    /// oldest. Stops after `limit` items. Returns whether there are more.
     fn trim(&self, before: Timestamp, limit: usize) -> Result<bool>;
+
+    /// The first `limit` notes in a range, in order.
+    fn notes(&self, range: RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>>;
+
+    /// The values of these notes.
+    fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>>;
+
+    /// Writes the changes that [`expire`] or [`compact`] has determined: all or none.
+    fn clean(&self, changes: &[Change]) -> Result<()>;
 }
 
 /// Maximum number of items read from a shared store per [`Store::append`]. Cached items do not count.
@@ -447,10 +338,3 @@ pub const MAX_NEW: u64 = crate::small_in_tests(4_096, 8) as u64;
 
 /// Maximum number of conversations in a user's list. Those with the oldest messages are dropped; their history remains.
 pub const MAX_SUMMARIES: usize = 5_000;
-
-/// The new summary of a conversation, or `None` to delete it.
-pub type SummaryChange = (ConversationId, Option<Summary>);
-
-/// A row of `history` and the id by which it is sorted: the message id. For second rows, the time in this id is replaced with
-/// that of the newest checkpoint.
-pub type HistoryRow = (MessageId, Row);

@@ -27,6 +27,9 @@ pub(crate) const RECALLS: usize = 6;
 pub(crate) const CHECKPOINTS: usize = 7;
 pub(crate) const SUMMARIES: usize = 8;
 pub(crate) const FACT_LOG: usize = 9;
+/// Tables that have no keyspace of their own, see `lists`.
+pub(crate) const SECOND_ROWS: usize = 10;
+pub(crate) const NOTES: usize = 11;
 
 /// Key of the [`BatchHeader`] in `meta`.
 pub(crate) const BATCH_KEY: &[u8] = b"batch";

@@ -1,12 +1,13 @@
 //! Encodes the changes that the index makes for a batch.
 
 use super::{
-    CHECKPOINTS, Decoded, FACTS, GROUPS, HISTORY, INBOX, LOG, MEMBERS, RECALLS, checkpoint_value, fact_key,
-    history_key, history_value, inbox_key, inbox_value, log_value, membership_keys, recall_key,
+    CHECKPOINTS, Decoded, FACTS, GROUPS, HISTORY, INBOX, LOG, MEMBERS, NOTES, RECALLS, SECOND_ROWS,
+    checkpoint_value, fact_key, history_key, history_value, inbox_key, inbox_value, log_value,
+    membership_keys, recall_key,
 };
-use hongyan_core::store::Change;
+use hongyan_core::store::{Change, What};
 
-/// Passes the rows of a change to `put`: keyspace, key and value. Rows without a value are deleted.
+/// Passes the rows of a change to `put`: table, key and value. Rows without a value are deleted.
 ///
 /// * `buffers`: memory for a key and a value, which the caller keeps for the next change.
 pub(crate) fn rows(
@@ -23,10 +24,17 @@ pub(crate) fn rows(
         Change::LogDeleted(seq) => put(LOG, &seq.to_be_bytes(), None),
         Change::History(id, row) => {
             history_value(value, *id, row);
-            put(HISTORY, &history_key(row.conversation, *id, row.seq), Some(value));
+            let table = if row.what == What::Message { HISTORY } else { SECOND_ROWS };
+            put(table, &history_key(row.conversation, *id, row.seq), Some(value));
         }
         Change::HistoryDeleted(conversation, id, seq) => {
             put(HISTORY, &history_key(*conversation, *id, *seq), None);
+        }
+        Change::SecondRowDeleted(conversation, id, seq) => {
+            put(SECOND_ROWS, &history_key(*conversation, *id, *seq), None);
+        }
+        Change::Note(note, seq) => {
+            put(NOTES, &note.0, seq.map(u64::to_be_bytes).as_ref().map(|seq| &seq[..]))
         }
         Change::Inbox(user, row) => {
             inbox_value(value, user.short(), row);

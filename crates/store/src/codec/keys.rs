@@ -225,14 +225,6 @@ fn split_change(bytes: &[u8]) -> Decoded<(&str, Timestamp, bool)> {
     Ok((utf8(name)?, Timestamp(reader.u64()?), reader.byte()? == 1))
 }
 
-/// Kind and group, time, and whether the user joined, from the part of a key after [`groups_prefix`].
-pub(crate) fn read_group(rest: &[u8]) -> Decoded<((Kind, Arc<str>), Timestamp, bool)> {
-    let (kind, rest) = rest.split_first().ok_or(Malformed("a key is too short"))?;
-    let kind = read_kind(*kind)?;
-    let (group, at, joined) = split_change(rest)?;
-    Ok(((kind, group.into()), at, joined))
-}
-
 /// User, time, and whether the user joined, from the part of a key after the group's id.
 pub(crate) fn read_member(rest: &[u8]) -> Decoded<(Arc<str>, Timestamp, bool)> {
     let (user, at, joined) = split_change(rest)?;

@@ -5,9 +5,11 @@
 //! | `log` | seq (8) | number of the batch, item |
 //! | `fact_log` | seq (8) | the same for facts, which outlive all other items, see [`crate::trim`] |
 //! | `history` | conversation (16), id (16), seq (8) | [`Row`] without what the key contains |
+//! | | conversation (16), 24 times 0xff, id (16), seq (8) | the same for second rows |
 //! | `inbox` | user (16), seq (8) | [`Row`] without what the key contains |
 //! | `facts` | tag (1), user, and for some facts NUL and another id | fact |
 //! | `groups` | user, NUL, kind (1), group, NUL, time (8), joined or left (1) | |
+//! | | a byte from 1 to 4, and more: see `lists` | |
 //! | `members` | conversation (16), id of the user, NUL, time (8), joined or left (1) | |
 //! | `recalls` | message id (16), conversation (16), sender (16) | |
 //! | `checkpoints` | seq (8) | vector and time |
@@ -28,6 +30,7 @@
 mod batch;
 mod changes;
 mod keys;
+mod lists;
 mod rows;
 #[cfg(test)]
 mod tests;
@@ -35,6 +38,7 @@ mod tests;
 pub(crate) use batch::*;
 pub(crate) use changes::rows;
 pub(crate) use keys::*;
+pub(crate) use lists::*;
 pub(crate) use rows::*;
 
 /// Bytes that cannot be decoded.

@@ -17,12 +17,15 @@
 use super::{Decoded, Malformed, Reader, put_difference, put_varint, read_history_key, read_inbox_key};
 use bytes::Bytes;
 use hongyan_core::{
-    log::{Item, ItemId, Series, Vector},
+    log::{Fact, Item, ItemId, Series, Vector},
     model::{ConversationId, Flags, MessageId, NodeId, Timestamp},
     store::{Checkpoint, HistoryRow, Row, Seq, State, What},
 };
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeSet, sync::Arc};
+
+/// Size of a [`history_key`](super::history_key).
+pub(crate) const HISTORY_KEY_LEN: usize = 40;
 
 const IS_FACT: u8 = 1 << 3;
 const OWN: u8 = 1 << 4;
@@ -148,6 +151,12 @@ pub(crate) fn split_log(value: &[u8]) -> Decoded<(u64, &[u8])> {
 pub(crate) fn read_log(value: &[u8]) -> Decoded<Arc<Item>> {
     let (_, item) = split_log(value)?;
     Item::decode(Bytes::copy_from_slice(item)).map_err(|_| Malformed("an item is invalid"))
+}
+
+/// A value that this version does not know counts as removed.
+pub(crate) fn read_fact(value: &[u8]) -> Decoded<Fact> {
+    let (at, rest) = postcard::take_from_bytes(value)?;
+    Ok(Fact { at, value: postcard::from_bytes(rest).unwrap_or_default() })
 }
 
 pub(crate) fn checkpoint_value(checkpoint: &Checkpoint) -> Decoded<Vec<u8>> {

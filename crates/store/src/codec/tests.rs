@@ -45,8 +45,9 @@ proptest! {
     #[test]
     fn any_bytes_are_accepted(key in vec(any::<u8>(), 0..60), value in vec(any::<u8>(), 0..200)) {
         let _ = (read_history(&key, &value), read_inbox(&key, &value), read_log(&value), read_checkpoint(&key, &value));
-        let _ = (read_state(&value), read_fact_key(&key), read_group(&key), read_member(&key), read_last_batch(&value));
-        let _ = read_header(&value);
+        let _ = (read_state(&value), read_fact_key(&key), read_member(&key), read_last_batch(&value));
+        let _ = (read_header(&value), read_fact(&value), read_changes(&value), read_name_key(&key), second_key(&key));
+        let _ = (read_list_key(&conformance::user("a"), &key), list_key(&key, (Timestamp(1), false)));
     }
 
     #[test]
@@ -60,7 +61,7 @@ proptest! {
     }
 
     #[test]
-    fn fact_keys_sort_like_facts(names in vec(select(&["a", "ab", "b", "鸿", "~"][..]), 4), kinds in vec(0..26_usize, 2)) {
+    fn fact_keys_sort_like_facts(names in vec(select(&["a", "ab", "b", "鸿", "~"][..]), 4), kinds in vec(0..30_usize, 2)) {
         let group = |key| GroupKey::new(Kind::Group, key);
         let key = |kind: usize, name: &str, other: &str| {
             let user = conformance::user(name);
@@ -77,6 +78,10 @@ proptest! {
                 22 => FactKey::Conversation(ConversationSetting::Pinned, user, Kind::Group, other.into()),
                 23 => FactKey::Attribute(group(user), other.into()),
                 24 => FactKey::Class(Priority::High, user),
+                25 => FactKey::Group(GROUP_SETTINGS[10], group(user)),
+                26 => FactKey::Level(name.len() as u32 * 200),
+                27 => FactKey::Forgotten(NodeId(name.len() as u32 * 200)),
+                28 => FactKey::Invited(user, other.into(), name.into()),
                 _ => FactKey::ReadUpto(group(user), other.into()),
             }
         };

@@ -3,20 +3,19 @@
 use super::{
     Postgres,
     commits::Key,
-    error::malformed,
+    lookup::look_up,
     rows::Rows,
     session::{Error, Purpose, Session},
     tail::{self, Locked},
+    unindexed,
 };
-use crate::codec::{self, FACTS, HISTORY};
+use crate::codec::NOTES;
 use hongyan_core::{
-    log::{Body, Fact, FactKey, GroupKey, Item, ItemId, RecallKey},
-    model::{ConversationId, MessageId, Timestamp},
-    store::{Appended, Batch, Lookup, Plan, Result, Row, Seq, State, StoreError},
+    log::{Item, ItemId},
+    model::Timestamp,
+    store::{Appended, Batch, Plan, Result, Seq, State, StoreError, index::is_recent_kind},
 };
 use std::{
-    cell::RefCell,
-    collections::{HashMap, HashSet},
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -25,6 +24,8 @@ use std::{
 const QUERY_EVERY: Duration = Duration::from_millis(500);
 /// Soft limit on the number of cached items returned per append. Commits are never split.
 const MAX_CACHED: usize = 16_384;
+/// After this many items, a batch also records how far the log is checked, see `unindexed`.
+const RECORD_EVERY: u64 = 4_096;
 
 /// The write connection and this node's read progress.
 pub(super) struct Writer {
@@ -40,65 +41,18 @@ pub(super) struct Writer {
 
 impl Writer {
     /// Creates a writer and returns the current state of the log. Waits for any commit in progress.
-    pub async fn start(mut session: Session) -> Result<(Self, State), Error> {
-        let end = tail::lock(&mut session).await?.end;
-        let last = tail::item_at(&mut session, end.seq).await?.map(|item| item.id);
+    pub async fn start(session: &mut Session) -> Result<(Self, State), Error> {
+        let end = tail::lock(session).await?.end;
+        let last = tail::item_at(session, end.seq).await?.map(|item| item.id);
         // This write changes nothing, but it returns only after the standby has all earlier commits.
-        Rows::default().commit(&mut session, end.seq, &end).await?;
-        let key = Key::read(&session).await?;
-        Ok((Self { session: Some(session), last, key, queried: Instant::now(), is_behind: false }, end))
-    }
-}
-
-/// Index lookups for one batch. Most are prefetched. Messages that the batch recalls are fetched on demand.
-struct Tables<'a> {
-    store: &'a Postgres,
-    /// The connection that holds the lock. Lookups use it to avoid the idle transaction timeout.
-    session: RefCell<&'a mut Session>,
-    /// Keys and values of facts.
-    facts: HashMap<Vec<u8>, Fact>,
-    /// Keys of recalled messages.
-    recalled: HashSet<Vec<u8>>,
-}
-
-impl Lookup for Tables<'_> {
-    fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let [from, upto] = [0, Seq::MAX].map(|seq| codec::history_key(conversation, id, seq).to_vec());
-        let sql = "select key, value from history where key >= $1 and key <= $2 order by key";
-        let found = self.store.run(self.session.borrow_mut().query(sql, &[&from, &upto]))?;
-        let rows = found.iter().map(|row| codec::read_history(row.get(0), row.get(1)));
-        rows.map(|row| row.map(|(_, row)| row).map_err(|error| malformed(HISTORY, error))).collect()
+        Rows::default().commit(session, end.seq, &end).await?;
+        let key = Key::read(session).await?;
+        Ok((Self { session: None, last, key, queried: Instant::now(), is_behind: false }, end))
     }
 
-    fn item(&self, seq: Seq) -> Result<Option<Arc<Item>>> {
-        self.store.run(tail::item_at(&mut self.session.borrow_mut(), seq))
-    }
-
-    fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
-        Ok(self.facts.get(&encoded(key)).cloned())
-    }
-
-    fn is_recalled(&self, message: &RecallKey) -> Result<bool> {
-        Ok(self.recalled.contains(&codec::recall_key(message)[..]))
-    }
-}
-
-fn encoded(key: &FactKey) -> Vec<u8> {
-    let mut bytes = Vec::new();
-    codec::fact_key(&mut bytes, key);
-    bytes
-}
-
-/// The fact that the index will ask for.
-fn fact_of(item: &Arc<Item>) -> Option<Vec<u8>> {
-    match &item.body {
-        Body::Fact(key, _) => Some(encoded(key)),
-        Body::Read(mark) if !mark.conversation.kind.is_between_two() => {
-            let group = mark.user.sibling(&mark.conversation.target).ok()?;
-            let group = GroupKey::new(mark.conversation.kind, group);
-            Some(encoded(&FactKey::ReadUpto(group, mark.user.id().into())))
-        }
-        _ => None,
+    /// Gives it the connection with which it has started.
+    pub fn with(self, session: Session) -> Self {
+        Self { session: Some(session), ..self }
     }
 }
 
@@ -129,7 +83,7 @@ impl Postgres {
         {
             return Err(StoreError::RolledBack.into());
         }
-        writer.key = Key::read(&session).await?;
+        writer.key = Key::read(&mut session).await?;
         session.locked = Some(locked);
         Ok(session)
     }
@@ -153,6 +107,7 @@ impl Postgres {
             self.check_size()?;
         }
         let mut new = Appended { state: self.state.read().clone(), ..Appended::default() };
+        let start = new.state.seq;
         let locked = match session.locked.take() {
             None if writer.is_behind || new.state.contains(batch) => None,
             None => Some(self.run(tail::lock(session))?),
@@ -162,7 +117,7 @@ impl Postgres {
             tail::check(&new.state, &locked.end)?;
             writer.queried = Instant::now();
             // Write before reading, so that other nodes get the lock sooner.
-            let (end, written) = self.write(session, &locked, batch)?;
+            let (end, written) = self.write(session, &locked, batch, start)?;
             new.commit = writer.key.encode(&written, &end);
             let before = locked.end.seq;
             self.read_cache(writer, &mut new, before);
@@ -186,6 +141,9 @@ impl Postgres {
             new.others = new.items.len();
             new.done = !writer.is_behind && new.state.contains(batch);
         }
+        let others = (start + 1..).zip(&new.items[..new.others]).filter(|(_, item)| is_recent_kind(item));
+        let others: Vec<_> = others.map(|(seq, item)| (seq, item.clone())).collect();
+        unindexed::index(self.runtime()?, session, self.indexer, &others)?;
         writer.last = new.items.last().map(|item| item.id).or(writer.last);
         let mut state = self.state.write();
         // A cached commit can be older than the last deletion.
@@ -218,18 +176,21 @@ impl Postgres {
     }
 
     /// Writes a batch to the locked log, and commits. Returns the new end of the log and the items that were new.
+    ///
+    /// * `checked`: the position up to which this node has read the log.
     fn write(
         &self,
         session: &mut Session,
         locked: &Locked,
         batch: &Batch,
+        checked: Seq,
     ) -> Result<(State, Vec<Arc<Item>>)> {
         let end = &locked.end;
-        let tables = self.run(self.look_up(session, batch, locked.newest_recall))?;
+        let tables = self.run(look_up(self.runtime()?, session, &batch.items, locked.newest_recall))?;
         let Plan { state, items, changes } = self.indexer.plan(end, batch, &tables)?;
-        let (mut rows, mut buffers) = (Rows::default(), Default::default());
-        for change in &changes {
-            rows.change(change, &mut buffers)?;
+        let mut rows = Rows::of(&changes)?;
+        if state.seq / RECORD_EVERY != end.seq / RECORD_EVERY {
+            rows.put(NOTES, unindexed::CHECKED, Some(&checked.to_be_bytes()));
         }
         let started = Instant::now();
         self.run(rows.commit(session, end.seq, &state))?;
@@ -237,36 +198,5 @@ impl Postgres {
             observer(started.elapsed());
         }
         Ok((state, items))
-    }
-
-    /// Reads what the index needs to know about a batch.
-    async fn look_up<'a>(
-        &'a self,
-        session: &'a mut Session,
-        batch: &Batch,
-        newest_recall: MessageId,
-    ) -> Result<Tables<'a>, Error> {
-        let (mut known, mut recalled) = (HashMap::new(), HashSet::new());
-        let facts: Vec<_> = batch.items.iter().filter_map(fact_of).collect();
-        if !facts.is_empty() {
-            for row in
-                session.query("select key, value from facts where key = any($1::bytea[])", &[&facts]).await?
-            {
-                let fact =
-                    postcard::from_bytes(row.get(1)).map_err(|error| malformed(FACTS, error.into()))?;
-                known.insert(row.get(0), fact);
-            }
-        }
-        // Messages that are newer than the newest recall cannot have been recalled.
-        let messages = batch.items.iter().filter(|item| item.message().is_some());
-        let messages =
-            messages.map(|item| item.concerned().recall_key()).filter(|key| key.0 <= newest_recall);
-        let messages: Vec<_> = messages.map(|key| codec::recall_key(&key).to_vec()).collect();
-        if !messages.is_empty() {
-            let found =
-                session.query("select key from recalls where key = any($1::bytea[])", &[&messages]).await?;
-            recalled.extend(found.iter().map(|row| row.get(0)));
-        }
-        Ok(Tables { store: self, session: RefCell::new(session), facts: known, recalled })
     }
 }

@@ -29,11 +29,11 @@ const MAX_COUNT: usize = 256;
 pub(super) struct Key(hmac::Key);
 
 impl Key {
-    pub async fn read(session: &Session) -> Result<Self, Error> {
+    pub async fn read(session: &mut Session) -> Result<Self, Error> {
         let sql = "select concat_ws(' ', array(select value from meta where key like 'secret%' order by key), \
             extract(epoch from pg_postmaster_start_time()), oid, 'log'::regclass::oid) \
             from pg_database where datname = current_database()";
-        let row = session.client.query_one(sql, &[]).await?;
+        let row = session.query_one(sql, &[]).await?;
         Ok(Self(hmac::Key::new(hmac::HMAC_SHA256, row.get::<_, &str>(0).as_bytes())))
     }
 

@@ -1,12 +1,12 @@
 //! Explains errors of the database.
 
-use super::session::Error;
-use crate::codec::{KEYSPACES, Malformed};
+use super::{session::Error, table_name};
+use crate::codec::Malformed;
 use hongyan_core::store::StoreError;
 use tokio_postgres::error::SqlState;
 
 pub(super) fn malformed(table: usize, error: Malformed) -> StoreError {
-    StoreError::Failed(format!("a row of the table {} cannot be decoded: {error}", KEYSPACES[table]))
+    StoreError::Failed(format!("a row of the table {} cannot be decoded: {error}", table_name(table)))
 }
 
 /// What an operator can do about an error.
@@ -25,6 +25,9 @@ fn advice(code: &SqlState) -> &'static str {
         SqlState::TOO_MANY_CONNECTIONS => "Each node needs up to 10 connections. Raise max_connections",
         SqlState::LOCK_NOT_AVAILABLE => {
             "Check that a synchronous standby is connected, and that no other program locks the tables"
+        }
+        SqlState::PROTOCOL_VIOLATION => {
+            "If store.url is that of a pooler such as PgBouncer, see its log. Its pool_mode has to be session or transaction"
         }
         SqlState::DISK_FULL => "Enlarge the disk of the database server",
         _ => "See the log of the database",
@@ -47,6 +50,11 @@ fn connection_advice(text: &str) -> &'static str {
 pub(super) fn explain(error: &Error) -> StoreError {
     let error = match error {
         Error::Store(error) => return error.clone(),
+        Error::Replaced => {
+            return StoreError::Unavailable(
+                "the server behind the pooler has changed. The node connects again".into(),
+            );
+        }
         Error::Database(error) => error,
     };
     let Some(reported) = error.as_db_error() else {

@@ -1,7 +1,7 @@
 //! The shared store: [`Postgres`] implements `Store` for several nodes with one PostgreSQL database.
 //!
 //! Each keyspace of the embedded store is a table here, with the same keys and values, see `codec`. Only the rows of `log` are different: they
-//! can contain several items, including facts. The table `ends` stores the current [`State`] of the log.
+//! can contain several items, including facts. The table `ends` stores the current [`State`] of the log. `additions` describes the other tables.
 //!
 //! **Appending:** a transaction locks the log and writes a batch. All nodes therefore read the same log, and its positions have no gaps.
 //! The node then reads what other nodes have written before the batch: from a cache (see `commits`), or else from the database.
@@ -12,25 +12,33 @@
 //! lacks. Each write connection therefore starts with a commit, which returns once the standby has all earlier commits. If a server lacks
 //! items that this node has read, appending fails with `StoreError::RolledBack`.
 
+mod additions;
 mod append;
 mod commits;
+mod connect;
 mod error;
+mod lists;
 mod log;
+mod lookup;
+mod pool;
 mod read;
 mod rows;
 mod schema;
 mod session;
+mod summaries;
 mod tail;
 mod trim;
+mod unindexed;
 
 pub use schema::Schema;
 
-use crate::{Standbys, Usage, embedded::CommitObserver};
+use crate::{Standbys, Usage, codec::KEYSPACES, embedded::CommitObserver};
 use append::Writer;
+use connect::Connector;
 use error::explain;
 use hongyan_core::store::{Indexer, Result, State, StoreError};
 use parking_lot::{Mutex, RwLock};
-use session::{Connector, Session};
+use session::Session;
 use std::{
     future::Future,
     path::Path,
@@ -50,6 +58,17 @@ const USAGE: &str = "select pg_database_size(current_database()), count(pid), co
     count(*) filter (where sync_state in ('sync', 'quorum')), \
     coalesce(extract(epoch from max(replay_lag)) * 1000, 0)::bigint from pg_stat_replication";
 
+/// Settings that a connection cannot override, and without which a power failure loses or damages data.
+const UNSAFE: &str = "select name from pg_settings where name in ('fsync', 'full_page_writes') and setting = 'off' order by name";
+
+/// Numbers of tables: those of `codec`, followed by this one.
+const USER_NAMES: usize = crate::codec::NOTES + 1;
+const TABLE_COUNT: usize = USER_NAMES + 1;
+
+fn table_name(table: usize) -> &'static str {
+    KEYSPACES.get(table).copied().unwrap_or_else(|| additions::TABLES[table - KEYSPACES.len()])
+}
+
 /// A PostgreSQL database that several nodes use.
 pub struct Postgres {
     connector: Connector,
@@ -59,9 +78,9 @@ pub struct Postgres {
     /// The end of the log that this node has read.
     state: RwLock<State>,
     cache: Mutex<commits::Cache>,
-    readers: session::Pool,
-    /// The connection that deletes old items. It is closed when none are left.
-    trimmer: Mutex<Option<Session>>,
+    readers: pool::Pool,
+    /// The connection for writes other than appends.
+    maintenance: Mutex<Option<Session>>,
     /// Largest size of the database in bytes. 0: no limit.
     max_size: AtomicU64,
     /// Whether it is larger.
@@ -80,10 +99,14 @@ pub struct Inspection {
     pub schema: Schema,
     /// Size and standbys.
     pub usage: Usage,
+    /// Whether the connection goes through a pooler, such as PgBouncer.
+    pub is_pooled: bool,
+    /// Settings of the server that are off, although it needs them to survive a power failure.
+    pub unsafe_settings: Vec<String>,
 }
 
 impl Postgres {
-    /// Connects to the database and creates the tables if they are missing.
+    /// Connects to the database and creates the tables if they are missing. After an upgrade, this can take minutes.
     ///
     /// * `url`: as for `psql`. With `sslmode=require`, the connection is encrypted and the server's certificate is checked.
     /// * `ca`: PEM file with the certificates that can sign that of the server. `None`: those that the system trusts.
@@ -93,20 +116,32 @@ impl Postgres {
     pub fn open(url: &str, ca: Option<&Path>, indexer: Indexer) -> Result<Self> {
         let connector = Connector::new(url, ca)?;
         let runtime = runtime()?;
-        let (id, (writer, state)) = run(&runtime, async {
-            let session = connector.connect(session::Purpose::Append).await?;
-            Ok((schema::create(&session).await?, Writer::start(session).await?))
-        })?;
-        let readers = session::Pool::default();
+        let mut session = run(&runtime, connector.connect(session::Purpose::Append))?;
+        let (id, is_filled) = run(&runtime, schema::create(&mut session))?;
+        for setting in run(&runtime, unsafe_settings(&mut session))? {
+            tracing::warn!(
+                setting,
+                "a setting of the database is off. A power failure can lose acknowledged messages"
+            );
+        }
+        if !is_filled {
+            additions::fill(&runtime, &mut session)?;
+        }
+        unindexed::check_notes(&runtime, &mut session, indexer)?;
+        // This can take long, so the node selects its position afterwards. The second check covers the time in between.
+        let checked = unindexed::check_log(&runtime, &mut session, indexer, None)?;
+        let (writer, state) = run(&runtime, Writer::start(&mut session))?;
+        unindexed::check_log(&runtime, &mut session, indexer, Some(checked))?;
+        let readers = pool::Pool::default();
         Ok(Self {
             connector,
             indexer,
             id,
-            writer: Mutex::new(writer),
+            writer: Mutex::new(writer.with(session)),
             state: RwLock::new(state),
             cache: Mutex::default(),
             readers,
-            trimmer: Mutex::default(),
+            maintenance: Mutex::default(),
             max_size: AtomicU64::new(0),
             is_full: AtomicBool::new(false),
             commits: OnceLock::new(),
@@ -124,9 +159,11 @@ impl Postgres {
             let mut session = connector.connect(session::Purpose::Read).await?;
             let version = "select split_part(current_setting('server_version'), ' ', 1)";
             Ok(Inspection {
-                version: session.client.query_one(version, &[]).await?.get(0),
-                schema: schema::inspect(&session).await?,
+                version: session.query_one(version, &[]).await?.get(0),
+                schema: schema::inspect(&mut session).await?,
                 usage: decode_usage(&session.query(USAGE, &[]).await?),
+                is_pooled: session.is_pooled(),
+                unsafe_settings: unsafe_settings(&mut session).await?,
             })
         })
     }
@@ -165,7 +202,11 @@ impl Postgres {
 
     /// See [`run`].
     fn run<T>(&self, request: impl Future<Output = Result<T, session::Error>>) -> Result<T> {
-        run(self.runtime.as_ref().ok_or_else(|| StoreError::Failed("the store is closed".into()))?, request)
+        run(self.runtime()?, request)
+    }
+
+    fn runtime(&self) -> Result<&Runtime> {
+        self.runtime.as_ref().ok_or_else(|| StoreError::Failed("the store is closed".into()))
     }
 }
 
@@ -183,6 +224,10 @@ fn run<T>(runtime: &Runtime, request: impl Future<Output = Result<T, session::Er
             RESPONSE_TIMEOUT.as_secs()
         ))),
     }
+}
+
+async fn unsafe_settings(session: &mut Session) -> Result<Vec<String>, session::Error> {
+    Ok(session.query(UNSAFE, &[]).await?.iter().map(|row| row.get(0)).collect())
 }
 
 /// Decodes the result of [`USAGE`].

@@ -1,25 +1,18 @@
-//! Reads, and the summaries that readers write.
+//! Implements [`Store`], and reads rows by their keys.
 
-use super::{
-    Postgres,
-    error::malformed,
-    log,
-    session::{Params, Purpose},
-};
-use crate::codec::{
-    self, CHECKPOINTS, Decoded, FACTS, GROUPS, HISTORY, INBOX, KEYSPACES, LOG, MEMBERS, SUMMARIES,
-};
+use super::{Postgres, error::malformed, log, lookup::encoded, table_name};
+use crate::codec::{self, CHECKPOINTS, Decoded, FACTS, HISTORY, INBOX, LOG, MEMBERS, NOTES, SECOND_ROWS};
 use bytes::Bytes;
 use hongyan_core::{
     log::{Changes, Fact, FactKey, Item},
-    model::{ConversationId, MessageId, Timestamp, UserId, UserKey},
+    model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
     store::{
-        Appended, Batch, Checkpoint, GroupOf, HistoryRow, MAX_SUMMARIES, Result, Row, Seq, State, Store,
-        Stored, Summary, SummaryChange,
+        Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Note, Result, Row, Seq, State, Store,
+        Stored, Summary, SummaryChange, index::is_placeholder,
     },
 };
 use std::{
-    collections::{BTreeMap, HashMap, HashSet},
+    collections::{HashMap, HashSet},
     ops::RangeInclusive,
     sync::Arc,
 };
@@ -30,49 +23,11 @@ const PAGE: usize = 1_000;
 /// Sorts after every key.
 const END: &[u8] = &[u8::MAX; 17];
 
-fn bounded(limit: usize) -> i64 {
+pub(super) fn bounded(limit: usize) -> i64 {
     i64::try_from(limit).unwrap_or(i64::MAX)
 }
 
-/// Decodes rows of one user. The row without a conversation contains the position up to which the others are complete.
-fn decode_summaries(rows: &[Found]) -> Result<(Seq, BTreeMap<ConversationId, Summary>)> {
-    let (mut complete, mut found) = (0, BTreeMap::new());
-    for row in rows {
-        let decoded = match codec::read_summary_key(row.get(0)) {
-            None => codec::read_seq(row.get(1)).map(|seq| complete = seq),
-            Some(id) => postcard::from_bytes(row.get(1))
-                .map(|summary| drop(found.insert(id, summary)))
-                .map_err(Into::into),
-        };
-        decoded.map_err(|error| malformed(SUMMARIES, error))?;
-    }
-    Ok((complete, found))
-}
-
 impl Postgres {
-    /// Runs a query on a connection for reading.
-    pub(super) fn query(&self, sql: &str, params: Params<'_>) -> Result<Vec<Found>> {
-        loop {
-            let (reused, mut session) = match self.readers.take() {
-                Some(session) => (true, session),
-                None => match self.run(self.connector.connect(Purpose::Read)) {
-                    Ok(session) => (false, session),
-                    Err(error) => {
-                        self.readers.put(None);
-                        return Err(error);
-                    }
-                },
-            };
-            let found = self.run(session.query(sql, params));
-            let lost = session.client.is_closed();
-            self.readers.put(found.is_ok().then_some(session));
-            // The server may have closed the connection while it was idle.
-            if found.is_ok() || !(lost && reused) {
-                return found;
-            }
-        }
-    }
-
     /// Rows with keys from `from` to `upto`, in order or in reverse.
     pub(super) fn range<T>(
         &self,
@@ -83,7 +38,7 @@ impl Postgres {
         decode: impl Fn(&[u8], &[u8]) -> Decoded<T>,
     ) -> Result<Vec<T>> {
         let order = if reverse { "desc" } else { "asc" };
-        let name = KEYSPACES[table];
+        let name = table_name(table);
         let sql = format!(
             "select key, value from {name} where key >= $1 and key <= $2 order by key {order} limit $3"
         );
@@ -92,11 +47,52 @@ impl Postgres {
         found.iter().map(row).collect()
     }
 
-    fn get<T>(&self, table: usize, key: &[u8], decode: impl Fn(&[u8]) -> Decoded<T>) -> Result<Option<T>> {
-        Ok(self.range(table, (key, key), false, 1, |_, value| decode(value))?.pop())
+    /// The values of the rows with these keys.
+    fn values<T: Clone>(
+        &self,
+        table: usize,
+        keys: Vec<Vec<u8>>,
+        decode: impl Fn(&[u8]) -> Decoded<T>,
+    ) -> Result<Vec<Option<T>>> {
+        if keys.is_empty() {
+            return Ok(Vec::new());
+        }
+        let sql = format!("select key, value from {} where key = any($1)", table_name(table));
+        let rows = self.query(&sql, &[&keys])?;
+        let found = rows.iter().map(|row| Ok((row.get(0), decode(row.get(1))?)));
+        let found: HashMap<&[u8], T> =
+            found.collect::<Decoded<_>>().map_err(|error| malformed(table, error))?;
+        Ok(keys.iter().map(|key| found.get(&key[..]).cloned()).collect())
     }
 
-    /// Collects the joins and leaves of each group or member whose keys are in the range.
+    /// Rows of `HISTORY` or `SECOND_ROWS`.
+    fn rows(
+        &self,
+        table: usize,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<HistoryRow>> {
+        if ids.is_empty() {
+            return Ok(Vec::new());
+        }
+        let order = if reverse { "desc" } else { "asc" };
+        let name = table_name(table);
+        // A key ends with the position of the item.
+        let sql = format!(
+            "select key, value from only {name} where key >= $1 and key <= $2 and substring(key from 33) <= $3 \
+             order by key {order} limit $4"
+        );
+        let from = &codec::history_key(conversation, *ids.start(), 0)[..];
+        let end = &codec::history_key(conversation, *ids.end(), Seq::MAX)[..];
+        let found = self.query(&sql, &[&from, &end, &&upto.to_be_bytes()[..], &bounded(limit)])?;
+        let row = |row: &Found| codec::read_history(row.get(0), row.get(1));
+        found.iter().map(row).collect::<Decoded<_>>().map_err(|error| malformed(table, error))
+    }
+
+    /// Collects the joins and leaves of each member whose keys are in the range.
     fn changes<N: PartialEq>(
         &self,
         table: usize,
@@ -150,6 +146,23 @@ impl Store for Postgres {
         self.trim_log(before, limit)
     }
 
+    fn write_checkpoint(&self, now: Timestamp) -> Result<()> {
+        self.append_checkpoint(now)
+    }
+
+    fn notes(&self, range: RangeInclusive<Note>, limit: usize) -> Result<Vec<(Note, Seq)>> {
+        let decode = |key: &[u8], value: &[u8]| Ok((Note(key.to_vec()), codec::read_seq(value)?));
+        self.range(NOTES, (&range.start().0, &range.end().0), false, limit, decode)
+    }
+
+    fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {
+        self.values(NOTES, notes.iter().map(|note| note.0.clone()).collect(), codec::read_seq)
+    }
+
+    fn clean(&self, changes: &[Change]) -> Result<()> {
+        self.write_deletions(changes)
+    }
+
     fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
         let (mut found, mut total, mut last) = (Vec::new(), 0, after);
         while last < upto && found.len() < limit && total <= bytes {
@@ -180,7 +193,8 @@ impl Store for Postgres {
         let keys: Vec<_> = seqs.iter().map(|seq| seq.to_be_bytes().to_vec()).collect();
         let (rows, wanted) = (self.query(log::FIND, &[&keys])?, seqs.iter().collect::<HashSet<_>>());
         let items = log::read(&rows, |seq| wanted.contains(&seq)).map_err(|error| malformed(LOG, error))?;
-        let items: HashMap<Seq, Arc<Item>> = items.into_iter().collect();
+        let items: HashMap<Seq, Arc<Item>> =
+            items.into_iter().filter(|(_, item)| !is_placeholder(item)).collect();
         Ok(seqs.iter().map(|seq| items.get(seq).cloned()).collect())
     }
 
@@ -197,7 +211,7 @@ impl Store for Postgres {
         self.range(INBOX, (&range.0, &range.1), false, limit, codec::read_inbox)
     }
 
-    fn history(
+    fn messages(
         &self,
         conversation: ConversationId,
         ids: RangeInclusive<MessageId>,
@@ -205,45 +219,79 @@ impl Store for Postgres {
         upto: Seq,
         limit: usize,
     ) -> Result<Vec<HistoryRow>> {
-        if ids.is_empty() {
-            return Ok(Vec::new());
-        }
-        let order = if reverse { "desc" } else { "asc" };
-        // A key ends with the position of the item.
-        let sql = format!(
-            "select key, value from history where key >= $1 and key <= $2 and substring(key from 33) <= $3 \
-             order by key {order} limit $4"
-        );
-        let from = &codec::history_key(conversation, *ids.start(), 0)[..];
-        let end = &codec::history_key(conversation, *ids.end(), Seq::MAX)[..];
-        let found = self.query(&sql, &[&from, &end, &&upto.to_be_bytes()[..], &bounded(limit)])?;
-        let row = |row: &Found| codec::read_history(row.get(0), row.get(1));
-        found.iter().map(row).collect::<Decoded<_>>().map_err(|error| malformed(HISTORY, error))
+        self.rows(HISTORY, conversation, ids, reverse, upto, limit)
+    }
+
+    fn second_rows(
+        &self,
+        conversation: ConversationId,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<HistoryRow>> {
+        self.rows(SECOND_ROWS, conversation, ids, reverse, upto, limit)
+    }
+
+    fn newest(
+        &self,
+        conversations: &[ConversationId],
+        upto: Seq,
+    ) -> Result<Vec<(Option<Row>, Option<MessageId>)>> {
+        self.newest_rows(conversations, upto)
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
-        let mut bytes = Vec::new();
-        codec::fact_key(&mut bytes, key);
-        self.get(FACTS, &bytes, |value| Ok(postcard::from_bytes(value)?))
+        Ok(self.facts_of(std::slice::from_ref(key))?.pop().flatten())
+    }
+
+    fn facts_of(&self, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
+        self.values(FACTS, keys.iter().map(encoded).collect(), codec::read_fact)
     }
 
     fn facts(&self, after: &FactKey, limit: usize) -> Result<Vec<(FactKey, Fact)>> {
-        let mut from = Vec::new();
-        codec::fact_key(&mut from, after);
-        // The next key in the order of the table.
-        from.push(0);
-        let decode =
-            |key: &[u8], value: &[u8]| Ok((codec::read_fact_key(key)?, postcard::from_bytes(value)?));
-        self.range(FACTS, (&from, END), false, limit, decode)
+        let (mut found, mut from, mut count) = (Vec::new(), encoded(after), limit);
+        while found.len() < limit {
+            // The next key in the order of the table.
+            from.push(0);
+            let decode = |key: &[u8], value: &[u8]| Ok((key.to_vec(), codec::read_fact(value)?));
+            let page = self.range(FACTS, (&from, END), false, count, decode)?;
+            let is_last = page.len() < count;
+            for (key, fact) in page {
+                found.extend(codec::read_fact_key(&key).ok().map(|key| (key, fact)));
+                from = key;
+            }
+            if is_last {
+                break;
+            }
+            // After unknown keys, larger pages get past the others sooner.
+            count = count.max(PAGE);
+        }
+        found.truncate(limit);
+        Ok(found)
     }
 
-    fn groups(&self, user: &UserKey, limit: usize) -> Result<Vec<GroupOf>> {
-        let from = codec::groups_prefix(user);
-        // No kind has this number.
-        let end = [&from[..], &[u8::MAX]].concat();
-        let found =
-            self.changes(GROUPS, (&from, &end), limit, |key| codec::read_group(&key[from.len()..]))?;
-        Ok(found.into_iter().map(|((kind, group), changes)| GroupOf { kind, group, changes }).collect())
+    fn names(
+        &self,
+        app: &str,
+        prefix: &str,
+        after: Option<(&str, &str)>,
+        limit: usize,
+    ) -> Result<Vec<(Arc<str>, Arc<str>)>> {
+        self.listed_names(codec::names(app, prefix, after), limit)
+    }
+
+    fn current_groups(
+        &self,
+        user: &UserKey,
+        after: Option<&Conversation>,
+        limit: usize,
+    ) -> Result<Vec<GroupOf>> {
+        self.listed_groups(user, codec::current_groups(user, after), false, limit)
+    }
+
+    fn former_groups(&self, user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Result<Vec<GroupOf>> {
+        self.listed_groups(user, codec::former_groups(user, after), true, limit)
     }
 
     fn member(&self, group: ConversationId, user: &str) -> Result<Changes> {
@@ -263,67 +311,20 @@ impl Store for Postgres {
         self.changes(MEMBERS, (&from, &end), limit, |key| codec::read_member(&key[prefix.len()..]))
     }
 
-    fn summaries(&self, user: UserId) -> Result<(Seq, Vec<Summary>)> {
-        let (from, end) = (user.0.to_be_bytes(), codec::summary_key(user, ConversationId(u128::MAX)));
-        let mut complete = 0;
-        // More than `MAX_SUMMARIES` for a moment, until the oldest are dropped.
-        let rows = self.range(SUMMARIES, (&from, &end), false, 2 * MAX_SUMMARIES, |key, value| {
-            Ok(if key.len() == from.len() {
-                Err(codec::read_seq(value)?)
-            } else {
-                Ok(postcard::from_bytes(value)?)
-            })
-        })?;
-        let summaries = rows.into_iter().filter_map(|row| row.map_err(|seq| complete = seq).ok()).collect();
-        Ok((complete, summaries))
-    }
-
     fn summaries_after(
         &self,
         user: UserId,
         after: Option<ConversationId>,
         limit: usize,
     ) -> Result<(Seq, Vec<(ConversationId, Summary)>)> {
-        let own = user.0.to_be_bytes();
-        let from = after.map_or_else(|| own.to_vec(), |after| codec::summary_key(user, after).to_vec());
-        let end = codec::summary_key(user, ConversationId(u128::MAX));
-        // One statement, so that the position and the summaries are from the same moment.
-        let sql = "(select key, value from summaries where key = $1) union all \
-            (select key, value from summaries where key > $2 and key <= $3 order by key limit $4)";
-        let (complete, found) =
-            decode_summaries(&self.query(sql, &[&&own[..], &from, &&end[..], &bounded(limit)])?)?;
-        Ok((complete, found.into_iter().collect()))
+        self.read_summaries_after(user, after, limit)
     }
 
     fn summaries_of(&self, user: UserId, ids: &[ConversationId]) -> Result<(Seq, Vec<Option<Summary>>)> {
-        let keys = ids.iter().map(|id| codec::summary_key(user, *id).to_vec());
-        let keys: Vec<_> = keys.chain([user.0.to_be_bytes().to_vec()]).collect();
-        let sql = "select key, value from summaries where key = any($1::bytea[])";
-        let (complete, found) = decode_summaries(&self.query(sql, &[&keys])?)?;
-        Ok((complete, ids.iter().map(|id| found.get(id).cloned()).collect()))
+        self.read_summaries_of(user, ids)
     }
 
     fn summarize(&self, user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> Result<()> {
-        let (mut keys, mut values, mut gone) = (Vec::new(), Vec::new(), Vec::new());
-        for (conversation, summary) in changed {
-            let key = codec::summary_key(user, *conversation).to_vec();
-            if let Some(summary) = summary {
-                let value =
-                    postcard::to_stdvec(summary).map_err(|error| malformed(SUMMARIES, error.into()))?;
-                keys.push(key);
-                values.push(value);
-            } else {
-                gone.push(key);
-            }
-        }
-        // The first row says up to where the summaries are complete. If somebody else has changed it, nothing is written.
-        let sql = "with own as (
-                insert into summaries select $1::bytea, $3::bytea where $2::bytea = '\\x0000000000000000'::bytea or exists (select from summaries where key = $1)
-                on conflict (key) do update set value = excluded.value where summaries.value = $2 returning 1),
-            removed as (delete from summaries where key = any($6::bytea[]) and exists (select from own))
-            insert into summaries select * from unnest($4::bytea[], $5::bytea[]) where exists (select from own)
-            on conflict (key) do update set value = excluded.value";
-        let (user, from, upto) = (user.0.to_be_bytes(), from.to_be_bytes(), upto.to_be_bytes());
-        self.query(sql, &[&&user[..], &&from[..], &&upto[..], &keys, &values, &gone]).map(drop)
+        self.write_summaries(user, from, upto, changed)
     }
 }

@@ -1,12 +1,19 @@
 //! Writes the changes of a transaction, and commits it.
 
 use super::{
+    TABLE_COUNT, USER_NAMES,
+    additions::LISTS_NAMES,
     error::malformed,
     log,
-    session::{Error, Params, Session},
+    session::{Error, Param, Params, Session},
+    table_name,
 };
-use crate::codec::{self, HISTORY, INBOX, KEYSPACES, LOG};
-use hongyan_core::store::{Change, Result, Seq, State, StoreError};
+use crate::codec::{self, HISTORY, INBOX, LOG};
+use futures_util::future::try_join_all;
+use hongyan_core::{
+    log::FactKey,
+    store::{Change, Result, Seq, State, StoreError},
+};
 use std::collections::BTreeMap;
 
 /// Longest key that an index accepts, in bytes.
@@ -19,7 +26,7 @@ const MAX_KEY: usize = 2_600;
 const ADD: &str = "with new_log as (insert into log select unnest($1::bytea[]), unnest($2::bytea[])), \
     new_history as (insert into history select unnest($3::bytea[]), unnest($4::bytea[])), \
     new_inbox as (insert into inbox select unnest($5::bytea[]), unnest($6::bytea[])) \
-    update ends set key = $8, value = $9 where key = $7";
+    update ends set key = $8, value = $9 where key = $7 returning 1";
 
 /// Keys and values of rows.
 type Columns = (Vec<Vec<u8>>, Vec<Vec<u8>>);
@@ -41,12 +48,34 @@ fn encode_state(state: &State) -> Result<Vec<u8>> {
 #[derive(Default)]
 pub(super) struct Rows {
     log: log::Changes,
+    /// Whether the feature level rises.
+    raises_level: bool,
     /// New values by table and key. `None` deletes the row.
     others: BTreeMap<(usize, Vec<u8>), Option<Vec<u8>>>,
 }
 
 impl Rows {
-    pub fn change(&mut self, change: &Change, buffers: &mut (Vec<u8>, Vec<u8>)) -> Result<()> {
+    /// The rows of these changes.
+    pub fn of(changes: &[Change]) -> Result<Self> {
+        let (mut rows, mut buffers) = (Self::default(), Default::default());
+        changes.iter().try_for_each(|change| rows.change(change, &mut buffers))?;
+        Ok(rows)
+    }
+
+    /// Writes a row. Without a value, deletes it.
+    pub fn put(&mut self, table: usize, key: &[u8], value: Option<&[u8]>) {
+        if key.len() > MAX_KEY {
+            tracing::error!(
+                bytes = key.len(),
+                table = table_name(table),
+                "an item was not indexed, because an id in it is too long"
+            );
+            return;
+        }
+        self.others.insert((table, key.to_vec()), value.map(<[u8]>::to_vec));
+    }
+
+    fn change(&mut self, change: &Change, buffers: &mut (Vec<u8>, Vec<u8>)) -> Result<()> {
         let item = match change {
             Change::Log(seq, item) => Some((*seq, Some(item.clone()))),
             Change::LogDeleted(seq) => Some((*seq, None)),
@@ -56,17 +85,12 @@ impl Rows {
             self.log.insert(seq, item);
             return Ok(());
         }
-        let encoded = codec::rows(change, buffers, |table, key, value| {
-            if key.len() > MAX_KEY {
-                tracing::error!(
-                    bytes = key.len(),
-                    table = KEYSPACES[table],
-                    "an item was not indexed, because an id in it is too long"
-                );
-                return;
-            }
-            self.others.insert((table, key.to_vec()), value.map(<[u8]>::to_vec));
-        });
+        self.raises_level |= matches!(change, Change::Fact(FactKey::Level(1..), _));
+        if let Change::Fact(key @ FactKey::Name(user), fact) = change {
+            codec::fact_key(&mut buffers.0, key);
+            self.put(USER_NAMES, &buffers.0, codec::name_key(user, fact).as_deref());
+        }
+        let encoded = codec::rows(change, buffers, |table, key, value| self.put(table, key, value));
         encoded.map_err(|error| malformed(LOG, error))
     }
 
@@ -82,7 +106,7 @@ impl Rows {
                 self.others.insert((LOG, key), value);
             }
         }
-        let mut tables: [Table; KEYSPACES.len()] = Default::default();
+        let mut tables: [Table; TABLE_COUNT] = Default::default();
         let items = new.iter().filter_map(|(seq, item)| Some((*seq, &item.as_ref()?.bytes()[..])));
         tables[LOG].added = log::rows(&items.collect::<Vec<_>>());
         for ((table, key), value) in self.others {
@@ -98,32 +122,50 @@ impl Rows {
             values.extend(value);
         }
 
-        let mut statements = Vec::new();
-        for (name, table) in KEYSPACES.iter().zip(&tables) {
+        let mut texts: Vec<(String, Vec<&dyn Param>)> = Vec::new();
+        if !tables[USER_NAMES].replaced.0.is_empty() || !tables[USER_NAMES].deleted.0.is_empty() {
+            texts.push((format!("select set_config('{LISTS_NAMES}', 'on', true)"), Vec::new()));
+        }
+        if self.raises_level {
+            texts.push((super::schema::exclude_level_0(), Vec::new()));
+        }
+        for (index, table) in tables.iter().enumerate() {
+            let name = table_name(index);
             if !table.replaced.0.is_empty() {
                 let sql = format!(
                     "insert into {name} select unnest($1::bytea[]), unnest($2::bytea[]) \
                      on conflict (key) do update set value = excluded.value"
                 );
-                statements.push((session.prepare(&sql).await?, vec![&table.replaced.0, &table.replaced.1]));
+                texts.push((sql, vec![&table.replaced.0, &table.replaced.1]));
             }
             if !table.deleted.0.is_empty() {
-                let sql = format!("delete from {name} where key = any($1::bytea[])");
-                statements.push((session.prepare(&sql).await?, vec![&table.deleted.0]));
+                texts.push((
+                    format!("delete from only {name} where key = any($1::bytea[])"),
+                    vec![&table.deleted.0],
+                ));
             }
         }
-        let add = session.prepare(ADD).await?;
+        let mut statements = Vec::new();
+        for (sql, params) in texts {
+            statements.push((session.prepare(&sql, &params).await?, params));
+        }
         let [(log, items), (history, messages), (inbox, entries)] =
             [LOG, HISTORY, INBOX].map(|table| &tables[table].added);
         let (old, key, value) =
             (&before.to_be_bytes()[..], &state.seq.to_be_bytes()[..], encode_state(state)?);
         let end: Params<'_> = &[log, items, history, messages, inbox, entries, &old, &key, &value];
-        let client = &session.client;
+        let add = session.prepare(ADD, end).await?;
+        session.in_transaction = false;
         // Pipelined: one round trip.
-        let changes = statements.iter().map(|(statement, params)| client.execute_raw(statement, params));
-        let rest =
-            async { tokio::try_join!(biased; client.execute(&add, end), client.batch_execute("commit")) };
-        tokio::try_join!(biased; futures_util::future::try_join_all(changes), rest)?;
+        let changes =
+            try_join_all(statements.iter().map(|(statement, params)| session.run(statement, params)));
+        let commit = async { Ok::<_, Error>(session.client.batch_execute("commit").await?) };
+        let (_, updated, ()) = tokio::try_join!(biased; changes, session.run(&add, end), commit)?;
+        if updated.len() != 1 {
+            let text =
+                "the table ends was not updated. Remove triggers and rules that Hongyan has not created";
+            return Err(StoreError::Failed(text.into()).into());
+        }
         Ok(())
     }
 }

@@ -1,14 +1,27 @@
 //! Creates and upgrades the tables.
 
-use super::session::{Error, Session};
+use super::{
+    additions,
+    session::{Error, Session},
+};
 use crate::codec::KEYSPACES;
 use hongyan_core::store::StoreError;
 
-/// Number `n` upgrades from version `n`. The current version is their number.
+/// Number `n` upgrades from version `n`, when a node starts.
 const UPGRADES: [fn() -> String; 2] = [tables, initial_end];
 
-/// The tables of Hongyan in the current schema, and whether the user may read and write them.
-const RIGHTS: &str = "select relname::text, bool_and(has_table_privilege(oid, privilege)) \
+/// The version once the cluster has feature level 1. The tables are the same, but nodes at level 0 would ignore facts, and refuse this version.
+const LEVEL_1: usize = 3;
+
+/// The statement for the transaction that stores a feature level above 0.
+pub(super) fn exclude_level_0() -> String {
+    format!("update meta set value = {LEVEL_1} where key = 'version' and value < {LEVEL_1}")
+}
+
+/// The tables of Hongyan in the current schema, whether the user may read and write them, whether they survive a crash, and whether
+/// the user owns them.
+const RIGHTS: &str = "select relname::text, bool_and(has_table_privilege(oid, privilege)), bool_and(relpersistence = 'p'), \
+    bool_and(pg_has_role(relowner, 'usage')) \
     from pg_class, unnest(array['select', 'insert', 'update', 'delete']) privilege \
     where relname = any($1) and pg_table_is_visible(oid) group by relname";
 
@@ -19,6 +32,8 @@ pub enum Schema {
     Missing,
     /// An older version of Hongyan has created them.
     Older,
+    /// They lack indexes. Older versions can still use the tables while and after a node adds them.
+    Unindexed,
     /// They need no upgrade.
     Current,
 }
@@ -45,60 +60,77 @@ fn initial_end() -> String {
 }
 
 /// The version of the tables, or 0 if there are none. Fails if a node cannot use or create them.
-async fn version(session: &Session) -> Result<usize, Error> {
-    let client = &session.client;
+async fn version(session: &mut Session) -> Result<usize, Error> {
     let fail = |text: String| Err(StoreError::Failed(text).into());
-    let tables = client.query(RIGHTS, &[&names().chain(["meta"]).collect::<Vec<_>>()]).await?;
+    let tables = session
+        .query(RIGHTS, &[&names().chain(["meta"]).chain(additions::TABLES).collect::<Vec<_>>()])
+        .await?;
     if let Some(table) = tables.iter().find(|table| !table.get::<_, bool>(1)) {
         let name: &str = table.get(0);
         return fail(format!(
             "the user in store.url may not read and write the table {name}. Make this user the owner of all tables"
         ));
     }
+    if let Some(table) = tables.iter().find(|table| !table.get::<_, bool>(2)) {
+        let name: &str = table.get(0);
+        return fail(format!(
+            "the table {name} is unlogged or temporary, so a crash would empty it. Run: alter table {name} set logged"
+        ));
+    }
     let Some(table) = tables.first() else {
         let sql = "select has_schema_privilege(current_schema(), 'create') is true";
-        if client.query_one(sql, &[]).await?.get(0) {
+        if session.query_one(sql, &[]).await?.get(0) {
             return Ok(0);
         }
         return fail("the user in store.url needs the right to create tables. Make this user the owner of the database".into());
     };
     let mut version = None;
     if tables.iter().any(|table| table.get::<_, &str>(0) == "meta") {
-        version = client.query_opt("select value from meta where key = 'version'", &[]).await?;
+        version = session.query("select value from meta where key = 'version'", &[]).await?.pop();
     }
     match version.and_then(|row| row.try_get::<_, i64>(0).ok()).map(|version| version as usize) {
         None => fail(format!(
             "the database has a table {} that Hongyan has not created. Use a database that nothing else uses",
             table.get::<_, &str>(0)
         )),
-        Some(version) if version > UPGRADES.len() => fail(format!(
-            "the database has format {version}, but this version of Hongyan supports only formats up to {}. Install the version that has \
-             written it, or a newer one",
-            UPGRADES.len()
+        Some(version) if version > LEVEL_1 => fail(format!(
+            "the database has format {version}, but this version of Hongyan supports only formats up to {LEVEL_1}. Install the version that has \
+             written it, or a newer one"
         )),
+        Some(_) if tables.iter().any(|table| !table.get::<_, bool>(3)) && added(session).await? < additions::CREATED => {
+            fail("the user in store.url has to own the tables to add indexes to them. Make this user the owner of all tables".into())
+        }
         Some(version) => Ok(version),
     }
 }
 
+/// How far the [`additions`] are.
+async fn added(session: &mut Session) -> Result<i64, Error> {
+    let found = session.query("select value from meta where key = 'additions'", &[]).await?;
+    Ok(found.first().map_or(0, |row| row.get(0)))
+}
+
 /// Checks the tables without changing them.
-pub(super) async fn inspect(session: &Session) -> Result<Schema, Error> {
+pub(super) async fn inspect(session: &mut Session) -> Result<Schema, Error> {
     Ok(match version(session).await? {
         0 => Schema::Missing,
         version if version < UPGRADES.len() => Schema::Older,
+        _ if added(session).await? < additions::FILLED => Schema::Unindexed,
         _ => Schema::Current,
     })
 }
 
-/// Creates or upgrades the tables if necessary. Returns the id of the data.
-pub(super) async fn create(session: &Session) -> Result<u64, Error> {
-    let client = &session.client;
-    // Two nodes can start at the same time.
-    client
-        .batch_execute("begin isolation level read committed; select pg_advisory_xact_lock(7166521940138)")
-        .await?;
+/// Creates or upgrades the tables if necessary. Returns the id of the data, and whether [`additions::fill`] has finished.
+pub(super) async fn create(session: &mut Session) -> Result<(u64, bool), Error> {
+    session.in_transaction = true;
+    // Two nodes can start at the same time. The lock ends with the transaction.
+    session.begin("select pg_advisory_xact_lock(7166521940138);").await?;
     let version = version(session).await?;
     if version == 0 {
-        client.batch_execute("create table meta (key text primary key, value bigint not null)").await?;
+        session
+            .client
+            .batch_execute("create table meta (key text primary key, value bigint not null)")
+            .await?;
     } else if version < UPGRADES.len() {
         tracing::info!(
             from = version,
@@ -106,20 +138,24 @@ pub(super) async fn create(session: &Session) -> Result<u64, Error> {
             "upgrading the tables. Older versions of Hongyan can no longer use them"
         );
     }
-    for upgrade in &UPGRADES[version..] {
-        client.batch_execute(&upgrade()).await?;
+    for upgrade in UPGRADES.iter().skip(version) {
+        session.client.batch_execute(&upgrade()).await?;
     }
     if version < UPGRADES.len() {
         let set = "insert into meta values ('version', $1) on conflict (key) do update set value = $1";
-        client.execute(set, &[&(UPGRADES.len() as i64)]).await?;
+        session.query(set, &[&(UPGRADES.len() as i64)]).await?;
     }
     // The secrets are part of `commits::Key`.
     let insert =
         "insert into meta values ('id', $1), ('secret1', $2), ('secret2', $3) on conflict do nothing";
-    client.execute(insert, &[&random()?, &random()?, &random()?]).await?;
-    client.batch_execute("commit").await?;
-    let id = client.query_one("select value from meta where key = 'id'", &[]).await?;
-    Ok(id.get::<_, i64>(0) as u64)
+    session.query(insert, &[&random()?, &random()?, &random()?]).await?;
+    let added = added(session).await?;
+    if added < additions::CREATED {
+        session.client.batch_execute(&additions::create()).await?;
+    }
+    let id = session.query_one("select value from meta where key = 'id'", &[]).await?;
+    session.end("commit").await?;
+    Ok((id.get::<_, i64>(0) as u64, added >= additions::FILLED))
 }
 
 fn random() -> Result<i64, StoreError> {

@@ -1,46 +1,78 @@
-//! Connections to the database.
+//! A connection to the database: its settings, transactions and statements.
+//!
+//! A pooler such as PgBouncer gives each transaction to another server process, which other clients use, too. Through a pooler, a session
+//! therefore makes its settings in each transaction, and prepares no named statements. A direct connection does both once.
+//!
+//! Invariant: on both kinds of connection, a transaction that writes the log sets its own durability.
 
 use super::tail::Locked;
 use hongyan_core::store::StoreError;
-use parking_lot::{Condvar, Mutex};
-use rustls::{ClientConfig, RootCertStore, pki_types::CertificateDer};
-use std::{collections::HashMap, future::poll_fn, path::Path, time::Duration};
+use std::collections::HashMap;
 use tokio_postgres::{
-    AsyncMessage, Client, Config, Row, Statement,
-    config::{LoadBalanceHosts, SslMode, TargetSessionAttrs},
-    types::ToSql,
+    Client, Row, SimpleQueryMessage, Statement,
+    types::{ToSql, Type},
 };
-use tokio_postgres_rustls::MakeRustlsConnect;
 
-/// Maximum number of connections for reading.
-const READERS: usize = 8;
-/// A server that does not respond for this long counts as lost.
-const TIMEOUT: Duration = Duration::from_secs(5);
-/// The same for a new connection. Short, because the next server in the list may be the new primary.
-const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
-
-/// Rows are always read in the order of an index. Otherwise, the database may sort a whole conversation to return one page.
-/// These planner settings inflate cost estimates. JIT is disabled so that they do not trigger it.
-///
-/// If a node stops within a transaction, the database ends the transaction after two seconds, so that others can write.
-const SETTINGS: &str = "set enable_seqscan = off; set enable_bitmapscan = off; set enable_sort = off; set jit = off; \
-     set plan_cache_mode = force_generic_plan; set idle_in_transaction_session_timeout = '2s'";
-/// These override the defaults of the user and the database.
-///
+/// These override the defaults of the server, the database and the user.
+const SETTINGS: &[&str] = &[
+    // Rows are always read in the order of an index. Otherwise, the database may sort a whole conversation to return one page.
+    "enable_seqscan = off",
+    "enable_bitmapscan = off",
+    "enable_sort = off",
+    "enable_indexscan = on",
+    "enable_tidscan = on",
+    // The settings above inflate cost estimates, which would trigger these two. Parallel workers also change the order of a union.
+    "jit = off",
+    "max_parallel_workers_per_gather = 0",
+    // A policy results in an error instead of hiding rows.
+    "row_security = off",
+    // If a node stops within a transaction, the database ends it, so that others can write.
+    "idle_in_transaction_session_timeout = '2s'",
+];
 /// * `statement_timeout` would cancel commits that wait for the standby.
 /// * `lock_timeout`: the server gives up before the node does. Otherwise, each attempt would leave a waiting connection behind.
-/// * `tcp_user_timeout` ends the transaction of a node that stops while the server sends to it.
-const APPEND_SETTINGS: &str = "set synchronous_commit = on; set statement_timeout = 0; set lock_timeout = '10s'; \
-     set tcp_user_timeout = '2s'";
-/// Readers write only summaries, which can be calculated again.
-const READER_SETTINGS: &str = "set synchronous_commit = off; set statement_timeout = '10s'";
+const APPEND_SETTINGS: &[&str] = &["statement_timeout = 0", "lock_timeout = '10s'"];
+const READER_SETTINGS: &[&str] = &["statement_timeout = '10s'"];
+/// Only for direct connections. With a stricter isolation, concurrent updates of summaries would fail.
+const DIRECT_SETTINGS: &str =
+    "set plan_cache_mode = force_generic_plan; set default_transaction_isolation = 'read committed';";
+/// Ends the transaction of a node that stops while the server sends to it.
+const DIRECT_APPEND_SETTINGS: &str = "set tcp_user_timeout = '2s';";
+/// A commit waits for the disk and the standby. If this is cancelled, the server reports success, and only a warning shows it.
+const DURABLE: &str = "set local synchronous_commit = on; set local client_min_messages = warning;";
 
-pub(super) type Params<'a> = &'a [&'a (dyn ToSql + Sync)];
+/// Changes when another server or database takes over.
+const SERVER: &str = "concat_ws(' ', extract(epoch from pg_postmaster_start_time()), \
+    (select oid from pg_database where datname = current_database()))";
+/// The name with which the server process was started. A pooler starts it without that of the client, and sets this later.
+const STARTED_AS: &str =
+    "(select reset_val from pg_settings where name = 'application_name' and source = 'client')";
+
+/// A parameter of a statement. Its type is needed to send the statement in one round trip without preparing it.
+pub(super) trait Param: Sync {
+    fn typed(&self) -> (&(dyn ToSql + Sync), Type);
+}
+
+macro_rules! params {
+    ($($rust:ty => $sql:ident),*) => {
+        $(impl Param for $rust {
+            fn typed(&self) -> (&(dyn ToSql + Sync), Type) {
+                (self, Type::$sql)
+            }
+        })*
+    };
+}
+
+params!(&[u8] => BYTEA, Vec<u8> => BYTEA, Vec<Vec<u8>> => BYTEA_ARRAY, i64 => INT8, String => TEXT, Vec<&str> => TEXT_ARRAY);
+
+pub(super) type Params<'a> = &'a [&'a dyn Param];
 
 #[derive(Debug)]
 pub(super) enum Error {
     Database(tokio_postgres::Error),
     Store(StoreError),
+    /// The pooler has connected to another server, or the server has restarted. A direct connection would have been closed.
+    Replaced,
 }
 
 impl From<tokio_postgres::Error> for Error {
@@ -62,128 +94,115 @@ pub(super) enum Purpose {
     Read,
 }
 
-/// Opens connections.
-pub(super) struct Connector {
-    config: Config,
-    tls: MakeRustlsConnect,
+/// A statement that [`Session::run`] sends in one round trip.
+pub(super) enum Prepared {
+    Named(Statement),
+    Text(String),
 }
 
-impl Connector {
-    pub fn new(url: &str, ca: Option<&Path>) -> Result<Self, StoreError> {
-        // The error does not contain the URL, and with it the password.
-        let mut config: Config =
-            url.parse().map_err(|error| StoreError::Failed(format!("store.url is invalid: {error}")))?;
-        if config.get_ssl_mode() != SslMode::Require {
-            // Otherwise, the server would decide whether its certificate is checked.
-            config.ssl_mode(SslMode::Disable);
-        }
-        if config.get_target_session_attrs() == TargetSessionAttrs::Any {
-            config.target_session_attrs(TargetSessionAttrs::ReadWrite);
-        }
-        if config.get_application_name().is_none() {
-            config.application_name("hongyan");
-        }
-        // Otherwise, each attempt would begin with the same server, even if it does not respond.
-        config.load_balance_hosts(LoadBalanceHosts::Random);
-        config.connect_timeout(CONNECT_TIMEOUT).tcp_user_timeout(TIMEOUT);
-        config.keepalives_idle(TIMEOUT / 2).keepalives_interval(TIMEOUT / 5).keepalives_retries(2);
-        let mut roots = RootCertStore::empty();
-        if config.get_ssl_mode() == SslMode::Require {
-            roots.add_parsable_certificates(certificates(ca)?);
-        }
-        let tls = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
-            .with_safe_default_protocol_versions()
-            .map_err(|error| StoreError::Failed(format!("TLS cannot be used: {error}")))?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
-        Ok(Self { config, tls: MakeRustlsConnect::new(tls) })
-    }
-
-    pub async fn connect(&self, purpose: Purpose) -> Result<Session, Error> {
-        let (client, mut connection) = self.config.connect(self.tls.clone()).await?;
-        tokio::spawn(async move {
-            while let Some(message) = poll_fn(|cx| connection.poll_message(cx)).await {
-                match message {
-                    // Somebody has cancelled a commit that waited for the standby. The server reports it as successful. Closing the
-                    // connection makes it fail, and the node repeats it.
-                    Ok(AsyncMessage::Notice(notice)) if notice.routine() == Some("SyncRepWaitForLSN") => {
-                        return;
-                    }
-                    Ok(_) => {}
-                    Err(error) => return tracing::debug!(%error, "a connection to the database was lost"),
-                }
-            }
-        });
-        client.batch_execute(SETTINGS).await?;
-        client
-            .batch_execute(if purpose == Purpose::Read { READER_SETTINGS } else { APPEND_SETTINGS })
-            .await?;
-        Ok(Session { client, statements: HashMap::new(), locked: None })
-    }
+/// What a connection through a pooler repeats in each transaction.
+struct Pooled {
+    settings: String,
+    /// The first result of [`SERVER`].
+    server: String,
 }
 
-fn certificates(ca: Option<&Path>) -> Result<Vec<CertificateDer<'static>>, StoreError> {
-    use rustls::pki_types::pem::PemObject;
-    let Some(path) = ca else { return Ok(rustls_native_certs::load_native_certs().certs) };
-    let read = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    read.map_err(|error| StoreError::Failed(format!("cannot read {}: {error}", path.display())))
-}
-
-/// A connection.
+/// A connection. After an error, it must not be used again.
 pub(super) struct Session {
     pub client: Client,
+    pooled: Option<Pooled>,
     statements: HashMap<String, Statement>,
+    /// Whether [`Self::begin`] was called, and the transaction has not ended.
+    pub in_transaction: bool,
     /// Set while this connection holds the lock.
     pub locked: Option<Locked>,
 }
 
 impl Session {
+    /// * `name`: the application name with which `client` has connected.
+    pub async fn new(client: Client, purpose: Purpose, name: &str) -> Result<Self, Error> {
+        let found = client.query_typed_one(&format!("select {SERVER}, {STARTED_AS}"), &[]).await?;
+        let is_direct = !name.is_empty() && found.get::<_, Option<&str>>(1) == Some(name);
+        let own = if purpose == Purpose::Read { READER_SETTINGS } else { APPEND_SETTINGS };
+        let scope = if is_direct { "session" } else { "local" };
+        let settings: String =
+            SETTINGS.iter().chain(own).map(|setting| format!("set {scope} {setting};")).collect();
+        let mut pooled = None;
+        if is_direct {
+            let more = if purpose == Purpose::Append { DIRECT_APPEND_SETTINGS } else { "" };
+            client.batch_execute(&format!("{settings}{DIRECT_SETTINGS}{more}")).await?;
+        } else {
+            pooled = Some(Pooled { settings, server: found.get(0) });
+        }
+        Ok(Self { client, pooled, statements: HashMap::new(), in_transaction: false, locked: None })
+    }
+
+    pub const fn is_pooled(&self) -> bool {
+        self.pooled.is_some()
+    }
+
+    /// Begins a durable transaction with the statements `first`, each with its semicolon. The caller sets [`Self::in_transaction`].
+    pub async fn begin(&self, first: &str) -> Result<(), Error> {
+        self.start(&format!("{DURABLE}{first}")).await
+    }
+
+    async fn start(&self, first: &str) -> Result<(), Error> {
+        let begin = "begin isolation level read committed;";
+        let Some(Pooled { settings, server }) = &self.pooled else {
+            return Ok(self.client.batch_execute(&format!("{begin}{first}")).await?);
+        };
+        let found = self.client.simple_query(&format!("{begin}{settings}{first}select {SERVER}")).await?;
+        let is_same =
+            |message| matches!(message, SimpleQueryMessage::Row(row) if row.get(0) == Some(server.as_str()));
+        if found.into_iter().any(is_same) { Ok(()) } else { Err(Error::Replaced) }
+    }
+
+    /// Ends the transaction with `commit` or `rollback`.
+    pub async fn end(&mut self, how: &str) -> Result<(), Error> {
+        self.in_transaction = false;
+        Ok(self.client.batch_execute(how).await?)
+    }
+
     /// Prepares a statement, unless this was done before.
-    pub async fn prepare(&mut self, sql: &str) -> Result<Statement, Error> {
+    pub async fn prepare(&mut self, sql: &str, params: Params<'_>) -> Result<Prepared, Error> {
+        if self.is_pooled() {
+            return Ok(Prepared::Text(sql.to_owned()));
+        }
         if let Some(statement) = self.statements.get(sql) {
-            return Ok(statement.clone());
+            return Ok(Prepared::Named(statement.clone()));
         }
-        let statement = self.client.prepare(sql).await?;
+        let types: Vec<_> = params.iter().map(|param| param.typed().1).collect();
+        let statement = self.client.prepare_typed(sql, &types).await?;
         self.statements.insert(sql.to_owned(), statement.clone());
-        Ok(statement)
+        Ok(Prepared::Named(statement))
     }
 
+    /// Runs a statement of a transaction. It is sent when the future is first polled, so several can be pipelined.
+    pub async fn run(&self, statement: &Prepared, params: Params<'_>) -> Result<Vec<Row>, Error> {
+        let typed = params.iter().map(|param| param.typed());
+        Ok(match statement {
+            Prepared::Named(named) => {
+                self.client.query(named, &typed.map(|(value, _)| value).collect::<Vec<_>>()).await?
+            }
+            Prepared::Text(sql) => self.client.query_typed(sql, &typed.collect::<Vec<_>>()).await?,
+        })
+    }
+
+    /// Runs a statement in the current transaction, or in one of its own.
     pub async fn query(&mut self, sql: &str, params: Params<'_>) -> Result<Vec<Row>, Error> {
-        let statement = self.prepare(sql).await?;
-        Ok(self.client.query(&statement, params).await?)
-    }
-}
-
-/// Connections for reading.
-#[derive(Default)]
-pub(super) struct Pool {
-    state: Mutex<PoolState>,
-    returned: Condvar,
-}
-
-#[derive(Default)]
-struct PoolState {
-    idle: Vec<Session>,
-    used: usize,
-}
-
-impl Pool {
-    /// Takes an idle connection. Waits while all are in use. `None`: open a new one.
-    pub fn take(&self) -> Option<Session> {
-        let mut state = self.state.lock();
-        while state.used == READERS {
-            self.returned.wait(&mut state);
+        let statement = self.prepare(sql, params).await?;
+        if self.in_transaction || !self.is_pooled() {
+            return self.run(&statement, params).await;
         }
-        state.used += 1;
-        state.idle.retain(|session| !session.client.is_closed());
-        state.idle.pop()
+        let commit = async { Ok::<_, Error>(self.client.batch_execute("commit").await?) };
+        // Pipelined: one round trip.
+        let ((), rows, ()) = tokio::try_join!(biased; self.start(""), self.run(&statement, params), commit)?;
+        Ok(rows)
     }
 
-    /// Returns a connection, or reports that it was lost.
-    pub fn put(&self, session: Option<Session>) {
-        let mut state = self.state.lock();
-        state.used -= 1;
-        state.idle.extend(session);
-        self.returned.notify_one();
+    /// The same for a statement that returns a row.
+    pub async fn query_one(&mut self, sql: &str, params: Params<'_>) -> Result<Row, Error> {
+        let row = self.query(sql, params).await?.pop();
+        row.ok_or_else(|| StoreError::Failed(format!("this query has returned no row: {sql}")).into())
     }
 }

@@ -15,9 +15,9 @@ use std::sync::Arc;
 use tokio_postgres::Row;
 
 /// A lock on a table takes less time than one on a row. It does not block `pg_dump`.
-const LOCK: &str = "begin; lock table meta in exclusive mode";
+const LOCK: &str = "lock table meta in exclusive mode;";
 /// Returns the state of the log and the greatest key in `recalls`.
-const HEAD: &str = "select (select key from recalls order by key desc limit 1), value from ends order by ends.key desc limit 1";
+pub(super) const HEAD: &str = "select (select key from recalls order by key desc limit 1), value from ends order by ends.key desc limit 1";
 /// Returns the state of the log (with a null key), and up to 16 MiB of log rows between two positions.
 const READ: &str = "(select null::bytea, value from ends order by key desc limit 1) union all \
     (select key, value from (\
@@ -36,14 +36,21 @@ pub(super) struct Locked {
 
 /// Begins a transaction, and waits until no other node writes.
 pub(super) async fn lock(session: &mut Session) -> Result<Locked, Error> {
-    let (head, client) = (session.prepare(HEAD).await?, &session.client);
+    let head = session.prepare(HEAD, &[]).await?;
+    session.in_transaction = true;
     // Pipelined: one round trip.
-    let ((), rows) = tokio::try_join!(biased; client.batch_execute(LOCK), client.query(&head, &[]))?;
+    let ((), rows) = tokio::try_join!(biased; session.begin(LOCK), session.run(&head, &[]))?;
     let recall = rows.first().and_then(|row| row.get::<_, Option<&[u8]>>(0)?.first_chunk().copied());
     Ok(Locked { end: decode_end(&rows)?, newest_recall: MessageId(recall.map_or(0, u128::from_be_bytes)) })
 }
 
-fn decode_end(rows: &[Row]) -> Result<State> {
+/// The end of the log, without the lock.
+pub(super) async fn end(session: &mut Session) -> Result<State, Error> {
+    Ok(decode_end(&session.query(HEAD, &[]).await?)?)
+}
+
+/// Decodes the result of [`HEAD`].
+pub(super) fn decode_end(rows: &[Row]) -> Result<State> {
     match rows.first().map(|row| row.get::<_, &[u8]>(1)) {
         None => Err(StoreError::Failed("the table ends is empty. Restore all tables".into())),
         // Nothing has been written yet.
@@ -78,7 +85,9 @@ pub(super) async fn read(
     check(seen, &end)?;
     let items = log::read(&items, |_| true).map_err(|error| malformed(LOG, error))?;
     if items.last().map_or(end.seq, |(seq, _)| *seq) != seen.seq + items.len() as u64 {
-        return Err(StoreError::Failed("rows of the table log are missing. Restore all tables".into()).into());
+        let text = "rows of the table log are missing. If this node was cut off from the database for a day or more, start it again. \
+                    Otherwise restore all tables";
+        return Err(StoreError::Failed(text.into()).into());
     }
     Ok((items.into_iter().map(|(_, item)| item).collect(), end))
 }

@@ -1,4 +1,4 @@
-//! Tests of the embedded store on disk.
+//! Tests of the embedded store on disk, and of the store in a database.
 
 mod backup;
 mod conformance;
@@ -7,7 +7,10 @@ mod kill;
 mod postgres;
 mod postgres_cache;
 mod postgres_operations;
+mod postgres_pooler;
 mod postgres_server;
+mod postgres_upgrade;
 mod readers;
+mod scale;
 mod support;
 mod trim;

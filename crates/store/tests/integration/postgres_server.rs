@@ -28,7 +28,8 @@ pub fn program(name: &str) -> Option<PathBuf> {
     found.find(|path| path.is_file())
 }
 
-fn command(program: &Path) -> Command {
+/// Runs a program as a user other than root.
+pub fn command(program: &Path) -> Command {
     let mut command = Command::new(program);
     if rustix::process::geteuid().is_root() {
         command.uid(USER).gid(USER);

@@ -4,7 +4,7 @@ use super::{ALL, Author, Provider, every, user};
 use crate::{
     log::{FactKey, FactValue, Item},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, Timestamp, UserId},
-    store::{Appended, Batch, MemoryStore, Store, Summary},
+    store::{Appended, Batch, MemoryStore, Store, Summary, compact, expire},
 };
 use std::sync::Arc;
 
@@ -40,7 +40,12 @@ fn item(random: &mut Random, author: &mut Author, ms: u64, messages: &mut Vec<Ar
         (3, _) => author.read(from, Kind::Private, other, ms),
         (4 | 5, _) => {
             let keys = [FactKey::Name(user(from)), FactKey::Blocked(user(from), other.into())];
-            let value = (random.below(3) > 0).then_some(FactValue::Time(Timestamp(ms)));
+            let value = [
+                None,
+                Some(FactValue::Time(Timestamp(ms))),
+                Some(FactValue::Text(other.to_uppercase().into())),
+            ];
+            let value = value[random.below(3) as usize].clone();
             author.fact(keys[random.below(2) as usize].clone(), ms, value)
         }
         (6 | 7, _) => author.membership(from, group, ms, random.below(3) > 0),
@@ -76,6 +81,15 @@ pub fn same_as_memory(provider: &mut impl Provider) {
             let before = Timestamp::from_millis(now - random.below(1_000_000));
             let limit = 1 + random.below(60) as usize;
             assert_eq!(store.trim(before, limit).unwrap(), memory.trim(before, limit).unwrap());
+        }
+        if step % 10 == 3 {
+            let (before, limit) =
+                (Timestamp::from_millis(now - random.below(300_000)), 1 + random.below(40) as usize);
+            let clean = |store: &dyn Store| {
+                store.write_checkpoint(batch.at).unwrap();
+                (expire(store, before, limit).unwrap(), compact(store, before, limit).unwrap())
+            };
+            assert_eq!(clean(&store), clean(&memory));
         }
         summarize(&mut random, &store, &memory);
         compare(&mut random, &store, &memory);
@@ -126,7 +140,12 @@ fn compare(random: &mut Random, store: &dyn Store, memory: &MemoryStore) {
         |store: &dyn Store| store.history(conversation, ALL, false, u64::MAX, usize::MAX),
         |store: &dyn Store| store.fact(&facts[0]),
         |store: &dyn Store| store.facts(&facts[1], limit),
-        |store: &dyn Store| store.groups(&key, limit),
+        |store: &dyn Store| store.facts_of(&facts),
+        |store: &dyn Store| store.newest(&[conversation, club], upto),
+        |store: &dyn Store| store.names("app", "b", Some((name, other)), limit),
+        |store: &dyn Store| store.names("app", "", None, limit),
+        |store: &dyn Store| store.current_groups(&key, None, limit),
+        |store: &dyn Store| store.former_groups(&key, None, limit),
         |store: &dyn Store| store.members(club, name, limit),
         |store: &dyn Store| store.members(club, "", limit),
         |store: &dyn Store| store.member(club, name),

@@ -1,0 +1,117 @@
+//! Deletes single items: those that have expired although they were stored recently, and facts that later ones have superseded.
+//! [`Store::trim`] deletes the beginning of the log.
+//!
+//! Invariant: a fact is deleted only if the store has a strictly later one with the same key. No node deletes the latest one, so every
+//! stream contains it.
+
+use super::{Change, Checkpoint, Indexer, Note, Result, Seq, Store, index::is_superseded};
+use crate::{
+    log::{Body, FactKey, Item},
+    model::Timestamp,
+};
+use std::collections::BTreeMap;
+
+/// Maximum size of the items that [`compact`] reads at a time, in bytes.
+const BYTES: usize = 4 << 20;
+
+/// Deletes items other than facts that were accepted before `before`, but stored much later: after a partition, or on a node that
+/// has copied the log of others. Stops after about `limit` items. Returns whether there may be more.
+///
+/// Each item is replaced with a [placeholder](super::index::is_placeholder), because nodes that share the store read the log without gaps.
+///
+/// # Errors
+/// If the store fails.
+pub fn expire(store: &dyn Store, before: Timestamp, limit: usize) -> Result<bool> {
+    let due = Note::delayed(Timestamp::ZERO, 0)..=Note::delayed(before, 0);
+    let notes = store.notes(due, limit)?;
+    let (mut changes, mut count, mut bytes) = (Vec::new(), 0, 0);
+    let mut more = notes.len() == limit;
+    for (note, last) in notes {
+        if count >= limit || bytes >= BYTES {
+            more = true;
+            break;
+        }
+        let mut checkpoint = store.checkpoint(last.saturating_sub(1))?;
+        for (seq, item) in
+            store.log(note.first().saturating_sub(1), last, usize::MAX, usize::MAX)?.iter().rev()
+        {
+            count += 1;
+            bytes += item.bytes().len();
+            if item.id.series.facts || item.body == Body::Unreadable || item.at() >= before {
+                continue;
+            }
+            if checkpoint.seq >= *seq {
+                checkpoint = store.checkpoint(seq - 1)?;
+            }
+            changes.extend(Indexer::default().expiry(*seq, item, &checkpoint));
+        }
+        changes.push(Change::Note(note, None));
+    }
+    if !changes.is_empty() {
+        store.clean(&changes)?;
+    }
+    Ok(more)
+}
+
+/// Deletes superseded facts. Reads the next `limit` items of those that were stored before `before`. Returns whether there are more.
+///
+/// A fact that is still valid when it is read gets a note, by which it is found when its successor is read.
+///
+/// # Errors
+/// If the store fails.
+pub fn compact(store: &dyn Store, before: Timestamp, limit: usize) -> Result<bool> {
+    let after = store.notes_of(&[Note::compacted()])?.pop().flatten().unwrap_or(0);
+    let end = last_checkpoint(store, before)?;
+    if end.seq <= after {
+        return Ok(false);
+    }
+    let (mut upto, mut page) = (end.seq, Vec::new());
+    let known = store.checkpoint(after)?.vector;
+    if end.vector.items().any(|id| id.series.facts && !known.covers(id)) {
+        page = store.log(after, end.seq, limit, BYTES)?;
+        upto = page.last().map_or(end.seq, |(seq, _)| *seq);
+    }
+    let facts: Vec<(Seq, &FactKey, &Item)> = page
+        .iter()
+        .filter_map(|(seq, item)| match &item.body {
+            Body::Fact(key, _) => Some((*seq, key, &**item)),
+            _ => None,
+        })
+        .collect();
+    let keys: Vec<_> = facts.iter().map(|(_, key, _)| (*key).clone()).collect();
+    let (mut changes, mut kept) = (Vec::new(), BTreeMap::new());
+    for ((seq, key, item), valid) in facts.into_iter().zip(store.facts_of(&keys)?) {
+        if is_superseded(item, valid.as_ref()) {
+            changes.push(Change::LogDeleted(seq));
+        } else {
+            kept.insert(Note::kept(key), (seq, valid));
+        }
+    }
+    let earlier = store.notes_of(&kept.keys().cloned().collect::<Vec<_>>())?;
+    let (earlier, valid): (Vec<Seq>, Vec<_>) =
+        earlier.into_iter().zip(kept.values()).filter_map(|(seq, (_, valid))| Some((seq?, valid))).unzip();
+    for ((seq, item), valid) in earlier.iter().zip(store.items(&earlier)?).zip(valid) {
+        if item.is_some_and(|item| is_superseded(&item, valid.as_ref())) {
+            changes.push(Change::LogDeleted(*seq));
+        }
+    }
+    changes.extend(kept.into_iter().map(|(note, (seq, _))| Change::Note(note, Some(seq))));
+    changes.push(Change::Note(Note::compacted(), Some(upto)));
+    store.clean(&changes)?;
+    Ok(upto < end.seq)
+}
+
+/// The newest checkpoint that is older than `before`, by binary search.
+fn last_checkpoint(store: &dyn Store, before: Timestamp) -> Result<Checkpoint> {
+    let (mut found, mut low, mut high) = (Checkpoint::default(), 0, store.state()?.checkpoint.seq);
+    while low < high {
+        let middle = low + (high - low).div_ceil(2);
+        let checkpoint = store.checkpoint(middle)?;
+        if checkpoint.at < before {
+            (found, low) = (checkpoint, middle);
+        } else {
+            high = checkpoint.seq.saturating_sub(1);
+        }
+    }
+    Ok(found)
+}

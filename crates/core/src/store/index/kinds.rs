@@ -1,0 +1,39 @@
+//! How stores treat items that are old, superseded or unknown.
+
+use crate::log::{Body, Fact, Item, ItemId};
+use std::sync::Arc;
+
+/// Whether an item is a fact that `valid` has replaced. `valid` is the store's fact with the same key.
+#[must_use]
+pub fn is_superseded(item: &Item, valid: Option<&Fact>) -> bool {
+    matches!(&item.body, Body::Fact(_, fact) if valid.is_some_and(|valid| valid > fact))
+}
+
+/// Whether an item outlives the messages: it is a fact and not [superseded](is_superseded). This follows from its series, so
+/// facts that this version cannot read are kept, too.
+#[must_use]
+pub fn is_kept(item: &Item, valid: Option<&Fact>) -> bool {
+    (item.id.series.facts || item.body.is_fact()) && !is_superseded(item, valid)
+}
+
+/// Whether a version at feature level 0 stores this item without indexing it.
+#[must_use]
+pub fn is_recent_kind(item: &Item) -> bool {
+    match &item.body {
+        Body::Message(_) | Body::Read(_) | Body::Recall(_) | Body::Membership(_) => false,
+        Body::Fact(key, _) => key.level() > 0,
+        Body::Unreadable => !is_placeholder(item),
+    }
+}
+
+/// An item that consists of its id.
+pub(super) fn placeholder(id: ItemId) -> Option<Arc<Item>> {
+    Item::decode(postcard::to_extend(&id, Vec::<u8>::new()).ok()?.into()).ok()
+}
+
+/// Whether an item stands for one that has expired. It has only an id, and no effect on any node.
+#[must_use]
+pub fn is_placeholder(item: &Item) -> bool {
+    matches!(item.body, Body::Unreadable)
+        && postcard::take_from_bytes::<ItemId>(item.bytes()).is_ok_and(|(_, rest)| rest.is_empty())
+}

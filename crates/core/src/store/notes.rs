@@ -1,0 +1,49 @@
+//! Notes: what a store has to do later. They are local to the store, and map a key to a position in the log.
+
+use super::Seq;
+use crate::{log::FactKey, model::Timestamp};
+use std::ops::RangeInclusive;
+
+/// The key of a note. Stores sort it as bytes. Its first byte is at most 127.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+pub struct Note(pub Vec<u8>);
+
+impl Note {
+    /// The item at this position is [`Unreadable`](crate::log::Body::Unreadable). A later version may be able to index it.
+    #[must_use]
+    pub fn unreadable(seq: Seq) -> Self {
+        Self([&[1][..], &seq.to_be_bytes()].concat())
+    }
+
+    /// All notes of [`Self::unreadable`] after a position.
+    #[must_use]
+    pub fn unreadable_after(seq: Seq) -> RangeInclusive<Self> {
+        Self::unreadable(seq + 1)..=Self::unreadable(Seq::MAX)
+    }
+
+    /// Items from the position `first` up to the value of the note were stored long after they were accepted. The newest of them was
+    /// accepted at `at`.
+    #[must_use]
+    pub fn delayed(at: Timestamp, first: Seq) -> Self {
+        Self([&[2][..], &at.0.to_be_bytes(), &first.to_be_bytes()].concat())
+    }
+
+    /// The position `first` of [`Self::delayed`].
+    #[must_use]
+    pub fn first(&self) -> Seq {
+        self.0.last_chunk().map_or(0, |seq| Seq::from_be_bytes(*seq))
+    }
+
+    /// The position of the fact with this key that [`compact`](super::compact) has kept last.
+    #[must_use]
+    pub fn kept(key: &FactKey) -> Self {
+        // Encoding a key into memory cannot fail.
+        Self(postcard::to_extend(key, vec![3]).unwrap_or_default())
+    }
+
+    /// The position up to which [`compact`](super::compact) has read the log.
+    #[must_use]
+    pub fn compacted() -> Self {
+        Self(vec![4])
+    }
+}

@@ -1,0 +1,119 @@
+//! Keys of the lists that are derived from `groups` and `facts`, and of the tables that have no keyspace of their own.
+//!
+//! | list | key |
+//! | --- | --- |
+//! | current groups | 1, user, NUL, kind (1), group, NUL |
+//! | former groups | 2, user, NUL, time of leaving (8), kind (1), group, NUL |
+//! | names | 3, app, NUL, name with each byte increased by one, NUL, id of the user |
+//!
+//! The embedded store keeps them in `groups`, whose own keys begin with no control character. So it does with notes, after the byte 4.
+
+use super::{Decoded, Malformed, groups_prefix, utf8};
+use hongyan_core::{
+    log::{Changes, Fact},
+    model::{Conversation, Kind, Timestamp, UserKey},
+    store::{GroupOf, search_name},
+};
+use std::sync::Arc;
+
+const CURRENT: u8 = 1;
+const FORMER: u8 = 2;
+const NAMES: u8 = 3;
+const NOTES: u8 = 4;
+/// The keys of all lists: from the first on, and before the second.
+pub(crate) const LISTS: (&[u8], &[u8]) = (&[CURRENT], &[NOTES]);
+/// In the embedded store, joins and leaves have keys from this one on.
+pub(crate) const FIRST_CHANGE: &[u8] = &[b' '];
+/// The keys of all `Name` facts are between these.
+pub(crate) const NAME_FACTS: (&[u8], &[u8]) = (&[4], &[5]);
+/// Size of the time and the direction at the end of a key of `groups`.
+pub(crate) const CHANGE_LEN: usize = 9;
+
+/// The keys between two others.
+pub(crate) type Between = (Vec<u8>, Vec<u8>);
+
+/// What the keys of a user's joins and leaves of a group begin with.
+pub(crate) fn changes_prefix(user: &UserKey, kind: Kind, group: &str) -> Vec<u8> {
+    [&groups_prefix(user), &[kind.number()][..], group.as_bytes(), &[0]].concat()
+}
+
+/// The key of a group in its user's lists, from its [`changes_prefix`] and its latest change.
+pub(crate) fn list_key(prefix: &[u8], (at, joined): (Timestamp, bool)) -> Vec<u8> {
+    if joined {
+        return [&[CURRENT], prefix].concat();
+    }
+    let end =
+        prefix.iter().enumerate().filter(|(_, byte)| **byte == 0).nth(1).map_or(0, |(index, _)| index + 1);
+    [&[FORMER], &prefix[..end], &at.0.to_be_bytes(), &prefix[end..]].concat()
+}
+
+/// Kind and id of the group in a key of the lists of `user`.
+pub(crate) fn read_list_key(user: &UserKey, key: &[u8]) -> Decoded<(Kind, Arc<str>)> {
+    let start = user.as_str().len() + if key.first() == Some(&FORMER) { 10 } else { 2 };
+    let Some([kind, group @ .., 0]) = key.get(start..) else { return Err(Malformed("a key is too short")) };
+    let kind = Kind::from_number((*kind).into()).ok_or(Malformed("a conversation of an unknown kind"))?;
+    Ok((kind, utf8(group)?.into()))
+}
+
+/// The current groups of a user after `after`.
+pub(crate) fn current_groups(user: &UserKey, after: Option<&Conversation>) -> Between {
+    let from =
+        after.map_or_else(|| groups_prefix(user), |after| changes_prefix(user, after.kind, &after.target));
+    ([&[CURRENT], &from[..]].concat(), [&[CURRENT], user.as_str().as_bytes(), &[1]].concat())
+}
+
+/// The former groups of a user that follow `after` in reverse order.
+pub(crate) fn former_groups(user: &UserKey, after: Option<&GroupOf>) -> Between {
+    let key = |of: &GroupOf| list_key(&changes_prefix(user, of.kind, &of.group), (of.changed(), false));
+    let bound = |byte| [&[FORMER], user.as_str().as_bytes(), &[byte]].concat();
+    (bound(0), after.map_or_else(|| bound(1), key))
+}
+
+/// A name can contain NUL. UTF-8 has no bytes above 0xf4, so each one can be increased.
+fn name_prefix(app: &str, name: &str) -> Vec<u8> {
+    [NAMES].into_iter().chain(app.bytes()).chain([0]).chain(name.bytes().map(|byte| byte + 1)).collect()
+}
+
+/// The key of a user with this `Name` fact. `None` if the name was removed.
+pub(crate) fn name_key(user: &UserKey, fact: &Fact) -> Option<Vec<u8>> {
+    Some([&name_prefix(user.app(), &search_name(fact)?), &[0][..], user.id().as_bytes()].concat())
+}
+
+/// The names that begin with `prefix`, after a pair of name and id.
+pub(crate) fn names(app: &str, prefix: &str, after: Option<(&str, &str)>) -> Between {
+    let (name, id) = after.unwrap_or_default().max((prefix, ""));
+    let from = [&name_prefix(app, name), &[0][..], id.as_bytes()].concat();
+    (from, [&name_prefix(app, prefix), &[u8::MAX][..]].concat())
+}
+
+/// Name and user id in a result of [`name_key`].
+pub(crate) fn read_name_key(key: &[u8]) -> Decoded<(Arc<str>, Arc<str>)> {
+    let mut parts = key.splitn(3, |byte| *byte == 0).skip(1);
+    let (name, id) = parts.next().zip(parts.next()).ok_or(Malformed("a key has no separator"))?;
+    let name: Vec<u8> = name.iter().map(|byte| byte - 1).collect();
+    Ok((utf8(&name)?.into(), utf8(id)?.into()))
+}
+
+/// The key of a note in the embedded store.
+pub(crate) fn note_key(note: &[u8]) -> Vec<u8> {
+    [&[NOTES], note].concat()
+}
+
+/// The key of a second row in the embedded store, from its [`history_key`](super::history_key). It sorts after all messages of its
+/// conversation.
+pub(crate) fn second_key(key: &[u8]) -> Vec<u8> {
+    let (conversation, rest) = key.split_at(key.len().min(16));
+    [conversation, &[u8::MAX; 24], rest].concat()
+}
+
+/// Decodes joins and leaves, each as at the end of a key of `groups`.
+pub(crate) fn read_changes(bytes: &[u8]) -> Decoded<Changes> {
+    let (all, []) = bytes.as_chunks::<CHANGE_LEN>() else {
+        return Err(Malformed("a join or leave is too short"));
+    };
+    let mut changes = Changes::default();
+    for [at @ .., joined] in all {
+        changes.add(Timestamp(u64::from_be_bytes(*at)), *joined == 1);
+    }
+    Ok(changes)
+}

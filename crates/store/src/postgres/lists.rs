@@ -1,0 +1,87 @@
+//! Reads the lists: each user's groups, users by name, and the newest rows of conversations. Each read is one statement.
+
+use super::{Postgres, USER_NAMES, additions, error::malformed, read::bounded};
+use crate::codec::{self, Between, Decoded, GROUPS, HISTORY};
+use hongyan_core::{
+    model::{ConversationId, MessageId, UserKey},
+    store::{GroupOf, Result, Row, Seq},
+};
+use std::sync::Arc;
+use tokio_postgres::Row as Found;
+
+/// The last key and value of a table for the conversation `id`, up to a position.
+fn last_row(table: &str) -> String {
+    format!(
+        "(select key || value from only {table} where key >= id and key <= id || $2 and substring(key from 33) <= $3 \
+         order by key desc limit 1)"
+    )
+}
+
+impl Postgres {
+    pub(super) fn listed_groups(
+        &self,
+        user: &UserKey,
+        (from, end): Between,
+        reverse: bool,
+        limit: usize,
+    ) -> Result<Vec<GroupOf>> {
+        let order = if reverse { "desc" } else { "asc" };
+        let sql = format!(
+            "select sort, (select string_agg(substring(key from length(key) - 8), '') from groups \
+                where key > listed.key and key <= listed.key || $4) \
+             from user_groups listed where sort > $1 and sort < $2 order by sort {order} limit $3"
+        );
+        let last = &[u8::MAX; codec::CHANGE_LEN][..];
+        let found = self.query(&sql, &[&from, &end, &bounded(limit), &last])?;
+        let group = |row: &Found| {
+            let (kind, group) = codec::read_list_key(user, row.get(0))?;
+            let changes = codec::read_changes(row.get::<_, Option<&[u8]>>(1).unwrap_or_default())?;
+            Ok(GroupOf { kind, group, changes })
+        };
+        found.iter().map(group).collect::<Decoded<_>>().map_err(|error| malformed(GROUPS, error))
+    }
+
+    pub(super) fn listed_names(
+        &self,
+        (from, end): Between,
+        limit: usize,
+    ) -> Result<Vec<(Arc<str>, Arc<str>)>> {
+        let sql = "(select value from user_names where value = '' limit 1) union all \
+            (select value from user_names where value > $1 and value < $2 order by value limit $3)";
+        loop {
+            let found = self.query(sql, &[&from, &end, &bounded(limit)])?;
+            let mut keys: Vec<&[u8]> = found.iter().map(|row| row.get(0)).collect();
+            keys.sort_unstable();
+            if keys.first().is_none_or(|key| !key.is_empty()) {
+                let names = keys.into_iter().map(codec::read_name_key).collect::<Decoded<_>>();
+                return names.map_err(|error| malformed(USER_NAMES, error));
+            }
+            self.with_maintenance(|session| self.run(additions::complete_names(session)))?;
+        }
+    }
+
+    pub(super) fn newest_rows(
+        &self,
+        conversations: &[ConversationId],
+        upto: Seq,
+    ) -> Result<Vec<(Option<Row>, Option<MessageId>)>> {
+        if conversations.is_empty() {
+            return Ok(Vec::new());
+        }
+        let sql = format!(
+            "select {}, {} from unnest($1) with ordinality asked(id, place) order by place",
+            last_row("history"),
+            last_row("second_rows")
+        );
+        let ids: Vec<_> = conversations.iter().map(|id| id.0.to_be_bytes().to_vec()).collect();
+        let found = self.query(&sql, &[&ids, &&[u8::MAX; 24][..], &&upto.to_be_bytes()[..]])?;
+        let decode = |bytes: Option<&[u8]>| {
+            let split = bytes.map(|bytes| bytes.split_at(bytes.len().min(codec::HISTORY_KEY_LEN)));
+            split.map(|(key, value)| codec::read_history(key, value)).transpose()
+        };
+        let newest = |row: &Found| {
+            Ok((decode(row.get(0))?.map(|(_, row)| row), decode(row.get(1))?.map(|(id, _)| id)))
+        };
+        found.iter().map(newest).collect::<Decoded<_>>().map_err(|error| malformed(HISTORY, error))
+    }
+}

@@ -1,0 +1,77 @@
+//! The connections for reading.
+
+use super::{
+    Postgres,
+    session::{Error, Params, Purpose, Session},
+};
+use hongyan_core::store::Result;
+use parking_lot::{Condvar, Mutex};
+use tokio_postgres::Row;
+
+/// Maximum number of connections for reading.
+const READERS: usize = 8;
+
+/// Connections for reading.
+#[derive(Default)]
+pub(super) struct Pool {
+    state: Mutex<PoolState>,
+    returned: Condvar,
+}
+
+#[derive(Default)]
+struct PoolState {
+    idle: Vec<Session>,
+    used: usize,
+}
+
+impl Pool {
+    /// Takes an idle connection. Waits while all are in use. `None`: open a new one.
+    fn take(&self) -> Option<Session> {
+        let mut state = self.state.lock();
+        while state.used == READERS {
+            self.returned.wait(&mut state);
+        }
+        state.used += 1;
+        state.idle.retain(|session| !session.client.is_closed());
+        state.idle.pop()
+    }
+
+    /// Returns a connection, or reports that it was lost.
+    fn put(&self, session: Option<Session>) {
+        let mut state = self.state.lock();
+        state.used -= 1;
+        state.idle.extend(session);
+        self.returned.notify_one();
+    }
+}
+
+impl Postgres {
+    /// Runs a query on a connection for reading.
+    pub(super) fn query(&self, sql: &str, params: Params<'_>) -> Result<Vec<Row>> {
+        loop {
+            let (reused, mut session) = match self.readers.take() {
+                Some(session) => (true, session),
+                None => match self.run(self.connector.connect(Purpose::Read)) {
+                    Ok(session) => (false, session),
+                    Err(error) => {
+                        self.readers.put(None);
+                        return Err(error);
+                    }
+                },
+            };
+            let mut is_replaced = false;
+            let found = self.run(async {
+                session
+                    .query(sql, params)
+                    .await
+                    .inspect_err(|error| is_replaced = matches!(error, Error::Replaced))
+            });
+            let lost = is_replaced || session.client.is_closed();
+            self.readers.put(found.is_ok().then_some(session));
+            // The server may have closed the connection while it was idle.
+            if found.is_ok() || !(lost && reused) {
+                return found;
+            }
+        }
+    }
+}

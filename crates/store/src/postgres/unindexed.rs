@@ -1,0 +1,142 @@
+//! Indexes items that a node of an older version has stored without being able to read them.
+//!
+//! A running node checks the items that it reads from the log. A starting node checks those that no node has checked yet, and those that have
+//! a [`Note::unreadable`].
+
+use super::{
+    additions,
+    error::malformed,
+    log,
+    lookup::look_up,
+    rows::Rows,
+    run,
+    session::{Error, Session},
+    tail,
+};
+use crate::codec::{self, CHECKPOINTS, LOG, NOTES};
+use hongyan_core::{
+    log::Body,
+    store::{Checkpoint, Indexer, Lookup as _, Note, Result, Seq, Stored, index::is_recent_kind},
+};
+use std::time::{Duration, Instant};
+use tokio::runtime::Runtime;
+
+/// The note with the position up to which a node has checked the log.
+pub(super) const CHECKED: &[u8] = &[130];
+/// Items that one transaction indexes.
+const ITEMS: usize = 200;
+/// A check that takes this long records and logs its progress.
+const RECORD_EVERY: Duration = Duration::from_secs(5);
+
+/// Returns up to 16 MiB of log rows after a position.
+const PAGE: &str = "select key, value from (\
+        select key, value, sum(octet_length(value)) over (order by key rows unbounded preceding) bytes \
+        from (select key, value from log where key > $1 order by key limit 2000) next) page \
+    where bytes <= 16777216 order by key";
+
+/// Checks the log from the position `after` to its end. `None`: from where the last check has ended. Returns the last position.
+pub(super) fn check_log(
+    runtime: &Runtime,
+    session: &mut Session,
+    indexer: Indexer,
+    after: Option<Seq>,
+) -> Result<Seq> {
+    let mut after = match after {
+        Some(after) => after,
+        None => codec::read_seq(&run(runtime, additions::note(session, CHECKED))?).unwrap_or(0),
+    };
+    let end = run(runtime, tail::end(session))?.seq;
+    let (mut recorded, mut is_long) = (Instant::now(), false);
+    while after < end {
+        let page = run(runtime, session.query(PAGE, &[&after.to_be_bytes().to_vec()]))?;
+        let Some(last) = page.last() else { break };
+        let read = || Ok((codec::read_seq(last.get(0))?, log::read(&page, |seq| seq > after)?));
+        let (last, mut items) = read().map_err(|error| malformed(LOG, error))?;
+        after = last;
+        items.retain(|(_, item)| is_recent_kind(item));
+        index(runtime, session, indexer, &items)?;
+        if recorded.elapsed() >= RECORD_EVERY || is_long && after >= end {
+            (recorded, is_long) = (Instant::now(), true);
+            tracing::info!(position = after, end, "checking the log for items that are not indexed");
+            run(runtime, record(session, after))?;
+        }
+    }
+    Ok(after.max(end))
+}
+
+async fn record(session: &mut Session, checked: Seq) -> Result<(), Error> {
+    let (end, mut rows) = (tail::lock(session).await?.end, Rows::default());
+    rows.put(NOTES, CHECKED, Some(&checked.to_be_bytes()));
+    rows.commit(session, end.seq, &end).await
+}
+
+/// Indexes the items that have a [`Note::unreadable`], as far as this version can read them.
+pub(super) fn check_notes(runtime: &Runtime, session: &mut Session, indexer: Indexer) -> Result<()> {
+    let mut after = 0;
+    loop {
+        let (from, upto) = Note::unreadable_after(after).into_inner();
+        let sql = "select value from notes where key >= $1 and key <= $2 order by key limit $3";
+        let notes = run(runtime, session.query(sql, &[&from.0, &upto.0, &(ITEMS as i64)]))?;
+        let keys: Vec<Vec<u8>> = notes.iter().map(|row| row.get(0)).collect();
+        let Some(last) = keys.last() else { return Ok(()) };
+        after = codec::read_seq(last).map_err(|error| malformed(NOTES, error))?;
+        let rows = run(runtime, session.query(log::FIND, &[&keys]))?;
+        let is_noted = |seq: Seq| keys.iter().any(|key| *key == seq.to_be_bytes());
+        let mut items = log::read(&rows, is_noted).map_err(|error| malformed(LOG, error))?;
+        items.retain(|(_, item)| item.body != Body::Unreadable);
+        items.sort_by_key(|(seq, _)| *seq);
+        write(runtime, session, indexer, &items)?;
+    }
+}
+
+/// Indexes items of a [recent kind](is_recent_kind), or notes that they are unreadable. Facts that are indexed need no transaction.
+pub(super) fn index(
+    runtime: &Runtime,
+    session: &mut Session,
+    indexer: Indexer,
+    items: &[Stored],
+) -> Result<()> {
+    for items in items.chunks(ITEMS) {
+        let all: Vec<_> = items.iter().map(|(_, item)| item.clone()).collect();
+        let tables = run(runtime, look_up(runtime, session, &all, Default::default()))?;
+        let mut missing = Vec::new();
+        for (seq, item) in items {
+            let is_indexed = match &item.body {
+                Body::Fact(key, fact) => tables.fact(key)?.is_some_and(|valid| valid >= *fact),
+                _ => false,
+            };
+            missing.extend((!is_indexed).then(|| (*seq, item.clone())));
+        }
+        drop(tables);
+        write(runtime, session, indexer, &missing)?;
+    }
+    Ok(())
+}
+
+fn write(runtime: &Runtime, session: &mut Session, indexer: Indexer, items: &[Stored]) -> Result<()> {
+    if items.is_empty() {
+        return Ok(());
+    }
+    let locked = run(runtime, tail::lock(session))?;
+    let mut found = Vec::new();
+    for (seq, item) in items {
+        if item.id.series.facts {
+            // The rows of a fact do not depend on a checkpoint.
+            found.push(((*seq, item.clone()), Checkpoint::default()));
+        } else if *seq > locked.end.trimmed {
+            found.push(((*seq, item.clone()), run(runtime, checkpoint(session, seq - 1))?));
+        }
+    }
+    let all: Vec<_> = items.iter().map(|(_, item)| item.clone()).collect();
+    let tables = run(runtime, look_up(runtime, session, &all, locked.newest_recall))?;
+    let rows = Rows::of(&indexer.plan_again(&found, &tables)?)?;
+    drop(tables);
+    run(runtime, rows.commit(session, locked.end.seq, &locked.end))
+}
+
+async fn checkpoint(session: &mut Session, seq: Seq) -> Result<Checkpoint, Error> {
+    let sql = "select key, value from checkpoints where key <= $1 order by key desc limit 1";
+    let found = session.query(sql, &[&seq.to_be_bytes().to_vec()]).await?;
+    let checkpoint = found.first().map(|row| codec::read_checkpoint(row.get(0), row.get(1))).transpose();
+    Ok(checkpoint.map_err(|error| malformed(CHECKPOINTS, error))?.unwrap_or_default())
+}

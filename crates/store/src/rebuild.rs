@@ -1,0 +1,135 @@
+//! Rebuilds what format 2 derives from the other rows: after an upgrade from format 1, and after a repair.
+//!
+//! Each step writes ordinary batches and can be repeated, so a rebuild that a crash has interrupted starts again.
+
+use crate::{
+    Embedded,
+    append::Rows,
+    codec::{self, CHANGE_LEN, Decoded, FACT_LOG, FACTS, GROUPS, HISTORY, KEYSPACES, LOG},
+    lists::list_value,
+    space::Purpose,
+};
+use hongyan_core::{
+    log::FactKey,
+    model::Timestamp,
+    store::{Note, Result, What, index::is_recent_kind},
+};
+use std::{
+    ops::{
+        Bound::{Excluded, Included, Unbounded},
+        ControlFlow::{Break, Continue},
+    },
+    time::{Duration, Instant},
+};
+
+/// Limits of the rows that are read for one batch: their number, and their size in bytes.
+const ROWS: usize = 20_000;
+const BYTES: usize = 16 << 20;
+const REPORT_EVERY: Duration = Duration::from_secs(10);
+
+impl Embedded {
+    /// Moves second rows, rebuilds the lists, and notes the items that need indexing. Reads nearly all data.
+    pub(crate) fn rebuild(&self) -> Result<()> {
+        self.move_second_rows()?;
+        self.rewrite(GROUPS, codec::LISTS.0, Some(codec::LISTS.1), |key, _, rows| {
+            rows.remove(GROUPS, key);
+            Ok(())
+        })?;
+        self.list_groups()?;
+        self.rewrite(FACTS, codec::NAME_FACTS.0, Some(codec::NAME_FACTS.1), |key, value, rows| {
+            if let FactKey::Name(user) = codec::read_fact_key(key)?
+                && let Some(key) = codec::name_key(&user, &codec::read_fact(value)?)
+            {
+                rows.put(GROUPS, &key, &[]);
+            }
+            Ok(())
+        })?;
+        self.note_unindexed()
+    }
+
+    /// Format 1 has second rows among the messages.
+    fn move_second_rows(&self) -> Result<()> {
+        self.rewrite(HISTORY, &[0, 0], None, |key, value, rows| {
+            if key.len() == codec::HISTORY_KEY_LEN && codec::read_history(key, value)?.1.what != What::Message
+            {
+                rows.remove(HISTORY, key);
+                rows.put(HISTORY, &codec::second_key(key), value);
+            }
+            Ok(())
+        })
+    }
+
+    fn list_groups(&self) -> Result<()> {
+        // The changes of one user and group are adjacent, oldest first.
+        let (mut prefix, mut changes) = (Vec::new(), Vec::new());
+        let list = |prefix: &[u8], changes: &[(Timestamp, bool)], rows: &mut Rows<'_>| {
+            if let Some(latest) = changes.last() {
+                rows.put(GROUPS, &codec::list_key(prefix, *latest), &list_value(changes));
+            }
+        };
+        self.rewrite(GROUPS, codec::FIRST_CHANGE, None, |key, _, rows| {
+            let (next, change) = key.split_at(key.len().saturating_sub(CHANGE_LEN));
+            if next != prefix {
+                list(&prefix, &std::mem::take(&mut changes), rows);
+                prefix = next.to_vec();
+            }
+            changes.extend(codec::read_changes(change)?.iter());
+            Ok(())
+        })?;
+        let mut writer = self.writer.lock();
+        let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 1);
+        list(&prefix, &changes, &mut rows);
+        rows.commit_any(&mut writer, Purpose::Delete)
+    }
+
+    /// Format 1 has no notes about unreadable items, and has unreadable facts in `log`. Their copies in `fact_log` take precedence.
+    fn note_unindexed(&self) -> Result<()> {
+        let trimmed = self.state.read().trimmed;
+        self.rewrite(LOG, &[0], None, |key, value, rows| {
+            let (seq, item) = (codec::read_seq(key)?, codec::read_log(value)?);
+            if is_recent_kind(&item) && (item.id.series.facts || seq > trimmed) {
+                rows.put(GROUPS, &codec::note_key(&Note::unreadable(seq).0), key);
+                if item.id.series.facts {
+                    rows.put(FACT_LOG, key, value);
+                }
+            }
+            Ok(())
+        })
+    }
+
+    /// Passes the rows from the key `from` on, and before the key `end`, to `each`. Writes the rows that it adds.
+    fn rewrite(
+        &self,
+        keyspace: usize,
+        from: &[u8],
+        end: Option<&[u8]>,
+        mut each: impl FnMut(&[u8], &[u8], &mut Rows<'_>) -> Decoded<()>,
+    ) -> Result<()> {
+        let (mut from, mut total, mut reported) = (from.to_vec(), 0, Instant::now());
+        loop {
+            std::thread::sleep(self.backpressure.delay(self.db.write_buffer_size()));
+            let mut writer = self.writer.lock();
+            let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 0);
+            let (mut count, mut bytes, mut next) = (0, 0, None);
+            let range = (Included(&from[..]), end.map_or(Unbounded, Excluded));
+            self.writer_view(&writer).scan(keyspace, range, false, |key, value| {
+                if count == ROWS || bytes >= BYTES {
+                    next = Some(key.to_vec());
+                    return Ok(Break(()));
+                }
+                (count, bytes) = (count + 1, bytes + value.len());
+                each(key, value, &mut rows).map(Continue)
+            })?;
+            rows.commit_any(&mut writer, Purpose::Delete)?;
+            let Some(next) = next else { return Ok(()) };
+            (from, total) = (next, total + count);
+            if reported.elapsed() >= REPORT_EVERY {
+                reported = Instant::now();
+                tracing::info!(keyspace = KEYSPACES[keyspace], rows = total, "rebuilding the index");
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;
