@@ -1,31 +1,64 @@
-//! Deletes messages that are older than `retention.messages`.
+//! Writes checkpoints by time, and deletes superseded facts and messages that are older than `retention.messages`.
+//!
+//! Each step writes only if the log has grown or something is due, so an idle node writes nothing.
 
-use crate::hub::Hub;
+use crate::{
+    hub::Hub,
+    model::Timestamp,
+    store::{Result, Store, compact, expire},
+};
 use std::time::Duration;
 
 /// Longest time between two runs, and before the first one.
 const INTERVAL: Duration = Duration::from_secs(600);
-/// Items that are deleted at a time. In the pause after each batch, other tasks can use the disk.
+/// Runs per retention period. A message waits for one run to get a checkpoint, and for another one after it has expired.
+const RUNS: u32 = 8;
+/// Superseded facts are kept for this long, unless messages expire sooner. Nodes that share the store have read them by then.
+const SUPERSEDED: Duration = Duration::from_secs(86_400);
+/// Items that are deleted at a time, and those that are searched for facts. In the pause after each batch, other tasks can use the disk.
 const BATCH: usize = 200;
+const SEARCHED: usize = 2_000;
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Deletes messages older than `age` at regular intervals. Zero: keeps all messages.
+/// Runs at regular intervals. `age`: after which time messages are deleted. Zero: never.
 pub(super) async fn run(hub: Hub, age: Duration) {
-    if age.is_zero() {
-        return;
-    }
+    let expires = !age.is_zero();
+    let (interval, superseded) = if expires {
+        (INTERVAL.min(age / RUNS).max(PAUSE), SUPERSEDED.min(age))
+    } else {
+        (INTERVAL, SUPERSEDED)
+    };
+    let mut is_busy = false;
     loop {
-        tokio::time::sleep(INTERVAL.min(age / 4).max(PAUSE)).await;
-        let before = hub.now().minus(u64::try_from(age.as_micros()).unwrap_or(u64::MAX));
-        loop {
-            match hub.trim(before, BATCH).await {
-                Ok(true) => tokio::time::sleep(PAUSE).await,
-                Ok(false) => break,
-                Err(error) => {
-                    tracing::error!(%error, "cannot delete old messages. The node tries again later");
-                    break;
-                }
+        tokio::time::sleep(if is_busy { PAUSE } else { interval }).await;
+        let now = hub.now();
+        // The steps take turns, so that a long one does not delay the others.
+        let step = hub.read(move |view| {
+            let store = view.store;
+            write_checkpoint(store, now, interval)?;
+            let mut more = false;
+            if expires {
+                more |= store.trim(before(now, age), BATCH)?;
+                more |= expire(store, before(now, age), BATCH)?;
             }
-        }
+            Ok(more | compact(store, before(now, superseded), SEARCHED)?)
+        });
+        is_busy = step.await.unwrap_or_else(|error| {
+            tracing::error!(%error, "cannot delete old items. The node tries again later");
+            false
+        });
+    }
+}
+
+fn before(now: Timestamp, age: Duration) -> Timestamp {
+    now.minus(u64::try_from(age.as_micros()).unwrap_or(u64::MAX))
+}
+
+/// Writes a checkpoint, unless the newest one is from this interval.
+fn write_checkpoint(store: &dyn Store, now: Timestamp, interval: Duration) -> Result<()> {
+    if store.state()?.checkpoint.at <= before(now, interval / 2) {
+        store.write_checkpoint(now)
+    } else {
+        Ok(())
     }
 }

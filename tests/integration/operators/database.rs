@@ -1,10 +1,12 @@
-//! `hongyan check`, `hongyan status` and the metrics with a shared database.
+//! `hongyan check`, `hongyan status` and the metrics with a shared database, and retention with both kinds of store.
 
 use super::{
     postgres_server::Server,
     program::{run, status},
 };
 use crate::common::{TestNode, until};
+use hongyan::{model::UserId, store::Seq};
+use std::time::Duration;
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn check_status_and_metrics_describe_the_database() {
@@ -50,4 +52,28 @@ async fn the_size_limit_applies_without_an_admin_address() {
         () = until("the store refuses the message", async || refusal().await.is_some()) => {}
     }
     assert!(refusal().await.unwrap().contains("larger than store.max_size"));
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_quiet_node_deletes_messages_and_then_writes_nothing() {
+    let server = Server::start();
+    for url in [String::new()].into_iter().chain(server.as_ref().map(Server::url)) {
+        let age = Duration::from_millis(400);
+        let node =
+            TestNode::with_config(|config| (config.store.url, config.retention.messages) = (url, age)).await;
+        node.connect("ann").await.say("bo", "hi").await;
+        let bo = UserId::of(&crate::common::user("bo"));
+        let inbox = async || node.hub.read(move |view| view.store.inbox(bo, 0, Seq::MAX, 9)).await.unwrap();
+        until("the message is deleted", async || inbox().await.is_empty()).await;
+        // The record of the embedded store changes with each write.
+        let record = hongyan::config::store_directory(node.data()).join("acknowledged");
+        let written =
+            async || (std::fs::read(&record).ok(), node.hub.read(|view| view.store.state()).await.unwrap());
+        until("nothing is written for several runs", async || {
+            let before = written().await;
+            tokio::time::sleep(age).await;
+            written().await == before
+        })
+        .await;
+    }
 }
