@@ -335,6 +335,3 @@ pub trait Store: Send + Sync + 'static {
 
 /// Maximum number of items read from a shared store per [`Store::append`]. Cached items do not count.
 pub const MAX_NEW: u64 = crate::small_in_tests(4_096, 8) as u64;
-
-/// Maximum number of conversations in a user's list. Those with the oldest messages are dropped; their history remains.
-pub const MAX_SUMMARIES: usize = 5_000;
