@@ -43,6 +43,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("mesh_hello", mesh::fuzz_hello),
     ("mesh_frames", mesh::fuzz_frames),
     ("mesh_members", mesh::fuzz_swim),
+    ("mesh_relay", mesh::fuzz_relay),
     ("edge_frames", frame::fuzz),
     ("node_frames", hub::fuzz_chunk),
 ];
