@@ -7,7 +7,7 @@
 use super::{
     Options, bans, conversations,
     error::ApiError,
-    group_mutes, groups,
+    group_mutes, group_sync, groups,
     joins::Joins,
     messages,
     parameter::Schema,
@@ -207,7 +207,7 @@ pub(super) const CALLS: &[(&str, &[Call])] = &[
             entry::<groups::Quit>(),
             entry::<groups::Dismiss>(),
             entry::<groups::Rename>(),
-            entry::<groups::Sync>(),
+            entry::<group_sync::Sync>(),
             entry::<groups::Members>(),
             entry::<groups::GroupsOf>(),
             entry::<groups::SetHistory>(),

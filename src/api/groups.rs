@@ -14,20 +14,13 @@ use crate::{
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, UserKey},
     read,
-    replica::Refused,
 };
-use futures_util::future::try_join_all;
 use serde_json::{Value, json};
-use std::{
-    collections::{HashMap, HashSet},
-    sync::Arc,
-};
+use std::sync::Arc;
 
 type GroupName = Text<256>;
 /// A limit for the number of members. 0: none.
 type MaxMembers = Number<0, { u32::MAX as u64 }>;
-/// Groups that `group/sync` changes at a time.
-const CONCURRENT: usize = 200;
 
 /// A message to the group that announces a change, and its sender.
 #[derive(Clone, Debug, PartialEq)]
@@ -131,7 +124,8 @@ call! {
 impl Run for Quit {
     async fn run(self, context: Context) -> Outcome {
         let sent = self.announcement.send(&context, &self.group).await?;
-        context.leave(self.group, &self.users.0).await?;
+        let group = group_key(self.group);
+        context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
         Ok(sent)
     }
 }
@@ -179,18 +173,6 @@ impl Run for Rename {
     }
 }
 
-call! {
-    /// Makes a user a member of exactly these groups. Groups that do not exist are created, existing ones keep their names. If one of
-    /// them is full (`groups.max_members`), the call is refused.
-    Sync("group/sync") {
-        /// The user.
-        user: UserKey = "userId",
-        /// The groups and their names: `group[ID]=NAME`, repeated. Without groups, the user leaves all of them.
-        groups: Option<GroupNames> = "group",
-    }
-    response: r#"{}"#
-}
-
 /// Groups, and the names of those that have one.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct GroupNames(pub Vec<(UserKey, Option<Arc<str>>)>);
@@ -211,42 +193,6 @@ impl Parameter for GroupNames {
             Ok((group, Some(GroupName::check(name, &text)?.0).filter(|text| !text.is_empty())))
         });
         groups.collect::<Result<_, ApiError>>().map(Self).map(Some)
-    }
-}
-
-impl Run for Sync {
-    async fn run(self, context: Context) -> Outcome {
-        let (user, max) = (self.user.clone(), context.options.max_members);
-        let mut joins = self.groups.map_or_else(Vec::new, |groups| groups.0);
-        let plan = context.hub.read(move |view| {
-            let present =
-                read::groups(view, &user)?.into_iter().filter(|(group, _)| group.kind == Kind::Group);
-            let present: HashMap<UserKey, Arc<str>> =
-                present.filter_map(|(group, name)| Some((user.sibling(&group.target).ok()?, name))).collect();
-            let wanted: HashSet<&UserKey> = joins.iter().map(|(group, _)| group).collect();
-            let leaves: Vec<UserKey> =
-                present.keys().filter(|group| !wanted.contains(group)).cloned().collect();
-            for group in wanted.into_iter().filter(|group| !present.contains_key(group)) {
-                if read::members(view, &group_key(group.clone()), "", max)?.0.len() == max {
-                    return Ok(None);
-                }
-            }
-            joins.retain(|(group, name)| {
-                present.get(group).is_none_or(|known| known.is_empty() && name.is_some())
-            });
-            Ok(Some((joins, leaves)))
-        });
-        let full = Refused::Full { what: "members in a group (groups.max_members)", max };
-        let (joins, leaves) = plan.await?.ok_or(full)?;
-        let user = [self.user];
-        for groups in joins.chunks(CONCURRENT) {
-            try_join_all(groups.iter().map(|(group, name)| context.join(group, &user, name.clone(), None)))
-                .await?;
-        }
-        for groups in leaves.chunks(CONCURRENT) {
-            try_join_all(groups.iter().map(|group| context.leave(group.clone(), &user))).await?;
-        }
-        Ok(Fields::none())
     }
 }
 
@@ -317,7 +263,7 @@ pub(super) const fn group_key(group: UserKey) -> GroupKey {
     GroupKey::new(Kind::Group, group)
 }
 
-const fn setting(which: GroupSetting, group: UserKey) -> FactKey {
+pub(super) const fn setting(which: GroupSetting, group: UserKey) -> FactKey {
     FactKey::Group(which, group_key(group))
 }
 
@@ -339,10 +285,5 @@ impl Context {
             self.set(vec![(setting(GroupSetting::Name, group.clone()), Some(FactValue::Text(name)))]).await?;
         }
         Ok(members)
-    }
-
-    async fn leave(&self, group: UserKey, users: &[UserKey]) -> Result<(), ApiError> {
-        let group = group_key(group);
-        Ok(self.retry(|| self.hub.remove_members(&group, users.to_vec())).await?)
     }
 }

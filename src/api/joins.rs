@@ -49,18 +49,14 @@ impl Context {
         };
         let _reserved = Reserved { joins: &self.joins, group, users: users.len() };
         let shared = lock.read().await;
-        let (mut members, mut new) = self.count(group, users).await?;
         let _exclusive;
-        if new > 0 && members + joining > max {
+        // A call that is alone needs no count, because later ones include its users in theirs.
+        if joining > users.len() && self.count(group).await? + joining > max {
             drop(shared);
             _exclusive = lock.write().await;
-            (members, new) = self.count(group, users).await?;
-        }
-        if new == 0 {
-            return Ok(members);
         }
         match self.retry(|| self.hub.add_members(group, users.to_vec(), max)).await {
-            Ok(_) => Ok(members + new),
+            Ok(members) => Ok(members),
             Err(NotRegistered::Refused(Refused::Full { .. })) if lower.is_some() => {
                 Err(Refused::Full { what: "members in the group (maxMember)", max }.into())
             }
@@ -68,11 +64,8 @@ impl Context {
         }
     }
 
-    /// The number of a group's members, and of those `users` who are none.
-    async fn count(&self, group: &GroupKey, users: &[UserKey]) -> Result<(usize, usize), ApiError> {
+    async fn count(&self, group: &GroupKey) -> Result<usize, ApiError> {
         let key = group.clone();
-        let (members, _) = self.hub.read(move |view| read::members(view, &key, "", usize::MAX)).await?;
-        let is_new = |user: &&UserKey| members.binary_search_by(|(id, _)| (**id).cmp(user.id())).is_err();
-        Ok((members.len(), users.iter().filter(is_new).count()))
+        Ok(self.hub.read(move |view| read::members(view, &key, "", usize::MAX)).await?.0.len())
     }
 }

@@ -16,6 +16,7 @@ mod charset;
 mod conversations;
 pub mod error;
 mod group_mutes;
+mod group_sync;
 mod groups;
 mod ignored;
 mod joined_ids;

@@ -1,6 +1,6 @@
 //! Requests as real back ends write them give the same result as clean ones, or an error with the cause.
 
-use super::test_api::{FORM, Response, TestApi};
+use super::test_api::{Event, FORM, Response, TestApi};
 use axum::body::Body;
 use hongyan::model::Timestamp;
 use serde_json::json;
@@ -72,6 +72,16 @@ async fn an_unusable_list_of_receivers_does_not_mean_everybody() {
     let to_room = "fromUserId=ann&toChatroomId=a&objectName=x&content=secret&toUserId=bo";
     assert!(api.refused("message/chatroom/publish", to_room).await.starts_with("toUserId "));
     assert!(api.refused("group/history/set", "groupId=&open=1").await.starts_with("groupId is empty"));
+}
+
+#[tokio::test]
+async fn a_status_message_can_be_for_some_members() {
+    let api = club().await;
+    let mut bo = api.connect("bo", Timestamp::ZERO).await.unwrap();
+    let mut cy = api.connect("cy", Timestamp::ZERO).await.unwrap();
+    api.ok("statusmessage/group/publish", format!("{TO_CLUB}&content=secret&toUserId=bo")).await;
+    assert!(matches!(bo.next().await, Event::Status(_)));
+    assert!(cy.is_idle());
 }
 
 #[tokio::test]

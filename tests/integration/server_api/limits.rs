@@ -85,9 +85,13 @@ async fn a_full_group_refuses_members() {
 #[tokio::test]
 async fn concurrent_joins_do_not_exceed_the_limit() {
     let api = TestApi::with(Options { max_members: 5, ..Options::default() }).await;
-    let joins = (0..20).map(|i| api.post("/group/join.json", format!("userId=u{i}&groupId=club")));
-    let accepted = join_all(joins).await.iter().filter(|response| response.code() == 200).count();
-    assert_eq!((accepted, members(&api, "club").await), (5, 5));
+    for (path, field, group) in
+        [("/group/join.json", "groupId=club", "club"), ("/group/sync.json", "group[team]=Team", "team")]
+    {
+        let joins = (0..20).map(|i| api.post(path, format!("userId={group}{i}&{field}")));
+        let accepted = join_all(joins).await.iter().filter(|response| response.code() == 200).count();
+        assert_eq!((accepted, members(&api, group).await), (5, 5), "{path}");
+    }
 }
 
 #[tokio::test]
@@ -161,4 +165,15 @@ async fn a_broadcast_reaches_more_than_a_thousand_rooms() {
     let before = items().await;
     api.ok("message/chatroom/broadcast", "fromUserId=ann&objectName=x&content=y").await;
     assert_eq!(items().await - before, 1_100);
+}
+
+#[tokio::test]
+async fn sync_handles_more_than_a_thousand_groups() {
+    let api = TestApi::new().await;
+    let groups = async || len(&api.ok("user/group/query", "userId=ann").await["groups"]);
+    api.ok("group/sync", (0..1_100).map(|i| format!("group[g{i}]=G&")).collect::<String>() + "userId=ann")
+        .await;
+    assert_eq!(groups().await, 1_100);
+    api.ok("group/sync", "userId=ann&group[z]=Z").await;
+    assert_eq!(groups().await, 1);
 }
