@@ -4,6 +4,7 @@
 //! arrive together. If one of the tasks ends, the whole link ends.
 
 use super::{
+    batching::Batching,
     error::CloseReason,
     event::{Event, PeerInfo},
     hello::{GOSSIP_STREAM, MAGIC, RELAY, RELAY_STREAM},
@@ -281,6 +282,7 @@ async fn write(
     let metrics =
         (shared.metrics.mesh_frames_sent.get(lane.name()), shared.metrics.mesh_sent_bytes.get(lane.name()));
     let (mut frames, mut buffer, mut chunks) = (Vec::with_capacity(MAX_FRAMES), BytesMut::new(), Vec::new());
+    let mut batching = Batching::default();
     while queue.recv_many(&mut frames, MAX_FRAMES).await > 0 {
         let mut rest = &frames[..];
         while !rest.is_empty() {
@@ -294,6 +296,9 @@ async fn write(
             metrics.0.add(count as u64);
             metrics.1.add(bytes as u64);
             rest = &rest[count..];
+        }
+        if matches!(lane, Lane::Chat | Lane::Bulk) && frames.len() < MAX_FRAMES {
+            batching.pause(&link.connection).await;
         }
         frames.clear();
     }

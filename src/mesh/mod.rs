@@ -11,7 +11,7 @@
 //! | --- | --- |
 //! | [`certs`], `tls`, `transport` | certificates, TLS, QUIC |
 //! | `hello`, `handshake`, `links` | handshake, and the table of links |
-//! | `lanes`, `queue`, `link`, `streams` | transfer of frames |
+//! | `lanes`, `queue`, `link`, `streams`, `batching` | transfer of frames |
 //! | `dialer`, `connect` | when to connect to which node, and how |
 //! | `relay`, `discovery` | links through other nodes; routes and addresses |
 //! | `driver`, `admission` | the tasks, and the limit of concurrent handshakes |
@@ -21,6 +21,7 @@
 //! Invariants: frames are lost only if their link ends. An invalid frame ends only the link on which it was received.
 
 mod admission;
+mod batching;
 pub mod certs;
 mod connect;
 mod dialer;
