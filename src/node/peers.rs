@@ -23,7 +23,7 @@ use tracing::warn;
 /// Maximum number of events that are passed on together.
 const BATCH: usize = 256;
 /// How often the mesh and the hub get each other's view of the cluster.
-const CLUSTER_INTERVAL: Duration = Duration::from_millis(500);
+const CLUSTER_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The mesh, as the hub and the edge use it.
 pub(super) struct Peers {
