@@ -28,9 +28,7 @@ impl Collector {
                 lost.push(node);
             }
         }
-        for node in &lost {
-            self.hub.forget(*node).await.map_err(|why| explain(why, &names))?;
-        }
+        self.hub.forget_all(&lost).await.map_err(|why| explain(why, &names))?;
         for node in lost {
             mesh.forget(node);
             info!(node = names.get(node), "node forgotten");
