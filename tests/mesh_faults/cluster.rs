@@ -286,7 +286,7 @@ impl Cluster {
         self.dir.path().join("certs")
     }
 
-    /// Waits until all nodes are ready and linked with each other.
+    /// Waits until all nodes are ready and have direct links with each other.
     pub async fn wait_until_linked(&self) {
         common::until("all nodes are linked", async || {
             for node in &self.nodes {
@@ -294,6 +294,7 @@ impl Cluster {
                 if !node.is_ready().await
                     || node.metric("hongyan_mesh_links").await < others
                     || node.metric("hongyan_mesh_members").await < others
+                    || node.status().await.to_string().contains("\"via\"")
                 {
                     return false;
                 }
