@@ -117,7 +117,7 @@ fn enlarge_receive_buffer(socket: &UdpSocket) {
         info!(
             bytes = size(),
             wanted = RECEIVE_BUFFER,
-            "the UDP receive buffer is small; for links with more than 100 Mbit/s, raise net.core.rmem_max"
+            "the UDP receive buffer is small; for links with more than 50 Mbit/s, raise net.core.rmem_max"
         );
     }
 }

@@ -164,3 +164,33 @@ async fn small_frames_on_one_lane() {
         COUNT / events,
     );
 }
+
+/// Transfers 100 MB as fast as the link accepts them. Returns the rate in MB/s.
+async fn rate([a, b]: &mut [Node; 2]) -> f64 {
+    const COUNT: usize = 10_000;
+    const AHEAD: usize = 1_000;
+    let (start, mut sent, mut received) = (Instant::now(), 0, 0);
+    while received < COUNT {
+        let more = COUNT.min(received + AHEAD) - sent;
+        send(a, b, Lane::Chat, more);
+        sent += more;
+        received += receive(b, 1).await.len();
+        b.seen.clear();
+    }
+    (COUNT * FRAME) as f64 / 1e6 / start.elapsed().as_secs_f64()
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "benchmark"]
+async fn bbr_and_cubic_on_loopback_and_on_a_long_wide_link() {
+    let cluster = Cluster::new(&["a", "b"]);
+    for _ in 0..3 {
+        for control in [CongestionControl::Bbr, CongestionControl::Cubic] {
+            let mut near = cluster.linked(["a", "b"], |options| options.congestion_control = control).await;
+            let near = rate(&mut near).await;
+            let (_network, mut far) =
+                linked(&cluster, Conditions { bandwidth: 1_000.0, ..LONG }, [control; 2]).await;
+            println!("{control:?}: {near:.0} MB/s on loopback, {:.1} MB/s at 160 ms", rate(&mut far).await);
+        }
+    }
+}
