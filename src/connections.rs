@@ -1,12 +1,14 @@
 //! Limits for client connections: their number, and the memory for requests that have not arrived completely.
 //!
-//! Both have a limit for all clients and one per network address, so one client cannot use up what the others need.
+//! Both have a limit for all clients and one per network address, so one client cannot use up what the others need. A connection also
+//! counts its traffic, which tells a slow client from a dead one.
 
 use crate::{config::Limits, metrics::Metrics};
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
     net::{IpAddr, Ipv6Addr},
+    pin::pin,
     sync::{
         Arc,
         atomic::{AtomicUsize, Ordering::Relaxed},
@@ -21,6 +23,15 @@ const FREE: usize = 16 * 1_024;
 const SHARE: usize = 4;
 /// Shortest time between two warnings in the log.
 const WARN_INTERVAL: Duration = Duration::from_secs(60);
+
+/// A request that arrives at least this fast does not time out, in bytes per second (2 kbit/s).
+const MIN_RATE: u64 = 250;
+
+/// Whether a client that has sent `bytes` during `time` is slow, but worth waiting for.
+#[must_use]
+pub fn is_progress(bytes: usize, time: Duration) -> bool {
+    bytes as u64 >= MIN_RATE * time.as_secs().max(1)
+}
 
 /// The address that limits apply to. A client can usually use all addresses of an IPv6 /64 network, so they count as one.
 #[must_use]
@@ -113,7 +124,8 @@ impl Connections {
         addresses.insert(network, usage.clone());
         drop(addresses);
         self.metrics.connections.inc();
-        Ok(Connection { all: self.clone(), network, usage, incoming: AtomicUsize::new(0) })
+        let [incoming, received, sent] = [0; 3].map(AtomicUsize::new);
+        Ok(Connection { all: self.clone(), network, usage, incoming, received, sent })
     }
 
     fn refused(&self, limit: LimitReached, address: IpAddr) {
@@ -134,14 +146,56 @@ pub struct Connection {
     usage: Arc<Usage>,
     /// Bytes that were received since the last complete request or message.
     incoming: AtomicUsize,
+    /// See [`Traffic`].
+    received: AtomicUsize,
+    sent: AtomicUsize,
+}
+
+/// Bytes since a connection was opened. The numbers wrap around.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Traffic {
+    /// From the client.
+    pub received: usize,
+    /// To the client, including what waits in the system's buffer.
+    pub sent: usize,
 }
 
 impl Connection {
+    /// What was transferred so far.
+    pub fn traffic(&self) -> Traffic {
+        Traffic { received: self.received.load(Relaxed), sent: self.sent.load(Relaxed) }
+    }
+
+    /// Whether a request or message has arrived in part.
+    pub fn is_receiving(&self) -> bool {
+        self.incoming.load(Relaxed) > 0
+    }
+
+    /// Counts sent bytes.
+    pub fn sent(&self, bytes: usize) {
+        self.sent.fetch_add(bytes, Relaxed);
+    }
+
+    /// Waits for `work`. `None` if it has not finished after a `period` in which the client has sent little or nothing.
+    pub async fn while_receiving<T>(&self, period: Duration, work: impl Future<Output = T>) -> Option<T> {
+        let mut work = pin!(work);
+        loop {
+            let before = self.traffic().received;
+            if let Ok(result) = tokio::time::timeout(period, &mut work).await {
+                return Some(result);
+            }
+            if !is_progress(self.traffic().received.wrapping_sub(before), period) {
+                return None;
+            }
+        }
+    }
+
     /// Counts received bytes until [`Self::completed`].
     ///
     /// # Errors
     /// If incomplete requests use too much memory. The connection has to be closed.
     pub fn received(&self, bytes: usize) -> Result<(), LimitReached> {
+        self.received.fetch_add(bytes, Relaxed);
         let before = self.incoming.fetch_add(bytes, Relaxed);
         let counted = (before + bytes).max(FREE) - before.max(FREE);
         if counted == 0 {

@@ -22,7 +22,13 @@ use hmac::{Hmac, Mac as _};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use sha2::Sha256;
-use std::{collections::HashMap, net::IpAddr, sync::Arc, task::Poll, time::Duration};
+use std::{
+    collections::HashMap,
+    net::IpAddr,
+    sync::Arc,
+    task::Poll,
+    time::{Duration, Instant},
+};
 use tokio::sync::{Notify, Semaphore};
 
 /// A request of a polling client. `sid` is the session's secret.
@@ -74,11 +80,16 @@ pub struct PollResponse {
 const SIGNATURE: usize = 8;
 /// Seconds for which the last response of an ended session is kept after the client's last request.
 const KEEP_ENDED: u32 = 10;
+/// Time that a client has for each byte of a response before it counts as silent (8 kbit/s). The node cannot see the download, because
+/// proxies buffer it.
+const TIME_PER_BYTE: Duration = Duration::from_millis(1);
 
 /// A polling session.
 pub struct PollSession {
     session: Arc<Session>,
     last: Mutex<PollResponse>,
+    /// Until when the client may be busy with the last response.
+    downloading: Mutex<Instant>,
     /// Number of the newest request that waits for frames. Older ones then return without frames. A request holds the lock
     /// while it registers its waker, so that an older request cannot overwrite the waker of a newer one.
     turn: Mutex<u64>,
@@ -105,6 +116,22 @@ impl PollSessions {
         all.values().for_each(|poll| open::close(&poll.session));
     }
 
+    /// A part of a request has arrived. Has no effect if another node has the session.
+    pub fn mark_active(&self, sid: &str) {
+        if let Some(poll) = self.0.lock().get(sid) {
+            poll.session.mark_active();
+        }
+    }
+
+    /// Counts the clients as active that may still be receiving a large response.
+    pub fn keep_downloading(&self) {
+        let now = Instant::now();
+        let all = self.0.lock();
+        all.values()
+            .filter(|poll| now < *poll.downloading.lock())
+            .for_each(|poll| poll.session.mark_active());
+    }
+
     /// Closes the sessions that have ended. Their last response can still be requested for some seconds.
     pub fn close_ended(&self) {
         let mut ended = Vec::new();
@@ -119,6 +146,11 @@ impl PollSessions {
 }
 
 impl PollSession {
+    /// A response is on its way to the client.
+    fn responded(&self, response: &PollResponse) {
+        *self.downloading.lock() = Instant::now() + TIME_PER_BYTE * response.message.len() as u32;
+    }
+
     /// The next response. `seq` is the number of the last one that the client has.
     async fn receive(&self, seq: u64, wait: Duration) -> Result<PollResponse, ClientError> {
         let turn = {
@@ -235,6 +267,7 @@ pub async fn begin(
     let poll = Arc::new(PollSession {
         session,
         last: Mutex::default(),
+        downloading: Mutex::new(Instant::now()),
         turn: Mutex::new(0),
         newer: Notify::new(),
         sending: Semaphore::new(MAX_SENDING),
@@ -260,6 +293,7 @@ pub async fn begin(
     }
     let first = PollResponse { seq: 1, message: session.take().0.unwrap_or_default().into() };
     *poll.last.lock() = first.clone();
+    poll.responded(&first);
     Ok((sid, first))
 }
 
@@ -284,6 +318,7 @@ pub async fn request_here(edge: &Arc<Edge>, request: PollRequest) -> Result<Poll
     match request {
         PollRequest::Receive { seq, wait, .. } => {
             session.mark_active();
+            *poll.downloading.lock() = Instant::now();
             // The session must not time out while the client waits.
             let max = edge.config.sessions.poll_timeout.min(edge.config.sessions.idle_timeout / 2);
             let wait = Duration::from_secs(wait).min(max);
@@ -291,7 +326,7 @@ pub async fn request_here(edge: &Arc<Edge>, request: PollRequest) -> Result<Poll
             let response = poll.receive(seq, wait).await;
             drop(waiting);
             session.mark_active();
-            response
+            response.inspect(|response| poll.responded(response))
         }
         PollRequest::Send { sid, message } => {
             if session.ended().is_some() {

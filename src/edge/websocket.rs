@@ -1,6 +1,9 @@
 //! WebSocket transport.
 //!
 //! One task per connection reads and writes, and neither blocks the other. Each chunk of the outbox is sent as one message.
+//!
+//! A page sees neither the beginning of a message nor the progress of its own. On a slow line, it would take that for silence. Clients
+//! can therefore ask for large messages in parts, and get an empty message each second while one of theirs is arriving.
 
 use super::{
     Edge,
@@ -9,7 +12,10 @@ use super::{
     open, requests,
     session::{End, Session, Transport},
 };
-use crate::{connections::Connection, hub::Job};
+use crate::{
+    connections::{Connection, Traffic},
+    hub::Job,
+};
 use axum::{
     body::Bytes,
     extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket},
@@ -20,7 +26,7 @@ use std::{
     pin::Pin,
     sync::{Arc, atomic::Ordering},
     task::{Context, Poll, ready},
-    time::Duration,
+    time::{Duration, Instant},
 };
 use tokio::time::Sleep;
 use tokio_util::sync::PollSender;
@@ -31,6 +37,12 @@ const CLOSE_WITHIN: Duration = Duration::from_secs(3);
 /// Size of the header of a ping or pong from a client, in bytes (RFC 6455, section 5.2).
 const CONTROL_HEADER: usize = 6;
 
+/// Largest part of a message, in bytes. It takes half a second at 64 kbit/s.
+const PART: usize = 4_096;
+
+/// How often a client learns that its message is still arriving.
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
+
 /// Serves a connection until it ends.
 pub async fn run(
     edge: Arc<Edge>,
@@ -40,13 +52,13 @@ pub async fn run(
     connection: Arc<Connection>,
 ) {
     let first = first_message(&mut socket, codec);
-    let first = tokio::time::timeout(edge.config.sessions.hello_timeout, first).await;
+    let first = connection.while_receiving(edge.config.sessions.hello_timeout, first).await;
     connection.completed();
     let error = match first {
-        Err(_) => ClientError::new(Code::Timeout, "the client did not send hello in time"),
-        Ok(None) => return,
-        Ok(Some(Err(error))) => error,
-        Ok(Some(Ok(message))) => {
+        None => ClientError::new(Code::Timeout, "the client did not send hello in time"),
+        Some(None) => return,
+        Some(Some(Err(error))) => error,
+        Some(Some(Ok(message))) => {
             let opened = open::open(&edge, codec, &message, Transport::WebSocket, address).await;
             // Otherwise, the message would stay in memory as long as the session.
             drop(message);
@@ -100,9 +112,32 @@ fn outgoing(codec: &dyn Codec, message: Vec<u8>) -> Message {
     Message::Text(Utf8Bytes::try_from(Bytes::from(message)).unwrap_or_default())
 }
 
+/// Removes the next part from a text in UTF-8. `+` precedes each part but the last, and `.` precedes that.
+fn next_part(rest: &mut Bytes) -> Vec<u8> {
+    let is_boundary = |at: &usize| rest.get(*at).is_none_or(|byte| byte & 0xc0 != 0x80);
+    let end = (1..=rest.len().min(PART)).rev().find(is_boundary).unwrap_or(rest.len());
+    let part = rest.split_to(end);
+    if rest.is_empty() {
+        // Frees the chunk.
+        *rest = Bytes::new();
+    }
+    [if rest.is_empty() { b"." } else { b"+" }, &part[..]].concat()
+}
+
 async fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) {
     let queue = PollSender::new(session.edge.hub.queue());
-    let mut driver = Driver { socket, session, connection, queue, job: None, pause: None, writing: false };
+    let progress = Progress { traffic: connection.traffic(), blocked: false, arriving: None, report: false };
+    let mut driver = Driver {
+        socket,
+        session,
+        connection,
+        queue,
+        job: None,
+        pause: None,
+        writing: false,
+        rest: Bytes::new(),
+        progress,
+    };
     let end = poll_fn(|cx| driver.poll(cx)).await;
     let Driver { mut socket, session, .. } = driver;
     let _closing = Closing::begin(&session.edge);
@@ -155,6 +190,20 @@ struct Driver {
     /// Nothing is read until then, because the user has sent too many bytes.
     pause: Option<Pin<Box<Sleep>>>,
     writing: bool,
+    /// What is left of a chunk that is sent in parts.
+    rest: Bytes,
+    progress: Progress,
+}
+
+/// The state of the transfers when the driver last had to wait.
+struct Progress {
+    traffic: Traffic,
+    /// Whether the socket took no more data.
+    blocked: bool,
+    /// When the client's incomplete message began or was last reported.
+    arriving: Option<Instant>,
+    /// Whether a report is due.
+    report: bool,
 }
 
 impl Driver {
@@ -168,6 +217,7 @@ impl Driver {
             // Frames that precede `bye` in the same message are queued first.
             if let Some(end) = self.session.ended()
                 && !self.writing
+                && self.rest.is_empty()
                 && self.job.is_none()
             {
                 return Poll::Ready(Some(end));
@@ -177,24 +227,62 @@ impl Driver {
                 Poll::Ready(Err(_)) => return Poll::Ready(None),
                 Poll::Ready(Ok(false)) | Poll::Pending => {}
             }
-            if let Err(end) = ready!(self.poll_read(cx)) {
-                return Poll::Ready(end);
+            match self.poll_read(cx) {
+                Poll::Ready(Ok(())) => {}
+                Poll::Ready(Err(end)) => return Poll::Ready(end),
+                Poll::Pending if self.note_progress() => {}
+                Poll::Pending => return Poll::Pending,
             }
         }
     }
 
-    /// Writes the next chunk or a ping. Returns whether there was one. An error means that the connection has ended.
+    /// Counts transfers that have advanced as signs of life. Returns whether a report has become due.
+    fn note_progress(&mut self) -> bool {
+        let progress = &mut self.progress;
+        let before = std::mem::replace(&mut progress.traffic, self.connection.traffic());
+        // A socket with room takes data even if the client is gone.
+        if std::mem::replace(&mut progress.blocked, self.writing) && progress.traffic.sent != before.sent {
+            self.session.mark_active();
+            self.session.mark_reading();
+        }
+        if progress.traffic.received == before.received || !self.connection.is_receiving() {
+            return false;
+        }
+        self.session.mark_active();
+        let is_due = progress.arriving.get_or_insert_with(Instant::now).elapsed() >= REPORT_INTERVAL;
+        if is_due {
+            (progress.arriving, progress.report) = (Some(Instant::now()), true);
+        }
+        is_due
+    }
+
+    /// The next chunk, part, report or ping.
+    fn next_message(&mut self) -> Option<Message> {
+        let client = &self.session.client;
+        if self.rest.is_empty()
+            && let (Some(chunk), _) = self.session.take()
+        {
+            self.session.edge.hub.metrics().sent_bytes.add(chunk.len() as u64);
+            if chunk.len() <= PART || !client.parts || !client.codec.is_text() {
+                return Some(outgoing(client.codec, chunk));
+            }
+            self.rest = chunk.into();
+        }
+        if !self.rest.is_empty() {
+            return Some(outgoing(client.codec, next_part(&mut self.rest)));
+        }
+        if std::mem::take(&mut self.progress.report) {
+            let delimiters = client.codec.delimiters();
+            return Some(outgoing(client.codec, [delimiters.begin, delimiters.end].concat()));
+        }
+        self.session.take_probe().then(|| Message::Ping(Bytes::new()))
+    }
+
+    /// Writes the next message. Returns whether there was one. An error means that the connection has ended.
     fn poll_write(&mut self, cx: &mut Context<'_>) -> Poll<Result<bool, axum::Error>> {
         if !self.writing {
             ready!(self.socket.poll_ready_unpin(cx))?;
-            let message = if let (Some(chunk), _) = self.session.take() {
-                self.session.edge.hub.metrics().sent_bytes.add(chunk.len() as u64);
-                outgoing(self.session.client.codec, chunk)
-            } else if self.session.take_probe() {
-                Message::Ping(Bytes::new())
-            } else {
-                return Poll::Ready(Ok(false));
-            };
+            let Some(message) = self.next_message() else { return Poll::Ready(Ok(false)) };
             self.socket.start_send_unpin(message)?;
             self.writing = true;
         }
@@ -240,6 +328,7 @@ impl Driver {
 
     fn receive(&mut self, message: Message) {
         self.connection.completed();
+        self.progress.arriving = None;
         let codec = self.session.client.codec;
         let frames = incoming(codec, message).and_then(|message| {
             let frames = codec.decode(&message, self.session.edge.config.limits.content)?;
@@ -262,4 +351,25 @@ fn is_too_large(error: &axum::Error) -> bool {
     use tokio_tungstenite::tungstenite::Error;
     let source = std::error::Error::source(error).and_then(|source| source.downcast_ref::<Error>());
     matches!(source, Some(Error::Capacity(_)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parts_end_between_characters() {
+        for shift in 0..4 {
+            let text = "x".repeat(shift) + &"😀".repeat(PART);
+            let (mut rest, mut joined, mut marks) = (Bytes::from(text.clone()), String::new(), String::new());
+            while !rest.is_empty() {
+                let part = String::from_utf8(next_part(&mut rest)).unwrap();
+                assert!(part.len() <= PART + 1);
+                marks += &part[..1];
+                joined += &part[1..];
+            }
+            assert_eq!(joined, text);
+            assert_eq!(marks.trim_start_matches('+'), ".");
+        }
+    }
 }

@@ -1,6 +1,7 @@
 //! The HTTP server for clients and back ends, with TLS if it is configured.
 //!
-//! [`Connections`] limits the number of connections. Handshakes, headers, bodies and requests have timeouts.
+//! [`Connections`] limits the number of connections. Handshakes, headers, bodies and requests have timeouts. Those of bodies
+//! and requests begin again while data arrives, so a slow upload succeeds.
 
 use super::{
     socket::{self, Counted},
@@ -8,7 +9,7 @@ use super::{
 };
 use crate::{
     config::Config,
-    connections::{Connection, Connections},
+    connections::{Connection, Connections, is_progress},
     edge::PeerAddress,
     metrics::Metrics,
 };
@@ -31,7 +32,7 @@ use std::{
     net::SocketAddr,
     pin::Pin,
     sync::Arc,
-    task::{Context, Poll},
+    task::{Context, Poll, ready},
     time::Duration,
 };
 use tokio::{
@@ -43,7 +44,7 @@ use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tower::ServiceExt as _;
 
 const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
-/// Time to receive a request's body.
+/// Time to receive a request's body, or a further part of it.
 const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 /// Largest header of a request, in bytes.
 const MAX_HEADER: usize = 16 * 1_024;
@@ -62,13 +63,13 @@ pub(super) struct Routes {
 impl Routes {
     async fn respond(self, request: Request) -> Result<Response, Infallible> {
         // The server API only has POST requests whose paths end with `.json` or `.xml`. It also handles unknown paths of this
-        // kind, because its errors have their own format. `/docs/openapi.json` is a file.
+        // kind and other methods, because its errors have their own format. `/docs/openapi.json` is a file.
         let path = request.uri().path();
         let has_extension = path.ends_with(".json") || path.ends_with(".xml");
         let is_edge = path.starts_with("/v1/")
             || path == "/docs"
             || path.starts_with("/docs/")
-            || !(has_extension || request.method() == Method::POST);
+            || (!has_extension && matches!(*request.method(), Method::GET | Method::HEAD));
         if is_edge { self.edge.oneshot(request).await } else { self.api.oneshot(request).await }
     }
 }
@@ -153,16 +154,15 @@ impl HttpServer {
         let stream = Counted { stream, connection: connection.clone() };
         let (routes, request_timeout) = (self.routes.clone(), self.request_timeout);
         let service = service_fn(move |request: hyper::Request<Incoming>| {
-            let mut request = request.map(|body| axum::body::Body::new(TimedBody { body, timeout: None }));
+            let mut request = request.map(|body| axum::body::Body::new(TimedBody::new(body, BODY_TIMEOUT)));
             request.extensions_mut().insert(PeerAddress(address));
             request.extensions_mut().insert(connection.clone());
             let response = routes.clone().respond(request);
             let connection = connection.clone();
             async move {
-                let timed_out = |_| Ok(StatusCode::REQUEST_TIMEOUT.into_response());
-                let response = tokio::time::timeout(request_timeout, response).await;
+                let response = connection.while_receiving(request_timeout, response).await;
                 connection.completed();
-                response.unwrap_or_else(timed_out)
+                response.unwrap_or_else(|| Ok(StatusCode::REQUEST_TIMEOUT.into_response()))
             }
         });
         let served = http1::Builder::new()
@@ -177,26 +177,46 @@ impl HttpServer {
     }
 }
 
-/// A request's body, which has to arrive within [`BODY_TIMEOUT`].
-struct TimedBody {
-    body: Incoming,
-    /// Starts when the handler has to wait.
+/// A request's body, which fails after a period in which little or nothing of it has arrived.
+struct TimedBody<B> {
+    body: B,
+    period: Duration,
+    /// The end of the period. The first one starts when the handler has to wait.
     timeout: Option<Pin<Box<Sleep>>>,
+    /// Bytes in this period.
+    received: usize,
 }
 
-impl Body for TimedBody {
+impl<B> TimedBody<B> {
+    const fn new(body: B, period: Duration) -> Self {
+        Self { body, period, timeout: None, received: 0 }
+    }
+}
+
+type BoxError = Box<dyn std::error::Error + Send + Sync>;
+
+impl<B: Body<Data = Bytes, Error: Into<BoxError>> + Unpin> Body for TimedBody<B> {
     type Data = Bytes;
-    type Error = Box<dyn std::error::Error + Send + Sync>;
+    type Error = BoxError;
 
     fn poll_frame(
-        mut self: Pin<&mut Self>,
+        self: Pin<&mut Self>,
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, Self::Error>>> {
-        if let Poll::Ready(frame) = Pin::new(&mut self.body).poll_frame(cx) {
+        let Self { body, period, timeout, received } = self.get_mut();
+        if let Poll::Ready(frame) = Pin::new(body).poll_frame(cx) {
+            if let Some(Ok(frame)) = &frame {
+                *received += frame.data_ref().map_or(0, Bytes::len);
+            }
             return Poll::Ready(frame.map(|frame| frame.map_err(Into::into)));
         }
-        let timeout = self.timeout.get_or_insert_with(|| Box::pin(sleep(BODY_TIMEOUT)));
-        timeout.as_mut().poll(cx).map(|()| Some(Err(io::Error::from(io::ErrorKind::TimedOut).into())))
+        loop {
+            ready!(timeout.get_or_insert_with(|| Box::pin(sleep(*period))).as_mut().poll(cx));
+            *timeout = None;
+            if !is_progress(std::mem::take(received), *period) {
+                return Poll::Ready(Some(Err(io::Error::from(io::ErrorKind::TimedOut).into())));
+            }
+        }
     }
 
     fn is_end_stream(&self) -> bool {
@@ -205,5 +225,28 @@ impl Body for TimedBody {
 
     fn size_hint(&self) -> SizeHint {
         self.body.size_hint()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use futures_util::{StreamExt as _, stream};
+
+    /// Reads a body that arrives in parts of these sizes, one every 10 ms.
+    async fn read(parts: Vec<usize>) -> Option<usize> {
+        let parts = stream::iter(parts).then(|size| async move {
+            sleep(Duration::from_millis(10)).await;
+            Ok::<_, Infallible>(vec![0; size])
+        });
+        let body = TimedBody::new(axum::body::Body::from_stream(parts), Duration::from_millis(300));
+        axum::body::to_bytes(axum::body::Body::new(body), usize::MAX).await.ok().map(|bytes| bytes.len())
+    }
+
+    #[tokio::test]
+    async fn a_slow_body_arrives_and_one_that_trickles_times_out() {
+        assert_eq!(read(vec![1_000; 70]).await, Some(70_000));
+        assert_eq!(read(vec![1; 200]).await, None);
+        assert_eq!(read([vec![100_000], vec![1; 200]].concat()).await, None);
     }
 }

@@ -36,7 +36,7 @@ pub(super) fn set_options(listener: &TcpListener, stalled: Duration) -> io::Resu
     Ok(())
 }
 
-/// A stream that counts what it receives.
+/// A stream that counts what it receives and sends.
 pub(super) struct Counted<S> {
     pub stream: S,
     pub connection: Arc<Connection>,
@@ -57,7 +57,8 @@ impl<S: AsyncRead + Unpin> AsyncRead for Counted<S> {
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for Counted<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write(cx, bytes)
+        let sent = ready!(Pin::new(&mut self.stream).poll_write(cx, bytes));
+        Poll::Ready(sent.inspect(|bytes| self.connection.sent(*bytes)))
     }
 
     fn poll_write_vectored(
@@ -65,7 +66,8 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Counted<S> {
         cx: &mut Context<'_>,
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
-        Pin::new(&mut self.stream).poll_write_vectored(cx, parts)
+        let sent = ready!(Pin::new(&mut self.stream).poll_write_vectored(cx, parts));
+        Poll::Ready(sent.inspect(|bytes| self.connection.sent(*bytes)))
     }
 
     fn is_write_vectored(&self) -> bool {

@@ -5,5 +5,6 @@ mod frames;
 mod limits;
 mod polling;
 mod slow_clients;
+mod slow_lines;
 mod sockets;
 mod tokens;

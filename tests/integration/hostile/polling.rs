@@ -46,6 +46,21 @@ async fn the_last_response_can_be_requested_again() {
 }
 
 #[tokio::test]
+async fn responses_repeat_the_nonce_and_polls_can_use_post() {
+    let node = TestNode::start().await;
+    let (ann, _bo) = start(&node).await;
+    let (sid, seq) = (ann.connection.sid(), ann.connection.seq());
+    let post = async |path: String, body: &str| {
+        http(node.address, &format!("POST /v1/poll/{path}"), &[], body.to_owned()).await.unwrap().json()
+    };
+    let empty = get(&node, sid, &format!("wait=0&seq={seq}&nonce=7")).await.json();
+    assert_eq!(empty, json!({ "seq": seq, "nonce": 7, "frames": [] }));
+    assert_eq!(post(format!("{sid}?nonce=8"), r#"{"t":"ping"}"#).await, json!({ "nonce": 8, "frames": [] }));
+    let next = post(format!("{sid}/next?wait=10&seq={seq}&nonce=9"), "").await;
+    assert_eq!((&next["nonce"], &next["frames"][0]["t"]), (&json!(9), &json!("pong")));
+}
+
+#[tokio::test]
 async fn a_broken_poll_loses_no_frame() {
     let node = TestNode::start().await;
     let (ann, mut bo) = start(&node).await;

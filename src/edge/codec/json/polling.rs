@@ -9,18 +9,23 @@ use crate::edge::{
 };
 use axum::{
     Router,
-    body::Bytes,
-    extract::{Path, Query, State},
+    body::{Body, Bytes},
+    extract::{FromRequest as _, Path, Query, Request, State},
     http::{StatusCode, header},
     response::{IntoResponse, Response},
     routing::{get, post},
 };
+use futures_util::StreamExt as _;
 use serde::Deserialize;
 use std::sync::Arc;
 
 /// The routes.
 pub fn routes() -> Router<Arc<Edge>> {
-    Router::new().route("/v1/poll", post(begin)).route("/v1/poll/{sid}", get(receive).post(send).delete(end))
+    Router::new()
+        .route("/v1/poll", post(begin))
+        .route("/v1/poll/{sid}", get(receive).post(send).delete(end))
+        // For clients behind a cache that keeps responses to `GET`.
+        .route("/v1/poll/{sid}/next", post(receive))
 }
 
 /// Default of `wait`, in seconds.
@@ -33,7 +38,7 @@ async fn begin(
 ) -> Result<Response, ClientError> {
     let begun = polling::begin(&edge, &Json, address, &body).await;
     match begun {
-        Ok((sid, response)) => Ok(respond(Some(&sid), Some(response.seq), &response.message)),
+        Ok((sid, response)) => Ok(respond(Some(&sid), Some(response.seq), None, &response.message)),
         Err(error) => {
             edge.hub.metrics().requests_refused.get(error.code.word()).inc();
             Err(error)
@@ -45,6 +50,13 @@ async fn begin(
 struct ReceiveQuery {
     wait: Option<u64>,
     seq: Option<u64>,
+    /// Repeated in the response, so that the client recognises cached ones.
+    nonce: Option<u64>,
+}
+
+#[derive(Deserialize)]
+struct SendQuery {
+    nonce: Option<u64>,
 }
 
 async fn receive(
@@ -56,16 +68,25 @@ async fn receive(
     edge.hub.metrics().polls.inc();
     let request = PollRequest::Receive { sid, seq, wait: query.wait.unwrap_or(WAIT) };
     let PollResponse { seq, message } = polling::request(&edge, request).await?;
-    Ok(respond(None, Some(seq), &message))
+    Ok(respond(None, Some(seq), query.nonce, &message))
 }
 
 async fn send(
     State(edge): State<Arc<Edge>>,
     Path(sid): Path<String>,
-    body: Bytes,
+    Query(query): Query<SendQuery>,
+    request: Request,
 ) -> Result<Response, ClientError> {
+    let (node, session) = (edge.clone(), sid.clone());
+    let request = request.map(|body| {
+        Body::from_stream(body.into_data_stream().inspect(move |_| node.polls.mark_active(&session)))
+    });
+    let body = match Bytes::from_request(request, &()).await {
+        Ok(body) => body,
+        Err(rejection) => return Ok(rejection.into_response()),
+    };
     polling::request(&edge, PollRequest::Send { sid, message: body.into() }).await?;
-    Ok(respond(None, None, b""))
+    Ok(respond(None, None, query.nonce, b""))
 }
 
 async fn end(State(edge): State<Arc<Edge>>, Path(sid): Path<String>) -> Result<StatusCode, ClientError> {
@@ -73,7 +94,7 @@ async fn end(State(edge): State<Arc<Edge>>, Path(sid): Path<String>) -> Result<S
     Ok(StatusCode::NO_CONTENT)
 }
 
-fn respond(sid: Option<&str>, seq: Option<u64>, frames: &[u8]) -> Response {
+fn respond(sid: Option<&str>, seq: Option<u64>, nonce: Option<u64>, frames: &[u8]) -> Response {
     let mut body = Vec::with_capacity(frames.len() + 80);
     let mut object = Object::begin(&mut body);
     if let Some(sid) = sid {
@@ -81,6 +102,9 @@ fn respond(sid: Option<&str>, seq: Option<u64>, frames: &[u8]) -> Response {
     }
     if let Some(seq) = seq {
         object.number("seq", seq);
+    }
+    if let Some(nonce) = nonce {
+        object.number("nonce", nonce);
     }
     object.key("frames").extend_from_slice(if frames.is_empty() { b"[]" } else { frames });
     object.end();
