@@ -83,7 +83,7 @@ export class Locks {
       globalThis.removeEventListener?.('pageshow', show);
       hide();
     };
-    return Object.assign(release, { isHeld: () => hidden || !isTaken() });
+    return Object.assign(release, { isHeld: () => !isTaken() });
   }
 }
 

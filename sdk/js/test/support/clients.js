@@ -8,7 +8,7 @@ export const QUICK = { retryDelay: 20, maxRetryDelay: 60, ackDelay: 10 };
 export function client(server, options = {}) {
   const one = new Hongyan({ url: server.url, WebSocket: TinyWebSocket, device: 'web-1', storage: memoryStorage(), times: QUICK, ...options });
   one.log = [];
-  for (const name of ['state', 'message', 'sent', 'receipt', 'read', 'recall', 'presence', 'live', 'reset', 'gap', 'setting', 'room', 'kick']) {
+  for (const name of ['state', 'message', 'sent', 'unsent', 'receipt', 'read', 'recall', 'presence', 'live', 'reset', 'gap', 'setting', 'room', 'kick']) {
     one.addEventListener(name, ({ detail }) => one.log.push([name, detail]));
   }
   one.texts = () => one.log.filter(([name]) => name === 'message').map(([, message]) => message.content.content);

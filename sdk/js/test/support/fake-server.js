@@ -97,7 +97,7 @@ export class FakeServer {
 
   async onRequest(request, response) {
     const url = new URL(request.url, 'http://fake');
-    const [, , , sid] = url.pathname.split('/');
+    const [, , , sid, next] = url.pathname.split('/');
     let body = '';
     for await (const chunk of request) body += chunk;
     const frames = body ? [].concat(JSON.parse(body)) : [];
@@ -106,7 +106,8 @@ export class FakeServer {
     const reply = (status, value) => {
       if (this.fault('http-out', { method: request.method, value })) return request.socket.destroy();
       response.writeHead(status, { 'content-type': 'application/json' });
-      response.end(JSON.stringify(value));
+      const nonce = url.searchParams.get('nonce');
+      response.end(JSON.stringify(nonce && value.frames ? { ...value, nonce: Number(nonce) } : value));
     };
     if (url.pathname === '/v1/nodes' && this.nodes !== null) {
       response.writeHead(200, { 'content-type': 'application/json' });
@@ -119,7 +120,7 @@ export class FakeServer {
     if (!sid) return this.openPoll(frames, reply);
     const poll = this.polls.get(sid);
     if (!poll) return reply(404, { t: 'err', code: 'session_gone', msg: 'unknown session' });
-    if (request.method === 'POST') {
+    if (request.method === 'POST' && !next) {
       poll.session.receive(frames);
       return reply(200, { frames: [] });
     }

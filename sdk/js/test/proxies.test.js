@@ -1,0 +1,103 @@
+/** Polling through proxies that cache, cut or invent responses. */
+
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { QUICK, client, text, until } from './support/clients.js';
+import { FakeServer } from './support/fake-server.js';
+
+const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
+
+/**
+ * Connects a polling client through a proxy.
+ *
+ * @param {(request: {url: URL, method: string, body?: string, isPoll: boolean, forward: () => Promise<Response>}) => any} proxy
+ *   returns the response, or nothing to forward the request
+ */
+async function behind(t, proxy, times = { ...QUICK, requestRetryDelay: 20 }) {
+  const server = await FakeServer.start();
+  const requests = [];
+  const through = async (address, options) => {
+    const url = new URL(address);
+    const forward = () => fetch(address, options);
+    requests.push(url);
+    return (await proxy({ url, ...options, isPoll: url.searchParams.has('seq'), forward })) ?? forward();
+  };
+  const ann = client(server, { transports: ['poll'], node: 'home', fetch: through, times });
+  t.after(() => ann.disconnect().then(() => server.stop()));
+  await ann.connect('token-ann');
+  return { server, ann, requests };
+}
+
+async function receives({ server, ann }, ...texts) {
+  for (const content of texts) {
+    server.service.deliver('bo', 'ann', { content });
+    await until(() => ann.texts().at(-1) === content, content, 20_000);
+  }
+  assert.deepEqual(ann.texts(), texts);
+}
+
+const ANSWERS = {
+  'an empty body': () => new Response(''),
+  'a page': () => new Response('<html>Log in to this network</html>'),
+  'a page without end': () => new Response(new ReadableStream({ start: (body) => body.enqueue(Buffer.from('<html>')) })),
+  'other JSON': () => Response.json({ ok: true }),
+  'no frames, at once': ({ url }) => Response.json({ seq: Number(url.searchParams.get('seq')), frames: [] }),
+  'no frames with the next number': ({ url }) => Response.json({ seq: Number(url.searchParams.get('seq')) + 1, frames: [] }),
+  'earlier frames': ({ url }) => Response.json({ seq: Number(url.searchParams.get('seq')), frames: [{ t: 'live' }] }),
+  'half of a response': () => new Response('{"seq":2,"frames":[{"t":"m'),
+  'status 204': () => new Response(null, { status: 204 }),
+  'status 304': () => new Response(null, { status: 304 }),
+  'status 502': () => new Response('Bad Gateway', { status: 502 }),
+  'a redirect': () => Promise.reject(new TypeError('unexpected redirect')),
+};
+
+describe('a proxy', { concurrency: true }, () => {
+  for (const [name, answer] of Object.entries(ANSWERS)) {
+    test(`that answers each poll with ${name} causes few requests, and the state shows it`, async (t) => {
+      let broken = true;
+      const scene = await behind(t, (request) => (broken && request.isPoll ? answer(request) : null));
+      await until(() => scene.ann.states().includes('waiting'), 'waiting', 20_000);
+      assert.ok(scene.requests.length <= 8, `${scene.requests.length} requests`);
+      broken = false;
+      await receives(scene, 'afterwards');
+    });
+  }
+
+  for (const [name, keyOf] of [['address', (url) => url.href], ['path', (url) => url.pathname]]) {
+    test(`that caches each GET by its ${name} delivers all messages in one session`, async (t) => {
+      const cache = new Map();
+      const scene = await behind(t, async ({ url, method, forward }) => {
+        if (method !== 'GET') return null;
+        if (!cache.has(keyOf(url))) cache.set(keyOf(url), await (await forward()).text());
+        return new Response(cache.get(keyOf(url)));
+      }, { ...QUICK, pollWait: 1000 });
+      await sleep(1200); // an empty response is in the cache
+      await receives(scene, 'one', 'two', 'three');
+      assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
+      assert.ok(scene.requests.length < 30, `${scene.requests.length} requests`);
+    });
+  }
+
+  test('that answers a send from its cache does not lose the message', async (t) => {
+    let cached = 1;
+    const { ann } = await behind(t, ({ body }) => (body?.includes('"send"') && cached-- > 0 ? Response.json({ nonce: 1, frames: [] }) : null));
+    await ann.send(text('hi'));
+    assert.deepEqual(ann.states(), ['connecting', 'connected']);
+  });
+
+  test('that cuts long requests gets shorter polls', async (t) => {
+    const scene = await behind(t, async ({ url }) => {
+      if (!(url.searchParams.get('wait') > 2)) return null;
+      await sleep(2100);
+      return new Response('Gateway Timeout', { status: 504 });
+    }, { ...QUICK, pollWait: 4000 });
+    await receives(scene, 'one');
+    assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
+  });
+
+  test('that refuses large requests fails only the large message', async (t) => {
+    const { ann } = await behind(t, ({ body }) => (body?.length > 10_000 ? new Response('<html>', { status: 413 }) : null));
+    const results = await Promise.allSettled(['a', 'x'.repeat(20_000), 'b'].map((content) => ann.send(text(content))));
+    assert.deepEqual(results.map(({ value, reason }) => value?.content.content ?? reason.code), ['a', 'too_large', 'b']);
+  });
+});
