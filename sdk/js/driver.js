@@ -337,7 +337,6 @@ export class Driver {
   /** Another tab has taken the device name, and with it the stored messages. */
   #rename() {
     this.#inputs.unshift(takenOver(this.#tab.unsent.takenOver(true)), { type: 'rename' });
-    this.#tab.release();
     void this.#claimDevice();
   }
 

@@ -48,6 +48,7 @@ export class Tab {
 
   async #claimName() {
     const { name, release, inherited } = await this.#names.claim().catch(() => ({ name: randomName('web-'), release: heldUntil(), inherited: false }));
+    if (!this.hasName) this.#release();
     this.#updated = inherited && name !== this.device ? new Set() : null;
     this.device = name;
     this.#release = release;
