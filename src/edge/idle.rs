@@ -20,7 +20,9 @@ pub(super) async fn run(edge: Arc<Edge>) {
     let sessions = &edge.config.sessions;
     let timeout = sessions.idle_timeout.as_secs_f64().ceil() as u32;
     // The answer to a ping needs time, even if `ping_interval` is almost `idle_timeout`.
-    let ping = sessions.ping_interval.min(sessions.idle_timeout / 2).as_secs().max(1) as u32;
+    let is_close = (sessions.idle_timeout / 2..sessions.idle_timeout).contains(&sessions.ping_interval);
+    let ping =
+        if is_close { sessions.idle_timeout / 2 } else { sessions.ping_interval }.as_secs().max(1) as u32;
     let mut interval = tokio::time::interval(INTERVAL.min(sessions.idle_timeout / 4));
     interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
     loop {

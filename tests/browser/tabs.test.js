@@ -94,7 +94,7 @@ describe('tabs', () => {
     const address = page.url();
     await server.kill();
     await until('the client is disconnected', async () => (await page.evaluate('client.state')) !== 'connected');
-    await page.evaluate("for (let i = 0; i < 60; i += 1) text('fay', String(i).padEnd(100_000))");
+    await page.evaluate("for (let i = 0; i < 60; i += 1) text('fay', String(i).padEnd(100_000)); undefined");
     const stored = () => page.evaluate(() => new Promise((done) => {
       indexedDB.open('hongyan').onsuccess = ({ target }) => {
         target.result.transaction('unsent').objectStore('unsent').count().onsuccess = (event) => done(event.target.result);
