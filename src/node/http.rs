@@ -103,9 +103,6 @@ impl HttpServer {
     /// Accepts connections until `stop`. Open connections continue until their sessions end.
     pub async fn run(self, listener: TcpListener, stop: CancellationToken) {
         let server = Arc::new(self);
-        if let Err(error) = socket::set_options(&listener, server.write_timeout) {
-            tracing::warn!(%error, "cannot limit the buffers of client connections");
-        }
         let mut warned: Option<Instant> = None;
         loop {
             let accepted = tokio::select! {
@@ -134,6 +131,9 @@ impl HttpServer {
         // Each frame is written at once. Nagle's algorithm would only delay them.
         if let Err(error) = socket.set_nodelay(true) {
             tracing::debug!(%error, %address, "cannot set TCP_NODELAY");
+        }
+        if let Err(error) = socket::set_options(&socket, self.write_timeout) {
+            tracing::debug!(%error, %address, "cannot limit the buffers of a connection");
         }
         match &self.tls {
             None => self.serve_http(socket, address, connection).await,

@@ -10,7 +10,7 @@ use std::{
 };
 use tokio::{
     io::{AsyncRead, AsyncWrite, ReadBuf},
-    net::TcpListener,
+    net::TcpStream,
 };
 
 /// Sizes of the system's buffers per connection, in bytes. By default, a client that does not read or is not read can use several
@@ -21,11 +21,11 @@ const RECEIVE_BUFFER: usize = 128 * 1_024;
 /// <https://lwn.net/Articles/560082/>.
 const UNSENT: u32 = 16 * 1_024;
 
-/// Sets the options of all sockets that the listener accepts.
+/// Sets the options of an accepted socket. It would not inherit them from the listener if it has connected before they were set.
 ///
 /// * `stalled`: a connection is closed if the client receives none of the waiting data for this time.
-pub(super) fn set_options(listener: &TcpListener, stalled: Duration) -> io::Result<()> {
-    let socket = socket2::SockRef::from(listener);
+pub(super) fn set_options(stream: &TcpStream, stalled: Duration) -> io::Result<()> {
+    let socket = socket2::SockRef::from(stream);
     socket.set_send_buffer_size(SEND_BUFFER)?;
     socket.set_recv_buffer_size(RECEIVE_BUFFER)?;
     #[cfg(target_os = "linux")]
@@ -87,7 +87,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Counted<S> {
 mod tests {
     use super::*;
     use std::net::Ipv4Addr;
-    use tokio::net::{TcpSocket, TcpStream};
+    use tokio::net::{TcpListener, TcpSocket};
 
     /// Writes until the buffers are full. Returns the number of written bytes.
     async fn fill(stream: &TcpStream) -> usize {
@@ -101,11 +101,11 @@ mod tests {
     #[tokio::test]
     async fn a_client_that_does_not_read_or_is_not_read_uses_little_memory() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
-        set_options(&listener, Duration::from_secs(60)).unwrap();
         let client = TcpSocket::new_v4().unwrap();
         client.set_recv_buffer_size(4_096).unwrap();
         let _client = client.connect(listener.local_addr().unwrap()).await.unwrap();
         let (server, _) = listener.accept().await.unwrap();
+        set_options(&server, Duration::from_secs(60)).unwrap();
         let to_client = fill(&server).await;
         assert!(to_client < 128 * 1_024, "{to_client}");
         let received = socket2::SockRef::from(&server).recv_buffer_size().unwrap();
