@@ -395,9 +395,12 @@ export class Driver {
     this.#network = networkInformation()?.type;
   }
 
-  /** While a page was in the back/forward cache, other tabs have taken it for closed. */
+  /** While a page was in the back/forward cache, other tabs have taken it for closed. One of them may have ended its session. */
   #shown = (/** @type {any} */ event) => {
-    if (event?.persisted) this.#run(takenOver(this.#tab.unsent.takenOver(false)));
+    if (event?.persisted) {
+      this.#inputs.push(takenOver(this.#tab.unsent.takenOver(false)));
+      this.#run({ type: 'rename', device: this.device });
+    }
     this.#wake();
   };
 

@@ -195,7 +195,7 @@ export class Session {
     this.#connection.connect(now, nodes ?? null);
   }
 
-  /** Another tab has taken the device name. The session continues with a new one. @param {number} now @param {string} device */
+  /** Another tab has used the device name. The session begins again, with this name and its stored state. @param {number} now @param {string} device */
   #rename(now, device) {
     this.#cursor = this.cursor ?? this.#cursor;
     this.#device = device;

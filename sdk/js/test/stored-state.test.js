@@ -133,6 +133,19 @@ describe('tabs', () => {
     assert.deepEqual([tabs[2].device, tabs[2].cursor('ann'), tabs[2].cursor('bo')], [tabs[0].device, cursorText({ 1: 8, 2: 9, 3: 1 }), null]);
   });
 
+  test('one that returns from the back/forward cache ignores that another has ended its session meanwhile', async (t) => {
+    const page = new EventTarget();
+    for (const name of ['addEventListener', 'removeEventListener']) globalThis[name] = page[name].bind(page);
+    t.after(() => ['addEventListener', 'removeEventListener'].forEach((name) => delete globalThis[name]));
+    const ann = start({ transports: ['poll'] });
+    await ann.connect('token-ann');
+    for (const session of server.service.sessions) session.kick('replaced', 4409);
+    page.dispatchEvent(Object.assign(new Event('pageshow'), { persisted: true }));
+    server.service.deliver('bo', 'ann', { content: 'hi' });
+    await until(() => ann.texts().length === 1);
+    assert.deepEqual(ann.states(), ['connecting', 'connected']);
+  });
+
   test('one whose lease another has taken continues with a new name', async () => {
     const storage = limitedStorage();
     const [first, second] = [start({ storage, device: undefined }), start({ storage, device: undefined })];
