@@ -163,13 +163,12 @@ export const conversationMethods = {
   },
 };
 
-Object.assign(Conversation.prototype, {
-  /** As in the original, this adds the conversation to the list of the page, and does not pin it. */
-  setTop() {
+// As in the original, this adds the conversation to the list of the page, and does not pin it.
+Object.defineProperty(Conversation.prototype, 'setTop', {
+  value() {
     conversationMethods.addConversation(this);
   },
 });
-Object.defineProperty(Conversation.prototype, 'setTop', { enumerable: false });
 
 /** @param {number} conversationType @param {string} targetId @param {{dnd?: boolean, pinned?: boolean}} settings @param {any} result for `onSuccess` @param {Callbacks} callbacks */
 function setConversation(conversationType, targetId, settings, result, callbacks) {

@@ -2,8 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { until } from './support/clients.js';
+import { client, text, until } from './support/clients.js';
 import { FakePage, plain } from './support/page.js';
+import { seeded } from './support/random.js';
 import { RealNode } from './support/real-node.js';
 import { ask, rongPages } from './support/rong-pages.js';
 
@@ -126,6 +127,46 @@ describe('with a real node', { skip: !binary }, () => {
     page.run("var log = []; for (var i = 0; i < 100; i++) im.getHistoryMessages(1, i, 0, 5, { onSuccess: function () { log.push('ok'); }, onError: function (code) { log.push(code); } });");
     await until(() => page.window.log.length === 100, 'all are answered', 20_000);
     assert.deepEqual(new Set(page.window.log), new Set(['ok']));
+  });
+
+  test("the server API's isAdmin and isDelete reach the page", async (t) => {
+    const { node, open } = await start(t);
+    const page = await open();
+    page.run('var got = []; RongIMClient.setOnReceiveMessageListener({ onReceived: function (m) { got.push(m); } });');
+    await node.api('message/private/publish', { fromUserId: 'bo', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{}' });
+    await until(() => page.window.got.length === 1);
+    const [{ messageUId: messageUID, sentTime }] = page.window.got;
+    await node.api('message/recall', { fromUserId: 'bo', targetId: 'ann', conversationType: 1, messageUID, sentTime, isAdmin: 1, isDelete: 1 });
+    await until(() => page.window.got.length === 2);
+    assert.deepEqual([page.window.got[1].content.isAdmin, page.window.got[1].content.isDelete], [true, true]);
+  });
+
+  test('after random messages, recalls and reads, the counts of the page are those of the server', async (t) => {
+    const seed = Number(process.env.SEED ?? 1);
+    const random = seeded(seed);
+    const pick = (list) => list[Math.floor(random() * list.length)];
+    const { node, open } = await start(t);
+    const [phone, ...others] = await Promise.all(['ann', 'bo', 'cy'].map(async (name) => {
+      const one = client(node);
+      rong.natives.push(one);
+      await one.connect(await node.token(name));
+      return one;
+    }));
+    const page = await open();
+    const steps = [
+      ...range(4).map(() => (other) => other.send(text('hi', 'ann'))),
+      (other) => other.send(text('hi', 'ann', pick([{ counted: false }, { stored: false }]))),
+      (other) => other.send(text('hi', 'ann')).then((sent) => other.recall(sent)),
+      (other) => phone.read(1, other.user),
+      (other) => ask(page, pick(['clearUnreadCount', 'removeConversation']), 1, other.user, '$cb'),
+      (other) => ask(page, 'sendTextMessage', 1, other.user, 'hi', '$cb'),
+    ];
+    for (let round = 0; round < 4; round += 1) {
+      await Promise.all(range(6).map(() => pick(steps)(pick(others))));
+      const expected = await Promise.all(others.map(async ({ user }) => (await phone.conversation(1, user))?.unread ?? 0));
+      const counts = () => Promise.all(others.map(async ({ user }) => (await ask(page, 'getUnreadCount', 1, user, '$cb')).ok[0]));
+      await until(async () => `${await counts()}` === `${expected}`, `SEED=${seed}: the counts are ${expected}`);
+    }
   });
 
   test('clearUnreadCount and removeConversation right after connect cover the missed messages', async (t) => {

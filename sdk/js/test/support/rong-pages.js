@@ -58,12 +58,8 @@ export class RongPages {
 /** Calls a method of the client. '$cb' stands for the callbacks. Resolves to `{ok: values}` or `{error: values}`. */
 export function ask(page, method, ...values) {
   return new Promise((resolve) => {
-    page.window.args = values;
-    page.window.done = (name, ...results) => resolve({ [name]: results });
-    page.run(`
-      var callbacks = { onSuccess: function () { done('ok', ...arguments); }, onError: function () { done('error', ...arguments); } };
-      RongIMClient.getInstance().${method}(...args.map(function (arg) { return arg === '$cb' ? callbacks : arg; }));
-    `);
+    const callbacks = { onSuccess: (...ok) => resolve({ ok }), onError: (...error) => resolve({ error }) };
+    page.run('RongIMClient.getInstance()')[method](...values.map((value) => (value === '$cb' ? callbacks : value)));
   });
 }
 
