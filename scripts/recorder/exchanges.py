@@ -4,7 +4,7 @@ from .clients import BEGINNING, DISCUSSION, GROUP, PRIVATE, ROOM, SYSTEM, Backen
 from .story import administer
 
 # Fields that may differ between two recordings.
-VARYING = {"session", "time", "at", "id", "cid", "token", "target", "messageUID", "sentTime"}
+VARYING = {"session", "time", "at", "id", "cid", "token", "target", "messageUID", "sentTime", "first_unread"}
 # Explanations for people, which may be reworded.
 PROSE = {"msg", "errorMessage"}
 NEW_CID = "<new cid>"
@@ -95,6 +95,15 @@ def client_reads(to, kept):
     to.ask("ann", "room_join", target="closed", create=False)
 
 
+def level_1_reads(to):
+    for user in "ann", "bo", "di":
+        to.ask(user, "history", kind=GROUP, target="again")
+    page = to.ask("ann", "groups", limit=2)
+    to.ask("ann", "groups", limit=2, after=page["next"])
+    to.ask("di", "conversations", preview=True)
+    to.exchange("group/ban/query", {"groupId": "again"})
+
+
 def api_reads(to):
     calls = [(path, {"userId": user}) for user in ("ann", "bo", "小明", "nobody") for path in (
         "user/info", "user/checkOnline", "user/blacklist/query", "user/group/query")]
@@ -171,6 +180,8 @@ def record(node, kept):
     to = Recorder(node, kept)
     api_reads(to)
     client_reads(to, kept)
+    if kept.level >= 1:
+        level_1_reads(to)
     reads = to.take()
     writes(to, kept)
     return {"headers": [f"{name}: {value}" for name, value in to.headers.items()], "reads": reads, "writes": to.take()}

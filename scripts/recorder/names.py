@@ -8,7 +8,7 @@ from .clients import fetch
 
 ROUTES = ["/", "/docs", "/docs/", "/docs/openapi.json", "/sdk/hongyan.js", "/sdk/RongIMLib.js", "/sdk/RongEmoji.js",
           "/v1/ws", "/v1/poll", "/v1/nodes", "/v1/ping", "/v1/mode", "/v1/dev/login"]
-ADMIN_ROUTES = ["/healthz", "/readyz", "/metrics", "/status", "/backup", "/drain"]
+ADMIN_ROUTES = ["/healthz", "/readyz", "/metrics", "/status", "/backup", "/drain", "/forget"]
 
 
 def commands(node, command=()):
@@ -38,7 +38,8 @@ def calls(node):
 def record(node, example):
     """`example` is the configuration file with all keys."""
     def routes(port, paths):
-        return [{"path": path, "status": fetch(port, "GET", path)[0]} for path in paths]
+        found = [{"path": path, "status": fetch(port, "GET", path)[0]} for path in paths]
+        return [route for route in found if route["status"] != 404]
 
     return {
         "commands": list(commands(node)),

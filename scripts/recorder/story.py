@@ -216,6 +216,20 @@ class Story:
         self.west.start()
         self.settle()
 
+    def level_1(self):
+        """Marks of recalls, and a group that is created again. Discussions and dismissals have written the other new facts."""
+        api = self.api
+        sent = api("message/group/publish", fromUserId="ann", toGroupId="club", **text("deleted by an administrator"))
+        recall(api, GROUP, "ann", "club", sent["messageUIDs"][0], isAdmin=1, isDelete=1)
+        api("group/create", userId=["ann", "bo"], groupId="again", groupName="First")
+        api("message/group/publish", fromUserId="ann", toGroupId="again", **text("in the first group"))
+        api("group/ban/add", groupId="again")
+        api("group/dismiss", userId="ann", groupId="again")
+        api("group/create", userId=["ann", "di"], groupId="again", groupName="Second")
+        api("group/history/set", groupId="again", open=1)
+        api("message/group/publish", fromUserId="ann", toGroupId="again", **text("in the second group"))
+        api("message/private/publish", fromUserId="cy", toUserId="di", **text("long " * 300))
+
     def end(self):
         for number in range(25):
             self.api("message/group/publish", fromUserId="bo", toGroupId="archive", **text(f"causes a gap {number}"))
@@ -247,6 +261,9 @@ def write(program, directory, clock, url):
         until("west is ready", west.is_ready)
         story = Story(east, west)
         story.register()
+        story.settle()
+        until("the feature level has risen", lambda: not east.status().get("outdated") and east.status().get("level") != 0)
+        level = story.kept.level = east.status().get("level", 0)
         story.second_app(secret)
         administer(story.api)
         story.settle()
@@ -256,7 +273,12 @@ def write(program, directory, clock, url):
         story.settle()
         story.keep_cursors("after the checkpoint")
         story.apart()
+        if level >= 1:
+            story.level_1()
         story.end()
         west.stop()
+        if level >= 1:
+            until("west is gone", lambda: all(peer["link"] != "up" for peer in east.status()["nodes"]))
+            east.run("forget", "west")
         east.stop()
     return east, story.kept

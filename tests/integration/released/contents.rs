@@ -13,6 +13,8 @@ const KINDS: &str = "Message(Private) Message(Discussion) Message(Group) Message
     Group(Name) Group(Muted) Group(InvitationsClosed) Group(OpenHistory) Group(OpenHistories) Group(Created) Group(Closes) \
     Group(ClosesIdle) Group(KeptAlive) Group(Stopped) Member(Muted) Member(MuteExempt) Member(Banned) Member(Stays) Member(Remark) \
     Conversation(DoNotDisturb) Conversation(Pinned)";
+/// Those that all later fixtures have, too.
+const LEVEL_1: &str = "Level Forgotten Invited Group(Dismissed)";
 /// In microseconds.
 const MINUTE: u64 = 60_000_000;
 
@@ -30,11 +32,11 @@ fn kind(item: &Item) -> String {
     }
 }
 
-pub async fn check(node: &TestNode) {
+pub async fn check(node: &TestNode, is_first_release: bool) {
     let log = node.hub.read(|view| view.store.log(0, view.end.seq, 100_000, 1 << 30)).await.unwrap();
     let kinds: BTreeSet<_> = log.iter().map(|(_, item)| kind(item)).collect();
     assert!(!kinds.contains("Unreadable"));
-    for expected in KINDS.split(' ') {
+    for expected in KINDS.split(' ').chain(LEVEL_1.split(' ').filter(|_| !is_first_release)) {
         assert!(kinds.contains(expected), "no {expected} in {kinds:?}");
     }
     let series: BTreeSet<_> =

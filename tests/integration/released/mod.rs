@@ -19,12 +19,14 @@ use std::{
 };
 use tempfile::TempDir;
 
+const FIRST_RELEASE: &str = "463ddd3";
+
 /// The directories of all recorded versions.
 fn fixtures() -> Vec<PathBuf> {
     let all = fs::read_dir(Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")).unwrap();
     let mut all: Vec<_> = all.map(|entry| entry.unwrap().path()).filter(|path| path.is_dir()).collect();
     all.sort();
-    assert!(all.iter().any(|path| path.ends_with("463ddd3")), "the first release is missing: {all:?}");
+    assert!(all.iter().any(|path| path.ends_with(FIRST_RELEASE)), "the first release is missing: {all:?}");
     all
 }
 
@@ -87,7 +89,7 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
         (config.node, config.data, config.store.url) = ("east".into(), directory.path().join("data"), url);
     })
     .await;
-    contents::check(&node).await;
+    contents::check(&node, recording.parent().unwrap().ends_with(FIRST_RELEASE)).await;
     let replay = Replay { recording, exchanges: &exchanges };
     replay.run("reads", node.address, Transport::WebSocket).await;
     let node = node.restart().await;
