@@ -31,6 +31,7 @@ install_packages() {
     command -v ip >/dev/null || missing+=(iproute2)
     command -v nft >/dev/null || [ -x /usr/sbin/nft ] || missing+=(nftables)
     command -v mount >/dev/null || missing+=(mount)
+    type -P kill >/dev/null || missing+=(procps)
     command -v unshare >/dev/null || missing+=(util-linux)
     # The tests start servers of their own.
     { command -v initdb || ls /usr/lib/postgresql/*/bin/initdb; } >/dev/null 2>&1 || missing+=(postgresql)
