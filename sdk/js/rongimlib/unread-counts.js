@@ -45,6 +45,8 @@ class UnreadCounts {
   #next = null;
   /** `reloadSoon` has set a timer. */
   #isDue = false;
+  /** A reload waits until the page has received all missed messages, each of which would cause another one. */
+  #isDeferred = false;
 
   reset() {
     this.#entries.clear();
@@ -84,8 +86,13 @@ class UnreadCounts {
     this.#isDue = true;
     setTimeout(() => {
       this.#isDue = false;
-      this.reload().catch(() => {}); // the counts stay as they are, and the next use loads them again
+      this.#isDeferred = !connection.live;
+      if (connection.live) this.reload().catch(() => {}); // the counts stay as they are until they are too old
     }, RELOAD_DELAY);
+  }
+
+  caughtUp() {
+    if (this.#isDeferred) this.reloadSoon();
   }
 
   /** @param {any} m message of the engine */
@@ -187,6 +194,7 @@ connection.prepare = () => {
   return unreadCounts.reload();
 };
 connection.on('message', (m) => unreadCounts.arrived(m));
+connection.on('live', () => unreadCounts.caughtUp());
 connection.on('read', (read) => unreadCounts.read(read));
 connection.on('recall', ({ kind, target }) => unreadCounts.forget(kind, target));
 connection.on('gap', ({ kind, target }) => unreadCounts.forget(kind, target));

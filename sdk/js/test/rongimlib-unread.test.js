@@ -82,6 +82,27 @@ test('setUnreadCount and clearUnreadCountByTimestamp change a count', async () =
   }
 });
 
+test('a long catch-up causes one reload, which corrects the counts', async () => {
+  const { service } = rong.server;
+  deliver('bo', 300);
+  let [loads, isSlow] = [0, true];
+  const acks = [];
+  service.refuse = (frame, session) => {
+    if (frame.t === 'unread') loads += 1;
+    if (frame.t !== 'ack' || !isSlow) return null;
+    acks.push(() => session.on_ack(frame));
+    return { t: 'ignored' };
+  };
+  const page = await connected('ann');
+  await new Promise((resolve) => setTimeout(resolve, 1200));
+  assert.equal(loads, 1);
+  service.conversation(service.user('ann'), 1, 'bo').read = 100; // without an event
+  isSlow = false;
+  for (const ack of acks) ack();
+  await until(() => page.run("RongIMClient.getInstance().getUnreadCount(1, 'bo')") === 200);
+  assert.equal(loads, 2);
+});
+
 test('another user does not get the counts of the previous one', async () => {
   deliver('bo');
   const page = await connected('ann');
