@@ -387,7 +387,7 @@ impl Context {
         for _ in 0..BUSY_ROUNDS {
             match change().await {
                 Err(NotRegistered::Refused(Refused::Busy(wait))) => {
-                    tokio::time::sleep(wait.min(BUSY_WAIT)).await
+                    tokio::time::sleep(wait.min(BUSY_WAIT)).await;
                 }
                 result => return result,
             }

@@ -8,9 +8,12 @@ use parking_lot::Mutex;
 use std::{collections::HashMap, sync::Arc};
 use tokio::sync::RwLock;
 
-/// The groups to which members are being added, and the number of these members.
+/// The number of users who are being added to a group, and the lock that their calls hold.
+type Joining = (usize, Arc<RwLock<()>>);
+
+/// The groups to which members are being added.
 #[derive(Debug, Default)]
-pub(super) struct Joins(Mutex<HashMap<GroupKey, (usize, Arc<RwLock<()>>)>>);
+pub(super) struct Joins(Mutex<HashMap<GroupKey, Joining>>);
 
 /// Counts the users of one call until it is dropped.
 struct Reserved<'a> {

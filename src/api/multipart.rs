@@ -5,7 +5,7 @@ use super::{
     error::{ApiError, Code},
     params::{Field, Value},
 };
-use axum::http::header::CONTENT_TYPE;
+use axum::http::{HeaderValue, header::CONTENT_TYPE};
 use bytes::Bytes;
 use futures_util::{FutureExt as _, stream};
 use std::{convert::Infallible, fmt::Display};
@@ -33,7 +33,7 @@ pub(super) fn decode(body: &[u8], boundary: &str, charset: Charset) -> Result<Ve
             let name = part.name().ok_or_else(|| invalid("a part has no name in UTF-8"))?.to_owned();
             let content_type = part.headers().get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
             let charset = content_type.and_then(Charset::of).unwrap_or(charset);
-            let transfer = part.headers().get("content-transfer-encoding").map(|value| value.as_bytes());
+            let transfer = part.headers().get("content-transfer-encoding").map(HeaderValue::as_bytes);
             let is_plain =
                 |name: &[u8]| [&b"7bit"[..], b"8bit", b"binary"].contains(&&*name.to_ascii_lowercase());
             if !transfer.is_none_or(is_plain) {
