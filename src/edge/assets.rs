@@ -1,5 +1,9 @@
 //! The chat page and the SDK, embedded in the binary.
 
+use crate::api::{
+    error::{ApiError, Code},
+    reply::{self, Format},
+};
 use axum::{
     body::Bytes,
     http::{HeaderMap, HeaderValue, StatusCode, Uri, header},
@@ -46,7 +50,8 @@ fn kind(name: &str) -> &'static str {
 pub async fn serve(uri: Uri, headers: HeaderMap) -> Response {
     let name = if uri.path() == "/" { "/index.html" } else { uri.path() };
     let Some(asset) = ASSETS.get(name) else {
-        return (StatusCode::NOT_FOUND, "Not found.\n").into_response();
+        let error = ApiError::new(Code::NotFound, "there is no such file or call. See /docs.");
+        return reply::respond(Format::Json, uri.path(), Err(error));
     };
     let fresh = headers.get(header::IF_NONE_MATCH).is_some_and(|tag| *tag == asset.tag);
     let mut response = if fresh {
