@@ -7,6 +7,7 @@ use super::{
     Edge,
     codec::Codec,
     errors::{ClientError, Code},
+    idle::TIME_PER_BYTE,
     open,
     peers::forward,
     requests,
@@ -80,9 +81,6 @@ pub struct PollResponse {
 const SIGNATURE: usize = 8;
 /// Seconds for which the last response of an ended session is kept after the client's last request.
 const KEEP_ENDED: u32 = 10;
-/// Time that a client has for each byte of a response before it counts as silent (8 kbit/s). The node cannot see the download, because
-/// proxies buffer it.
-const TIME_PER_BYTE: Duration = Duration::from_millis(1);
 
 /// A polling session.
 pub struct PollSession {

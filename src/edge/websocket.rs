@@ -9,6 +9,7 @@ use super::{
     Edge,
     codec::Codec,
     errors::{ClientError, Code},
+    idle::Backlog,
     open, requests,
     session::{End, Session, Transport},
 };
@@ -126,6 +127,7 @@ fn next_part(rest: &mut Bytes) -> Vec<u8> {
 
 async fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) {
     let queue = PollSender::new(session.edge.hub.queue());
+    let backlog = Backlog::new(Instant::now());
     let progress = Progress { traffic: connection.traffic(), blocked: false, arriving: None, report: false };
     let mut driver = Driver {
         socket,
@@ -137,6 +139,7 @@ async fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connect
         writing: false,
         rest: Bytes::new(),
         progress,
+        backlog,
     };
     let end = poll_fn(|cx| driver.poll(cx)).await;
     let Driver { mut socket, session, .. } = driver;
@@ -193,6 +196,8 @@ struct Driver {
     /// What is left of a chunk that is sent in parts.
     rest: Bytes,
     progress: Progress,
+    /// Only for clients that get parts. Others would give up a slow connection themselves.
+    backlog: Backlog,
 }
 
 /// The state of the transfers when the driver last had to wait.
@@ -238,6 +243,10 @@ impl Driver {
 
     /// Counts transfers that have advanced as signs of life. Returns whether a report has become due.
     fn note_progress(&mut self) -> bool {
+        // The idle check wakes the driver before it ends a session.
+        if self.session.client.parts && self.backlog.explains_silence(Instant::now()) {
+            self.session.mark_active();
+        }
         let progress = &mut self.progress;
         let before = std::mem::replace(&mut progress.traffic, self.connection.traffic());
         // A socket with room takes data even if the client is gone.
@@ -263,6 +272,9 @@ impl Driver {
             && let (Some(chunk), _) = self.session.take()
         {
             self.session.edge.hub.metrics().sent_bytes.add(chunk.len() as u64);
+            if client.parts {
+                self.backlog.add(Instant::now(), chunk.len());
+            }
             if chunk.len() <= PART || !client.parts || !client.codec.is_text() {
                 return Some(outgoing(client.codec, chunk));
             }
@@ -274,6 +286,9 @@ impl Driver {
         if std::mem::take(&mut self.progress.report) {
             let delimiters = client.codec.delimiters();
             return Some(outgoing(client.codec, [delimiters.begin, delimiters.end].concat()));
+        }
+        if let Some(payload) = self.backlog.take_ping() {
+            return Some(Message::Ping(Bytes::copy_from_slice(&payload)));
         }
         self.session.take_probe().then(|| Message::Ping(Bytes::new()))
     }
@@ -314,6 +329,7 @@ impl Driver {
                 // It can arrive between the parts of a message, which continue to count.
                 let bytes = CONTROL_HEADER + payload.len();
                 self.connection.processed(bytes);
+                self.backlog.pong(Instant::now(), &payload);
                 requests::process_control(&self.session, bytes);
             }
             Some(Ok(Message::Close(_))) | None => return Poll::Ready(Err(None)),
