@@ -34,7 +34,7 @@ pub(crate) fn rows(
             put(SECOND_ROWS, &history_key(*conversation, *id, *seq), None);
         }
         Change::Note(note, seq) => {
-            put(NOTES, &note.0, seq.map(u64::to_be_bytes).as_ref().map(|seq| &seq[..]))
+            put(NOTES, &note.0, seq.map(u64::to_be_bytes).as_ref().map(|seq| &seq[..]));
         }
         Change::Inbox(user, row) => {
             inbox_value(value, user.short(), row);

@@ -23,7 +23,7 @@ const NOTES: u8 = 4;
 /// The keys of all lists: from the first on, and before the second.
 pub(crate) const LISTS: (&[u8], &[u8]) = (&[CURRENT], &[NOTES]);
 /// In the embedded store, joins and leaves have keys from this one on.
-pub(crate) const FIRST_CHANGE: &[u8] = &[b' '];
+pub(crate) const FIRST_CHANGE: &[u8] = b" ";
 /// The keys of all `Name` facts are between these.
 pub(crate) const NAME_FACTS: (&[u8], &[u8]) = (&[4], &[5]);
 /// Size of the time and the direction at the end of a key of `groups`.

@@ -26,7 +26,7 @@ const MAX_KEY: usize = 2_600;
 const ADD: &str = "with new_log as (insert into log select unnest($1::bytea[]), unnest($2::bytea[])), \
     new_history as (insert into history select unnest($3::bytea[]), unnest($4::bytea[])), \
     new_inbox as (insert into inbox select unnest($5::bytea[]), unnest($6::bytea[])) \
-    update ends set key = $8, value = $9 where key = $7 returning 1";
+    update ends set key = $8, value = $9 where key = $7";
 
 /// Keys and values of rows.
 type Columns = (Vec<Vec<u8>>, Vec<Vec<u8>>);
@@ -160,8 +160,8 @@ impl Rows {
         let changes =
             try_join_all(statements.iter().map(|(statement, params)| session.run(statement, params)));
         let commit = async { Ok::<_, Error>(session.client.batch_execute("commit").await?) };
-        let (_, updated, ()) = tokio::try_join!(biased; changes, session.run(&add, end), commit)?;
-        if updated.len() != 1 {
+        let (_, updated, ()) = tokio::try_join!(biased; changes, session.execute(&add, end), commit)?;
+        if updated != 1 {
             let text =
                 "the table ends was not updated. Remove triggers and rules that Hongyan has not created";
             return Err(StoreError::Failed(text.into()).into());

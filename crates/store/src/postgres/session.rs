@@ -188,6 +188,17 @@ impl Session {
         })
     }
 
+    /// The same, but returns the number of rows that the statement has changed. This costs the server less than `returning`.
+    pub async fn execute(&self, statement: &Prepared, params: Params<'_>) -> Result<u64, Error> {
+        let typed = params.iter().map(|param| param.typed());
+        Ok(match statement {
+            Prepared::Named(named) => {
+                self.client.execute(named, &typed.map(|(value, _)| value).collect::<Vec<_>>()).await?
+            }
+            Prepared::Text(sql) => self.client.execute_typed(sql, &typed.collect::<Vec<_>>()).await?,
+        })
+    }
+
     /// Runs a statement in the current transaction, or in one of its own.
     pub async fn query(&mut self, sql: &str, params: Params<'_>) -> Result<Vec<Row>, Error> {
         let statement = self.prepare(sql, params).await?;
