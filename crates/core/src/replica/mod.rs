@@ -384,6 +384,7 @@ impl Replica {
                 | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
                     self.rooms.deliver(turn, item, sender);
                 }
+                Body::Unreadable if crate::store::index::is_placeholder(item) => {}
                 Body::Unreadable => turn.push(Effect::Report(Problem::Unreadable(item.id))),
                 _ => {}
             }

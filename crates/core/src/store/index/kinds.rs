@@ -3,6 +3,9 @@
 use crate::log::{Body, Fact, Item, ItemId};
 use std::sync::Arc;
 
+/// The body of a placeholder: the number 65,535 in place of a kind of item.
+const PLACEHOLDER: [u8; 3] = [0xff, 0xff, 0x03];
+
 /// Whether an item is a fact that `valid` has replaced. `valid` is the store's fact with the same key.
 #[must_use]
 pub fn is_superseded(item: &Item, valid: Option<&Fact>) -> bool {
@@ -26,14 +29,14 @@ pub fn is_recent_kind(item: &Item) -> bool {
     }
 }
 
-/// An item that consists of its id.
+/// The [placeholder](is_placeholder) for the item with this id.
 pub(super) fn placeholder(id: ItemId) -> Option<Arc<Item>> {
-    Item::decode(postcard::to_extend(&id, Vec::<u8>::new()).ok()?.into()).ok()
+    Item::decode(postcard::to_extend(&(id, PLACEHOLDER), Vec::<u8>::new()).ok()?.into()).ok()
 }
 
-/// Whether an item stands for one that has expired. It has only an id, and no effect on any node.
+/// Whether an item stands for one that has expired. It keeps the id, and has no effect on any node.
 #[must_use]
 pub fn is_placeholder(item: &Item) -> bool {
     matches!(item.body, Body::Unreadable)
-        && postcard::take_from_bytes::<ItemId>(item.bytes()).is_ok_and(|(_, rest)| rest.is_empty())
+        && postcard::take_from_bytes::<ItemId>(item.bytes()).is_ok_and(|(_, rest)| rest == PLACEHOLDER)
 }
