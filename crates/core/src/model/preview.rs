@@ -39,7 +39,7 @@ impl Content {
 fn cut(value: &mut Value) {
     match value {
         Value::String(text) => {
-            text.truncate(text.char_indices().nth(CHARACTERS).map_or(text.len(), |(at, _)| at))
+            text.truncate(text.char_indices().nth(CHARACTERS).map_or(text.len(), |(at, _)| at));
         }
         Value::Array(values) => values.iter_mut().for_each(cut),
         Value::Object(fields) => fields.values_mut().for_each(cut),

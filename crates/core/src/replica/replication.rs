@@ -10,6 +10,8 @@
 //! Invariant: a peer gets an item only after all facts that were stored before it here (rule 2), because every stream
 //! contains the facts of all nodes in the order of the log.
 
+mod known;
+
 use super::{
     Effect, Fault, Frame, Have, Source, StreamPage, Turn,
     checks::{NewEpochs, WRONG_CLOCK, check, is_ahead},
@@ -150,38 +152,6 @@ impl Replication {
     /// Nodes with which this node has been linked.
     pub const fn met(&self) -> &BTreeSet<NodeId> {
         &self.met
-    }
-
-    /// The other nodes of the cluster: those that are linked, and those that have been or have written something, unless they are forgotten.
-    pub fn others(&self, writer: &Writer) -> BTreeSet<NodeId> {
-        let vectors = self.links.values().map(|link| &link.have).chain([&*writer.stored]);
-        let known = vectors.flat_map(Vector::nodes).chain(self.known.iter().copied());
-        let known = known.filter(|node| *node != self.node && !self.forgotten.contains(node));
-        known.chain(self.linked()).collect()
-    }
-
-    /// Replaces the nodes that are forgotten.
-    pub fn ignore(&mut self, forgotten: impl Iterator<Item = NodeId>) {
-        self.forgotten = forgotten.collect();
-        self.unlinked.retain(|node, _| !self.forgotten.contains(node));
-    }
-
-    pub fn set_founders(&mut self, turn: &Turn, founders: usize, writer: &mut Writer) {
-        self.founders = founders;
-        self.join(turn, writer);
-    }
-
-    /// Whether a node is linked and has reported what it has.
-    pub fn has_reported(&self, node: NodeId) -> bool {
-        self.links.get(&node).is_some_and(|link| link.reported)
-    }
-
-    /// What a node has last reported to have, and whether it uses the same store.
-    pub fn last_report(&self, node: NodeId) -> Option<(&Vector, bool)> {
-        match self.links.get(&node) {
-            Some(link) if link.reported => Some((&link.have, link.shares_store)),
-            _ => self.unlinked.get(&node).map(|(have, shares_store)| (have, *shares_store)),
-        }
     }
 
     /// The linked nodes.
@@ -348,6 +318,8 @@ impl Replication {
 
     /// The authors of these series deliver them again, so other peers no longer have to send them.
     fn withdraw(&mut self, turn: &mut Turn, delivered: &[Series], writer: &mut Writer) {
+        // A stream that is behind but delivers has not stalled.
+        self.lacking.retain(|series, _| !delivered.contains(series));
         for (peer, link) in self.links.iter_mut().filter(|(_, link)| !link.asked.is_empty()) {
             let before = link.asked.len();
             link.asked.retain(|series| !delivered.contains(series));
@@ -461,6 +433,11 @@ impl Replication {
         writer.complete();
         self.new_epochs.clear();
         self.joining = Joining::Done;
+    }
+
+    pub fn set_founders(&mut self, turn: &Turn, founders: usize, writer: &mut Writer) {
+        self.founders = founders;
+        self.join(turn, writer);
     }
 
     /// An operator has decided that this node's data is the one to continue with.

@@ -493,6 +493,24 @@ fn items_of_an_earlier_epoch_arrive_while_their_author_writes() {
 }
 
 #[test]
+fn items_are_not_requested_elsewhere_while_their_author_is_behind_but_delivers() {
+    let (south, mut east, mut west) = (NodeId(3), Node::new(false), Author::new(2));
+    let mut ahead = Vector::new();
+    ahead.add(ItemId { series: Series { node: WEST, epoch: 1, facts: false }, number: 1_000 });
+    east.link(WEST, ahead.clone());
+    east.link(south, ahead);
+    let asks =
+        |effect: &Effect| matches!(effect, Effect::Send(_, Frame::Want { source: Source::Others, .. }));
+    for _ in 0..10 {
+        east.wait(1_000_000);
+        east.receive(WEST, &mut west);
+    }
+    assert!(!east.effects.iter().any(asks));
+    (0..4).for_each(|_| east.wait(1_000_000));
+    assert!(east.effects.iter().any(asks), "the stream has stalled");
+}
+
+#[test]
 fn a_device_does_not_wait_for_items_that_are_lost() {
     let (mut east, mut west) = (Node::new(false), Author::new(2));
     let old = west.message("ann", Kind::Private, "bo", 1_000, "hi").id;

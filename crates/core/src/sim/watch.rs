@@ -1,4 +1,4 @@
-//! Checks what nodes send to sessions, at the moment when they do it (R6).
+//! Records what nodes write, and checks what they send to sessions, at the moment when they do it (R6).
 //!
 //! Nodes learn of joins, leaves and facts at different times. The checks therefore object only to what the node must have known to be wrong.
 
@@ -20,6 +20,78 @@ pub struct Mute {
 }
 
 impl World {
+    /// Records the items of a new or extended batch for `verify`.
+    pub fn observe(&mut self, at: usize) {
+        let node = &self.nodes[at];
+        let Some(batch) = &node.append else { return };
+        let mut known = self.memberships(at, node.store.state().unwrap_or_default().seq);
+        for item in &batch.items {
+            if let Some(other) = self.numbers.insert(item.id, item.clone())
+                && other.concerned() != item.concerned()
+            {
+                self.nodes[at].halted = Some("an item number stands for two items");
+                return;
+            }
+            if in_group(item).is_some() {
+                self.known.entry(item.id).or_insert_with(|| known.clone());
+            }
+            match &item.body {
+                Body::Fact(FactKey::Group(GroupSetting::Dismissed, group), fact) => {
+                    let latest = self.dismissed.entry(group.key.id().into()).or_default();
+                    *latest = fact.at.max(*latest);
+                }
+                Body::Membership(change) => {
+                    known.insert((change.user.clone(), change.group.clone(), change.at, change.joined));
+                    self.changes.insert((
+                        change.user.clone(),
+                        change.group.clone(),
+                        change.at,
+                        change.joined,
+                    ));
+                }
+                Body::Recall(_) => {
+                    self.recalled.insert(item.concerned().recall_key());
+                }
+                Body::Read(mark) => {
+                    self.read
+                        .entry((mark.user.clone(), mark.conversation.clone()))
+                        .or_default()
+                        .merge(&mark.upto);
+                }
+                Body::Message(message) if item.id.series.node == node.id => {
+                    let entry = self.accepted.entry(item.concerned().message).or_default();
+                    if entry.items.contains(&item.id) {
+                        // The node gets back what it had lost.
+                        continue;
+                    }
+                    entry.items.push(item.id);
+                    if entry.items.len() == 1 {
+                        entry.at = self.now;
+                    }
+                    entry.known = match entry.known.take() {
+                        // Accepted twice: visibility depends on the duplicate that is shown, so no join counts as known.
+                        Some(_) => Some(BTreeSet::new()),
+                        None => Some(known.clone()),
+                    };
+                }
+                _ => {}
+            }
+        }
+    }
+
+    /// Joins and leaves on the disk of a node, up to the position `end`.
+    fn memberships(&self, at: usize, end: u64) -> BTreeSet<Joined> {
+        let store = &self.nodes[at].store;
+        let items = store.log(0, end, usize::MAX, usize::MAX).unwrap_or_default();
+        let change = |(_, item): (u64, Arc<Item>)| match &item.body {
+            Body::Membership(change) => {
+                Some((change.user.clone(), change.group.clone(), change.at, change.joined))
+            }
+            _ => None,
+        };
+        items.into_iter().filter_map(change).collect()
+    }
+
     /// Checks the effects of a node's last turn.
     pub fn watch(&mut self, at: usize) {
         for effect in std::mem::take(&mut self.nodes[at].watched) {
@@ -114,7 +186,7 @@ impl World {
 }
 
 /// The sender and the group of a message or recall.
-pub fn in_group(item: &Item) -> Option<(&UserKey, &str)> {
+fn in_group(item: &Item) -> Option<(&UserKey, &str)> {
     match &item.body {
         Body::Message(message) if message.kind == Kind::Group => Some((&message.from, &message.to)),
         Body::Recall(recall) if recall.kind == Kind::Group => Some((&recall.from, &recall.to)),

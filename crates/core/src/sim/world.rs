@@ -4,11 +4,11 @@ use super::{
     device::Device,
     node::{INDEXER, Node},
     rng::Rng,
-    watch::{Mute, in_group},
+    watch::Mute,
 };
 use crate::{
     hash::{Map, Set, map, set},
-    log::{Body, FactKey, GroupSetting, Item, ItemId, RecallKey, Vector},
+    log::{Item, ItemId, RecallKey, Vector},
     model::{Conversation, MessageId, NodeId, Timestamp, UserKey},
     read::{GroupLimits, View},
     replica::{Fault, Frame, Input, LEVEL, Lane, SessionId},
@@ -170,78 +170,6 @@ impl World {
                 link.entry(frame.lane()).or_default().push_back(frame);
             }
         }
-    }
-
-    /// Records the items of a new or extended batch for `verify`.
-    fn observe(&mut self, at: usize) {
-        let node = &self.nodes[at];
-        let Some(batch) = &node.append else { return };
-        let mut known = self.memberships(at, node.store.state().unwrap_or_default().seq);
-        for item in &batch.items {
-            if let Some(other) = self.numbers.insert(item.id, item.clone())
-                && other.concerned() != item.concerned()
-            {
-                self.nodes[at].halted = Some("an item number stands for two items");
-                return;
-            }
-            if in_group(item).is_some() {
-                self.known.entry(item.id).or_insert_with(|| known.clone());
-            }
-            match &item.body {
-                Body::Fact(FactKey::Group(GroupSetting::Dismissed, group), fact) => {
-                    let latest = self.dismissed.entry(group.key.id().into()).or_default();
-                    *latest = fact.at.max(*latest);
-                }
-                Body::Membership(change) => {
-                    known.insert((change.user.clone(), change.group.clone(), change.at, change.joined));
-                    self.changes.insert((
-                        change.user.clone(),
-                        change.group.clone(),
-                        change.at,
-                        change.joined,
-                    ));
-                }
-                Body::Recall(_) => {
-                    self.recalled.insert(item.concerned().recall_key());
-                }
-                Body::Read(mark) => {
-                    self.read
-                        .entry((mark.user.clone(), mark.conversation.clone()))
-                        .or_default()
-                        .merge(&mark.upto);
-                }
-                Body::Message(message) if item.id.series.node == node.id => {
-                    let entry = self.accepted.entry(item.concerned().message).or_default();
-                    if entry.items.contains(&item.id) {
-                        // The node gets back what it had lost.
-                        continue;
-                    }
-                    entry.items.push(item.id);
-                    if entry.items.len() == 1 {
-                        entry.at = self.now;
-                    }
-                    entry.known = match entry.known.take() {
-                        // Accepted twice: visibility depends on the duplicate that is shown, so no join counts as known.
-                        Some(_) => Some(BTreeSet::new()),
-                        None => Some(known.clone()),
-                    };
-                }
-                _ => {}
-            }
-        }
-    }
-
-    /// Joins and leaves on the disk of a node, up to the position `end`.
-    pub fn memberships(&self, at: usize, end: u64) -> BTreeSet<Joined> {
-        let store = &self.nodes[at].store;
-        let items = store.log(0, end, usize::MAX, usize::MAX).unwrap_or_default();
-        let change = |(_, item): (u64, Arc<Item>)| match &item.body {
-            Body::Membership(change) => {
-                Some((change.user.clone(), change.group.clone(), change.at, change.joined))
-            }
-            _ => None,
-        };
-        items.into_iter().filter_map(change).collect()
     }
 
     // Links.

@@ -57,7 +57,7 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             Object::frame(out, "room").text("target", room).text("end", why).end();
         }
         ServerFrame::RoomMissed(room) => {
-            Object::frame(out, "room").text("target", room).bool("missed", true).end()
+            Object::frame(out, "room").text("target", room).bool("missed", true).end();
         }
         ServerFrame::Setting(conversation, setting, on) => {
             let key = match setting {
@@ -357,7 +357,7 @@ fn conversation(out: &mut Vec<u8>, viewer: &UserKey, listed: &Listed) {
     object.conversation(&listed.conversation).number("unread", listed.unread as u64);
     match listed.last.as_ref().and_then(|item| Some((item.message()?, item.concerned().message))) {
         Some((last, id)) => {
-            message(object.key("last"), last, id, viewer).flag("preview", listed.preview).end()
+            message(object.key("last"), last, id, viewer).flag("preview", listed.preview).end();
         }
         None => object.key("last").extend_from_slice(b"null"),
     }

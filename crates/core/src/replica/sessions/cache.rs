@@ -59,7 +59,7 @@ impl Sessions {
         let sibling = |id: &str| UserId::in_app(key.user().app(), id);
         match key {
             FactKey::Blocked(owner, other) => {
-                self.check_again(sibling(other), Kind::Private, Some(owner.id()))
+                self.check_again(sibling(other), Kind::Private, Some(owner.id()));
             }
             FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, user) => {
                 self.check_again(sibling(user), group.kind, Some(group.key.id()));

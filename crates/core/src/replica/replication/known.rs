@@ -1,0 +1,34 @@
+//! Which other nodes belong to the cluster, and what they have last reported.
+
+use super::{Replication, Writer};
+use crate::{log::Vector, model::NodeId};
+use std::collections::BTreeSet;
+
+impl Replication {
+    /// The other nodes of the cluster: those that are linked, and those that have been or have written something, unless they are forgotten.
+    pub fn others(&self, writer: &Writer) -> BTreeSet<NodeId> {
+        let vectors = self.links.values().map(|link| &link.have).chain([&*writer.stored]);
+        let known = vectors.flat_map(Vector::nodes).chain(self.known.iter().copied());
+        let known = known.filter(|node| *node != self.node && !self.forgotten.contains(node));
+        known.chain(self.linked()).collect()
+    }
+
+    /// Replaces the nodes that are forgotten.
+    pub fn ignore(&mut self, forgotten: impl Iterator<Item = NodeId>) {
+        self.forgotten = forgotten.collect();
+        self.unlinked.retain(|node, _| !self.forgotten.contains(node));
+    }
+
+    /// Whether a node is linked and has reported what it has.
+    pub fn has_reported(&self, node: NodeId) -> bool {
+        self.links.get(&node).is_some_and(|link| link.reported)
+    }
+
+    /// What a node has last reported to have, and whether it uses the same store.
+    pub fn last_report(&self, node: NodeId) -> Option<(&Vector, bool)> {
+        match self.links.get(&node) {
+            Some(link) if link.reported => Some((&link.have, link.shares_store)),
+            _ => self.unlinked.get(&node).map(|(have, shares_store)| (have, *shares_store)),
+        }
+    }
+}
