@@ -11,7 +11,7 @@ use std::{
     pin::pin,
     sync::{
         Arc,
-        atomic::{AtomicUsize, Ordering::Relaxed},
+        atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed},
     },
     time::{Duration, Instant},
 };
@@ -125,7 +125,15 @@ impl Connections {
         drop(addresses);
         self.metrics.connections.inc();
         let [incoming, received, sent] = [0; 3].map(AtomicUsize::new);
-        Ok(Connection { all: self.clone(), network, usage, incoming, received, sent })
+        Ok(Connection {
+            all: self.clone(),
+            network,
+            usage,
+            incoming,
+            received,
+            sent,
+            large: AtomicBool::new(false),
+        })
     }
 
     fn refused(&self, limit: LimitReached, address: IpAddr) {
@@ -149,6 +157,8 @@ pub struct Connection {
     /// See [`Traffic`].
     received: AtomicUsize,
     sent: AtomicUsize,
+    /// See [`Self::expect_large`].
+    large: AtomicBool,
 }
 
 /// Bytes since a connection was opened. The numbers wrap around.
@@ -169,6 +179,16 @@ impl Connection {
     /// Whether a request or message has arrived in part.
     pub fn is_receiving(&self) -> bool {
         self.incoming.load(Relaxed) > 0
+    }
+
+    /// A session sends much data over this connection, so the system has to be patient with a slow line.
+    pub fn expect_large(&self) {
+        self.large.store(true, Relaxed);
+    }
+
+    /// Whether [`Self::expect_large`] was called.
+    pub fn expects_large(&self) -> bool {
+        self.large.load(Relaxed)
     }
 
     /// Counts sent bytes.

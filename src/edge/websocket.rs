@@ -246,6 +246,7 @@ impl Driver {
         // The idle check wakes the driver before it ends a session.
         if self.session.client.parts && self.backlog.explains_silence(Instant::now()) {
             self.session.mark_active();
+            self.session.mark_reading();
         }
         let progress = &mut self.progress;
         let before = std::mem::replace(&mut progress.traffic, self.connection.traffic());
@@ -273,7 +274,11 @@ impl Driver {
         {
             self.session.edge.hub.metrics().sent_bytes.add(chunk.len() as u64);
             if client.parts {
-                self.backlog.add(Instant::now(), chunk.len());
+                let now = Instant::now();
+                self.backlog.add(now, chunk.len());
+                if self.backlog.explains_silence(now) {
+                    self.connection.expect_large();
+                }
             }
             if chunk.len() <= PART || !client.parts || !client.codec.is_text() {
                 return Some(outgoing(client.codec, chunk));

@@ -136,9 +136,11 @@ impl HttpServer {
             tracing::debug!(%error, %address, "cannot limit the buffers of a connection");
         }
         match &self.tls {
-            None => self.serve_http(socket, address, connection).await,
+            None => self.serve_http(socket, |socket| socket, address, connection).await,
             Some(tls) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, tls.acceptor().accept(socket)).await {
-                Ok(Ok(socket)) => self.serve_http(socket, address, connection).await,
+                Ok(Ok(stream)) => {
+                    self.serve_http(stream, |stream| stream.get_ref().0, address, connection).await
+                }
                 Ok(Err(error)) => tracing::debug!(%error, %address, "TLS handshake failed"),
                 Err(_) => tracing::debug!(%address, "TLS handshake timed out"),
             },
@@ -148,10 +150,11 @@ impl HttpServer {
     async fn serve_http<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
         &self,
         stream: S,
+        socket: fn(&S) -> &TcpStream,
         address: SocketAddr,
         connection: Arc<Connection>,
     ) {
-        let stream = Counted { stream, connection: connection.clone() };
+        let stream = Counted { stream, connection: connection.clone(), socket: Some(socket) };
         let (routes, request_timeout) = (self.routes.clone(), self.request_timeout);
         let service = service_fn(move |request: hyper::Request<Incoming>| {
             let mut request = request.map(|body| axum::body::Body::new(TimedBody::new(body, BODY_TIMEOUT)));

@@ -21,6 +21,11 @@ const RECEIVE_BUFFER: usize = 128 * 1_024;
 /// <https://lwn.net/Articles/560082/>.
 const UNSENT: u32 = 16 * 1_024;
 
+/// Additional time for large transfers of sessions: what a full send buffer needs at 8 kbit/s. Behind a long queue, Linux counts
+/// `TCP_USER_TIMEOUT` from its first needless retransmission, even while the client receives data.
+#[cfg(target_os = "linux")]
+const LARGE_TRANSFER: Duration = Duration::from_secs(512);
+
 /// Sets the options of an accepted socket. It would not inherit them from the listener if it has connected before they were set.
 ///
 /// * `stalled`: a connection is closed if the client receives none of the waiting data for this time.
@@ -40,6 +45,25 @@ pub(super) fn set_options(stream: &TcpStream, stalled: Duration) -> io::Result<(
 pub(super) struct Counted<S> {
     pub stream: S,
     pub connection: Arc<Connection>,
+    /// Returns the socket of the stream. `None` after its timeout was extended.
+    pub socket: Option<fn(&S) -> &TcpStream>,
+}
+
+impl<S> Counted<S> {
+    /// Extends the socket's timeout once, if a large transfer is expected.
+    fn prepare_write(&mut self) {
+        let Some(socket) = self.socket.take_if(|_| self.connection.expects_large()) else { return };
+        #[cfg(target_os = "linux")]
+        {
+            let socket = socket2::SockRef::from(socket(&self.stream));
+            if let Ok(Some(stalled)) = socket.tcp_user_timeout() {
+                // If this fails, the shorter timeout stays.
+                let _ = socket.set_tcp_user_timeout(Some(stalled + LARGE_TRANSFER));
+            }
+        }
+        #[cfg(not(target_os = "linux"))]
+        let _ = socket;
+    }
 }
 
 impl<S: AsyncRead + Unpin> AsyncRead for Counted<S> {
@@ -57,6 +81,7 @@ impl<S: AsyncRead + Unpin> AsyncRead for Counted<S> {
 
 impl<S: AsyncWrite + Unpin> AsyncWrite for Counted<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        self.prepare_write();
         let sent = ready!(Pin::new(&mut self.stream).poll_write(cx, bytes));
         Poll::Ready(sent.inspect(|bytes| self.connection.sent(*bytes)))
     }
@@ -66,6 +91,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Counted<S> {
         cx: &mut Context<'_>,
         parts: &[io::IoSlice<'_>],
     ) -> Poll<io::Result<usize>> {
+        self.prepare_write();
         let sent = ready!(Pin::new(&mut self.stream).poll_write_vectored(cx, parts));
         Poll::Ready(sent.inspect(|bytes| self.connection.sent(*bytes)))
     }

@@ -1,6 +1,7 @@
 //! The HTTP requests of polling clients (`docs/protocol.md`, section 1).
 
 use super::{Json, encode, object::Object};
+use crate::connections::Connection;
 use crate::edge::{
     Edge,
     errors::ClientError,
@@ -8,7 +9,7 @@ use crate::edge::{
     polling::{self, PollRequest, PollResponse},
 };
 use axum::{
-    Router,
+    Extension, Router,
     body::{Body, Bytes},
     extract::{FromRequest as _, Path, Query, Request, State},
     http::{StatusCode, header},
@@ -30,6 +31,8 @@ pub fn routes() -> Router<Arc<Edge>> {
 
 /// Default of `wait`, in seconds.
 const WAIT: u64 = 25;
+/// A larger response can take long on a slow line, in bytes.
+const LARGE: usize = 16 * 1_024;
 
 async fn begin(
     State(edge): State<Arc<Edge>>,
@@ -63,11 +66,15 @@ async fn receive(
     State(edge): State<Arc<Edge>>,
     Path(sid): Path<String>,
     Query(query): Query<ReceiveQuery>,
+    Extension(connection): Extension<Arc<Connection>>,
 ) -> Result<Response, ClientError> {
     let seq = query.seq.ok_or_else(|| ClientError::field("seq", "is missing"))?;
     edge.hub.metrics().polls.inc();
     let request = PollRequest::Receive { sid, seq, wait: query.wait.unwrap_or(WAIT) };
     let PollResponse { seq, message } = polling::request(&edge, request).await?;
+    if message.len() > LARGE {
+        connection.expect_large();
+    }
     Ok(respond(None, Some(seq), query.nonce, &message))
 }
 
