@@ -100,7 +100,7 @@ async fn items_that_arrive_before_the_store_can_write_are_in_the_same_batch() {
 
 #[tokio::test]
 async fn a_request_whose_read_panics_is_answered() {
-    let hub = hub(|name| if name == "history" { panic!("damaged") } else { Ok(()) }).await;
+    let hub = hub(|name| if name == "messages" { panic!("damaged") } else { Ok(()) }).await;
     let recall = Request::Recall {
         kind: Kind::Private,
         to: "bo".into(),
