@@ -86,7 +86,11 @@ impl Reads {
         if let Some(quota) = quota {
             // The semaphores are never closed.
             let own = quota.running.clone().acquire_owned().await;
-            tokio::time::sleep_until(quota.next().into()).await;
+            // A timer takes up to a millisecond, even if its time has passed.
+            let next = quota.next();
+            if next > Instant::now() {
+                tokio::time::sleep_until(next.into()).await;
+            }
             permits = Some((own, self.running.clone().acquire_owned().await, quota.clone()));
         }
         let (store, end) = (self.store.clone(), self.position.read().clone());
