@@ -139,7 +139,7 @@ impl HttpServer {
             None => self.serve_http(socket, |socket| socket, address, connection).await,
             Some(tls) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, tls.acceptor().accept(socket)).await {
                 Ok(Ok(stream)) => {
-                    self.serve_http(stream, |stream| stream.get_ref().0, address, connection).await
+                    self.serve_http(stream, |stream| stream.get_ref().0, address, connection).await;
                 }
                 Ok(Err(error)) => tracing::debug!(%error, %address, "TLS handshake failed"),
                 Err(_) => tracing::debug!(%address, "TLS handshake timed out"),

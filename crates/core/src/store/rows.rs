@@ -22,7 +22,7 @@ pub struct Row {
     pub what: What,
     /// Flags of the message.
     pub flags: Flags,
-    /// [`UserId::short`] of the sender or reader.
+    /// [`UserId::short`](crate::model::UserId::short) of the sender or reader.
     pub sender: u64,
     /// When it was accepted. Decides which members of a group see it.
     pub at: Timestamp,
