@@ -1,0 +1,1 @@
+//! Hongyan's client for outgoing HTTP requests.

@@ -1,0 +1,1 @@
+//! Hongyan's links between nodes: QUIC, certificates and membership.
