@@ -1,17 +1,17 @@
-//! A minimal HTTP client for the local node.
-//!
-//! It uses HTTP/1.0, so responses are not chunked and end when the connection is closed.
+//! Blocking HTTP requests to the local node.
 
+use bytes::Bytes;
+use hongyan_http::http::{Request, header, request};
 use sha1::{Digest as _, Sha1};
 use std::{
-    io::{self, Read as _, Write as _},
-    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpStream},
+    io,
+    net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr},
     time::{Duration, SystemTime, UNIX_EPOCH},
 };
 
 const TIMEOUT: Duration = Duration::from_secs(5);
 /// Largest response in bytes.
-const MAX_RESPONSE: u64 = 1 << 20;
+const MAX_RESPONSE: usize = 1 << 20;
 
 /// A response.
 #[derive(Debug)]
@@ -37,7 +37,7 @@ pub(super) fn connect_address(listen: SocketAddr) -> SocketAddr {
 /// # Errors
 /// If there is no valid response within five seconds.
 pub(super) fn get(address: SocketAddr, path: &str) -> io::Result<Response> {
-    send_within(Some(TIMEOUT), address, &format!("GET {path} HTTP/1.0\r\nHost: {address}\r\n\r\n"))
+    send_within(Some(TIMEOUT), Request::get(format!("http://{address}{path}")), Bytes::new())
 }
 
 /// Sends a `POST` request with a form.
@@ -63,16 +63,13 @@ pub(super) fn post_within(
 ) -> io::Result<Response> {
     let field = |&(name, value): &(&str, &str)| format!("{name}={}", percent_encode(value));
     let body = form.iter().map(field).collect::<Vec<_>>().join("&");
-    let headers: String = headers.iter().map(|(name, value)| format!("{name}: {value}\r\n")).collect();
-    send_within(
-        timeout,
-        address,
-        &format!(
-            "POST {path} HTTP/1.0\r\nHost: {address}\r\n{headers}Content-Type: application/x-www-form-urlencoded\r\n\
-             Content-Length: {}\r\n\r\n{body}",
-            body.len()
-        ),
-    )
+    let mut request = Request::post(format!("http://{address}{path}"))
+        .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded")
+        .header(header::CONTENT_LENGTH, body.len());
+    for &(name, value) in headers {
+        request = request.header(name, value);
+    }
+    send_within(timeout, request, body.into())
 }
 
 /// Calls the server API.
@@ -103,21 +100,12 @@ fn signature(secret: &str, nonce: &str, timestamp: &str) -> String {
     digest.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-fn send_within(timeout: Option<Duration>, address: SocketAddr, request: &str) -> io::Result<Response> {
-    let mut stream = TcpStream::connect_timeout(&address, TIMEOUT)?;
-    stream.set_read_timeout(timeout)?;
-    stream.set_write_timeout(Some(TIMEOUT))?;
-    stream.write_all(request.as_bytes())?;
-    let mut bytes = Vec::new();
-    stream.take(MAX_RESPONSE).read_to_end(&mut bytes)?;
-    parse(&String::from_utf8_lossy(&bytes))
-        .ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "the response is not HTTP"))
-}
-
-fn parse(text: &str) -> Option<Response> {
-    let (head, body) = text.split_once("\r\n\r\n")?;
-    let status = head.strip_prefix("HTTP/1.")?.split(' ').nth(1)?.parse().ok()?;
-    Some(Response { status, body: body.to_owned() })
+fn send_within(timeout: Option<Duration>, request: request::Builder, body: Bytes) -> io::Result<Response> {
+    let request = request.header(header::CONNECTION, "close").body(body).map_err(io::Error::other)?;
+    let response = hongyan_http::send_blocking(request, timeout.unwrap_or(Duration::MAX), MAX_RESPONSE)
+        .map_err(io::Error::other)?;
+    let body = String::from_utf8_lossy(response.body()).into_owned();
+    Ok(Response { status: response.status().as_u16(), body })
 }
 
 /// Encodes a value of an `application/x-www-form-urlencoded` body.
@@ -134,12 +122,26 @@ pub(super) fn percent_encode(text: &str) -> String {
 mod tests {
     use super::*;
 
+    /// Sends a request to a server that writes `answer` and closes the connection.
+    fn answered_with(answer: &'static str) -> io::Result<Response> {
+        use std::io::{BufRead as _, BufReader, Write as _};
+        let listener = std::net::TcpListener::bind("127.0.0.1:0").unwrap();
+        let address = listener.local_addr().unwrap();
+        std::thread::spawn(move || {
+            let (mut stream, _) = listener.accept().unwrap();
+            assert!(BufReader::new(&stream).lines().map_while(Result::ok).any(|line| line.is_empty()));
+            stream.write_all(answer.as_bytes()).unwrap();
+        });
+        get(address, "/")
+    }
+
     #[test]
     fn only_http_responses_are_parsed() {
-        let response = parse("HTTP/1.1 503 Service Unavailable\r\nA: b\r\n\r\ndraining\r\n\r\nx").unwrap();
+        let response =
+            answered_with("HTTP/1.1 503 Service Unavailable\r\nA: b\r\n\r\ndraining\r\n\r\nx").unwrap();
         assert_eq!((response.status, response.body.as_str()), (503, "draining\r\n\r\nx"));
-        assert!(parse("SSH-2.0-x\r\n\r\n").is_none());
-        assert!(parse("").is_none());
+        assert!(answered_with("SSH-2.0-x\r\n\r\n").is_err());
+        assert!(answered_with("").is_err());
     }
 
     #[test]
