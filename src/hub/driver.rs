@@ -8,6 +8,7 @@ use super::{
     now,
     peers::{Arrived, Peers},
     reads::Reads,
+    records::Watchers,
 };
 use crate::{
     log::{Item, Vector},
@@ -79,6 +80,7 @@ pub(super) struct Driver {
     replica: Replica,
     clock: SteadyClock,
     pub reads: Reads,
+    pub watchers: Watchers,
     appender: Appender,
     /// When the current write began.
     writing: Option<Instant>,
@@ -133,6 +135,7 @@ impl Driver {
         let position = Arc::new(RwLock::new(replica.position()));
         Ok(Self {
             reads: Reads::new(store, position.clone()),
+            watchers: Watchers::default(),
             position,
             unavailable: Arc::default(),
             ready: Arc::new(AtomicBool::new(replica.is_ready())),
@@ -182,6 +185,7 @@ impl Driver {
                         tracing::info!("the store accepts writes again");
                     }
                     self.writing = None;
+                    self.watchers.stored(&new.items);
                     self.replica.handle(&mut turn, Input::Appended(new));
                 }
                 Some(Err(error)) if error.is_temporary() => {

@@ -11,6 +11,7 @@ mod driver;
 mod groups;
 mod peers;
 mod reads;
+mod records;
 mod register;
 #[cfg(test)]
 mod tests;
@@ -18,6 +19,7 @@ mod tests;
 pub use driver::DriverEnd;
 pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};
 pub use reads::ReadQuota;
+pub use records::{Change, Changes, MAX_RECORD};
 pub use register::NotRegistered;
 
 use crate::{
@@ -122,6 +124,7 @@ const RETRY: Duration = Duration::from_secs(1);
 struct Inner {
     queue: mpsc::Sender<Job>,
     reads: reads::Reads,
+    watchers: records::Watchers,
     next_session: AtomicU64,
     /// Time in the last result of [`Hub::new_id`], in milliseconds since 1970.
     last_id: AtomicU64,
@@ -195,7 +198,7 @@ impl Hub {
     ) -> Result<(Self, oneshot::Receiver<DriverEnd>), StoreError> {
         let (queue, jobs) = mpsc::channel(options.queue);
         let driver = driver::Driver::new(store.clone(), options, metrics.clone(), queue.clone()).await?;
-        let (reads, ready) = (driver.reads.clone(), driver.ready.clone());
+        let (reads, ready, watchers) = (driver.reads.clone(), driver.ready.clone(), driver.watchers.clone());
         let (sender, end) = oneshot::channel();
         tracker.spawn(async move {
             // An error means that the node no longer waits for the driver.
@@ -204,7 +207,7 @@ impl Hub {
         let next_session = AtomicU64::new(1);
         let closed = AtomicBool::new(false);
         let last_id = AtomicU64::new(0);
-        let inner = Inner { queue, reads, next_session, last_id, metrics, ready, closed };
+        let inner = Inner { queue, reads, watchers, next_session, last_id, metrics, ready, closed };
         Ok((Self { inner: Arc::new(inner), quota: None }, end))
     }
 

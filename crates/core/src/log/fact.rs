@@ -94,6 +94,13 @@ pub enum Priority {
     High,
 }
 
+/// A kind of [record](FactKey::Record). The module that keeps such records declares the constant; `CONTRIBUTING.md` lists the numbers.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Table(pub u8);
+
+/// Longest name of a record, in bytes.
+pub const MAX_RECORD_NAME: usize = 1_024;
+
 /// What a fact is about.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum FactKey {
@@ -129,6 +136,8 @@ pub enum FactKey {
     Forgotten(NodeId),
     /// When the user invited the user with the first id to the discussion with the second id.
     Invited(UserKey, Arc<str>, Arc<str>),
+    /// A record of a feature such as push or files: its table, its owner and its name, which can be empty.
+    Record(Table, UserKey, Arc<str>),
 }
 
 impl FactKey {
@@ -138,6 +147,7 @@ impl FactKey {
         match self {
             Self::Level(level) => *level,
             Self::Group(GroupSetting::Dismissed, _) | Self::Forgotten(_) | Self::Invited(..) => 1,
+            Self::Record(..) => 2,
             Self::Banned(_)
             | Self::TokensBefore(_)
             | Self::Blocked(..)
@@ -173,6 +183,7 @@ impl FactKey {
             | Self::Attribute(GroupKey { key: user, .. }, _)
             | Self::ReadUpto(GroupKey { key: user, .. }, _)
             | Self::Invited(user, ..)
+            | Self::Record(_, user, _)
             | Self::Class(_, user) => user,
         }
     }
@@ -186,6 +197,7 @@ impl FactKey {
             | Self::Conversation(_, _, _, other)
             | Self::Attribute(_, other)
             | Self::Invited(_, other, _)
+            | Self::Record(_, _, other)
             | Self::ReadUpto(_, other) => Some(other),
             _ => None,
         }

@@ -3,7 +3,7 @@
 //! An item is encoded as its id, its body, and optional fields. Decoders ignore bytes after the fields that they know, so a field can be
 //! appended without a new feature level.
 
-use super::{Fact, FactKey, ItemId, Membership, Vector};
+use super::{Fact, FactKey, ItemId, MAX_RECORD_NAME, Membership, Vector};
 use crate::model::{
     Conversation, ConversationId, Kind, Message, MessageId, Timestamp, UserId, UserKey, check_id,
     is_directed_at,
@@ -229,6 +229,9 @@ fn is_valid(id: ItemId, body: &Body) -> bool {
         Body::Recall(recall) => Some(&recall.to),
         Body::Fact(FactKey::Attribute(_, key), _) => {
             return id.series.facts && (1..=MAX_ATTRIBUTE_KEY).contains(&key.len()) && !key.contains('\0');
+        }
+        Body::Fact(FactKey::Record(_, _, name), _) => {
+            return id.series.facts && name.len() <= MAX_RECORD_NAME;
         }
         Body::Fact(key, _) => key.other(),
         Body::Membership(change) => Some(&change.group),

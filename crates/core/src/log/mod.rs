@@ -6,7 +6,8 @@ mod membership;
 mod vector;
 
 pub use fact::{
-    ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Priority,
+    ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
+    Priority, Table,
 };
 pub use item::{BadItem, Body, Concerned, Item, MAX_ITEM, ReadMark, Recall, RecallKey, RecallMarks};
 pub use membership::{Changes, Membership};

@@ -69,6 +69,18 @@ impl UserKey {
         Self(format!("{app}\0").into())
     }
 
+    /// The owner of records that belong to `app` itself. A table holds either such records or those of users.
+    #[must_use]
+    pub fn of_app(app: &str) -> Self {
+        Self::new(app, "*").unwrap_or_else(|_| Self::of_cluster())
+    }
+
+    /// The owner of records that belong to no app.
+    #[must_use]
+    pub fn of_cluster() -> Self {
+        Self("*\0*".into())
+    }
+
     /// Parses the result of [`Self::as_str`].
     ///
     /// # Errors

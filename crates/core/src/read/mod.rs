@@ -11,6 +11,7 @@ mod history;
 #[cfg(test)]
 mod limits;
 mod memberships;
+pub mod records;
 mod rows;
 mod summaries;
 mod unread;

@@ -17,7 +17,8 @@ use std::{collections::BTreeMap, time::Duration};
 /// | level | adds |
 /// | --- | --- |
 /// | 1 | facts for levels, forgotten nodes, dismissed groups and invitations |
-pub const LEVEL: u32 = 1;
+/// | 2 | records, amendments of messages, and calls between nodes |
+pub const LEVEL: u32 = 2;
 
 #[derive(Debug, Default)]
 pub(super) struct Cluster {

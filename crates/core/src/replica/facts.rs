@@ -110,7 +110,8 @@ impl Replica {
             | FactKey::ReadUpto(..)
             | FactKey::Level(_)
             | FactKey::Forgotten(_)
-            | FactKey::Invited(..) => false,
+            | FactKey::Invited(..)
+            | FactKey::Record(..) => false,
         }
     }
 

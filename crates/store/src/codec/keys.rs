@@ -4,6 +4,7 @@ use super::{Decoded, Malformed, Reader, utf8};
 use hongyan_core::{
     log::{
         ConversationSetting, FactKey, GroupKey, GroupSetting, MemberSetting, Membership, Priority, RecallKey,
+        Table,
     },
     model::{ConversationId, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
     store::Seq,
@@ -89,6 +90,7 @@ pub(crate) fn fact_key(out: &mut Vec<u8>, key: &FactKey) {
         FactKey::Level(level) => return out.extend([14].into_iter().chain(level.to_be_bytes())),
         FactKey::Forgotten(node) => return out.extend([15].into_iter().chain(node.0.to_be_bytes())),
         FactKey::Invited(..) => out.push(16),
+        FactKey::Record(table, ..) => out.extend([17, table.0]),
     }
     out.extend_from_slice(key.user().as_str().as_bytes());
     if let Some(other) = key.other() {
@@ -151,6 +153,11 @@ pub(crate) fn read_fact_key(key: &[u8]) -> Decoded<FactKey> {
             let (user, other) = user_and_other(reader)?;
             let (invited, discussion) = other.split_once('\0').ok_or(Malformed("a key has no separator"))?;
             FactKey::Invited(user, invited.into(), discussion.into())
+        }
+        17 => {
+            let table = Table(reader.byte()?);
+            let (owner, name) = user_and_other(reader)?;
+            FactKey::Record(table, owner, name.into())
         }
         _ => return Err(Malformed("a fact of an unknown kind")),
     })

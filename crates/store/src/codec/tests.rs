@@ -61,7 +61,7 @@ proptest! {
     }
 
     #[test]
-    fn fact_keys_sort_like_facts(names in vec(select(&["a", "ab", "b", "鸿", "~"][..]), 4), kinds in vec(0..30_usize, 2)) {
+    fn fact_keys_sort_like_facts(names in vec(select(&["a", "ab", "b", "鸿", "~"][..]), 4), kinds in vec(0..32_usize, 2)) {
         let group = |key| GroupKey::new(Kind::Group, key);
         let key = |kind: usize, name: &str, other: &str| {
             let user = conformance::user(name);
@@ -82,6 +82,8 @@ proptest! {
                 26 => FactKey::Level(name.len() as u32 * 200),
                 27 => FactKey::Forgotten(NodeId(name.len() as u32 * 200)),
                 28 => FactKey::Invited(user, other.into(), name.into()),
+                29 => FactKey::Record(hongyan_core::log::Table(other.len() as u8), user, other.into()),
+                30 => FactKey::Record(hongyan_core::log::Table(1), user, "".into()),
                 _ => FactKey::ReadUpto(group(user), other.into()),
             }
         };

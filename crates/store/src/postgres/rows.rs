@@ -12,6 +12,7 @@ use crate::codec::{self, HISTORY, INBOX, LOG};
 use futures_util::future::try_join_all;
 use hongyan_core::{
     log::FactKey,
+    replica::LEVEL,
     store::{Change, Result, Seq, State, StoreError},
 };
 use std::collections::BTreeMap;
@@ -48,8 +49,8 @@ fn encode_state(state: &State) -> Result<Vec<u8>> {
 #[derive(Default)]
 pub(super) struct Rows {
     log: log::Changes,
-    /// Whether the feature level rises.
-    raises_level: bool,
+    /// The feature level to which the cluster rises, or 0.
+    level: u32,
     /// New values by table and key. `None` deletes the row.
     others: BTreeMap<(usize, Vec<u8>), Option<Vec<u8>>>,
 }
@@ -85,7 +86,9 @@ impl Rows {
             self.log.insert(seq, item);
             return Ok(());
         }
-        self.raises_level |= matches!(change, Change::Fact(FactKey::Level(1..), _));
+        if let Change::Fact(FactKey::Level(level @ ..=LEVEL), _) = change {
+            self.level = self.level.max(*level);
+        }
         if let Change::Fact(key @ FactKey::Name(user), fact) = change {
             codec::fact_key(&mut buffers.0, key);
             self.put(USER_NAMES, &buffers.0, codec::name_key(user, fact).as_deref());
@@ -126,8 +129,8 @@ impl Rows {
         if !tables[USER_NAMES].replaced.0.is_empty() || !tables[USER_NAMES].deleted.0.is_empty() {
             texts.push((format!("select set_config('{LISTS_NAMES}', 'on', true)"), Vec::new()));
         }
-        if self.raises_level {
-            texts.push((super::schema::exclude_level_0(), Vec::new()));
+        if self.level > 0 {
+            texts.push((super::schema::exclude_below(self.level), Vec::new()));
         }
         for (index, table) in tables.iter().enumerate() {
             let name = table_name(index);

@@ -5,17 +5,22 @@ use super::{
     session::{Error, Session},
 };
 use crate::codec::KEYSPACES;
-use hongyan_core::store::StoreError;
+use hongyan_core::{replica::LEVEL, store::StoreError};
 
 /// Number `n` upgrades from version `n`, when a node starts.
 const UPGRADES: [fn() -> String; 2] = [tables, initial_end];
 
-/// The version once the cluster has feature level 1. The tables are the same, but nodes at level 0 would ignore facts, and refuse this version.
-const LEVEL_1: usize = 3;
+/// The version once the cluster has a feature level. The tables are the same, but nodes below the level would ignore facts, and refuse this version.
+const fn at_level(level: u32) -> usize {
+    UPGRADES.len() + level as usize
+}
+
+const NEWEST: usize = at_level(LEVEL);
 
 /// The statement for the transaction that stores a feature level above 0.
-pub(super) fn exclude_level_0() -> String {
-    format!("update meta set value = {LEVEL_1} where key = 'version' and value < {LEVEL_1}")
+pub(super) fn exclude_below(level: u32) -> String {
+    let version = at_level(level);
+    format!("update meta set value = {version} where key = 'version' and value < {version}")
 }
 
 /// The tables of Hongyan in the current schema, whether the user may read and write them, whether they survive a crash, and whether
@@ -93,8 +98,8 @@ async fn version(session: &mut Session) -> Result<usize, Error> {
             "the database has a table {} that Hongyan has not created. Use a database that nothing else uses",
             table.get::<_, &str>(0)
         )),
-        Some(version) if version > LEVEL_1 => fail(format!(
-            "the database has format {version}, but this version of Hongyan supports only formats up to {LEVEL_1}. Install the version that has \
+        Some(version) if version > NEWEST => fail(format!(
+            "the database has format {version}, but this version of Hongyan supports only formats up to {NEWEST}. Install the version that has \
              written it, or a newer one"
         )),
         Some(_) if tables.iter().any(|table| !table.get::<_, bool>(3)) && added(session).await? < additions::CREATED => {

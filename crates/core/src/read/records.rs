@@ -1,0 +1,105 @@
+//! Reads [records](FactKey::Record). Their values are JSON. A value that has another form than the reader expects counts as removed.
+
+use super::{
+    View,
+    directory::{ALL, list},
+};
+use crate::{
+    log::{Fact, FactKey, Table},
+    model::{Timestamp, UserKey},
+    store::Result,
+};
+use serde::de::DeserializeOwned;
+use std::sync::Arc;
+
+/// A record with its value.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Record<T> {
+    /// The user, group or app to which it belongs.
+    pub owner: UserKey,
+    /// Its name. Can be empty.
+    pub name: Arc<str>,
+    /// When it was last set.
+    pub at: Timestamp,
+    /// Its value.
+    pub value: T,
+}
+
+/// The value of a record's fact.
+#[must_use]
+pub fn value<T: DeserializeOwned>(fact: &Fact) -> Option<T> {
+    serde_json::from_str(fact.text()?).ok()
+}
+
+fn record<T: DeserializeOwned>((key, fact): (FactKey, Fact)) -> Option<Record<T>> {
+    let FactKey::Record(_, owner, name) = key else { return None };
+    Some(Record { owner, name, at: fact.at, value: value(&fact)? })
+}
+
+/// The value of one record.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn get<T: DeserializeOwned>(
+    view: View<'_>,
+    table: Table,
+    owner: &UserKey,
+    name: &str,
+) -> Result<Option<T>> {
+    Ok(view.store.fact(&FactKey::Record(table, owner.clone(), name.into()))?.as_ref().and_then(value))
+}
+
+/// All records of one owner, in the order of their names.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn of<T: DeserializeOwned>(view: View<'_>, table: Table, owner: &UserKey) -> Result<Vec<Record<T>>> {
+    let first = FactKey::Record(table, owner.clone(), "".into());
+    let unnamed = view.store.fact(&first)?.map(|fact| (first.clone(), fact));
+    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, _) if *of == table && by == owner);
+    Ok(unnamed.into_iter().chain(list(view, first, ALL, same)?).filter_map(record).collect())
+}
+
+/// The records of one owner whose names begin with `prefix` and are longer, in the order of their names.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn below<T: DeserializeOwned>(
+    view: View<'_>,
+    table: Table,
+    owner: &UserKey,
+    prefix: &str,
+) -> Result<Vec<Record<T>>> {
+    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, name) if *of == table && by == owner && name.starts_with(prefix));
+    let found = list(view, FactKey::Record(table, owner.clone(), prefix.into()), ALL, same)?;
+    Ok(found.into_iter().filter_map(record).collect())
+}
+
+/// Up to `limit` records of a table, in the order of app, owner and name, after the record `after`. With `app`, only those of this app.
+/// Fewer than `limit` means that there are no more.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn page<T: DeserializeOwned>(
+    view: View<'_>,
+    table: Table,
+    app: Option<&str>,
+    after: Option<(&UserKey, &str)>,
+    limit: usize,
+) -> Result<Vec<Record<T>>> {
+    let mut first = match after {
+        Some((owner, name)) => FactKey::Record(table, owner.clone(), name.into()),
+        None => FactKey::Record(table, UserKey::before_all(app.unwrap_or_default()), "".into()),
+    };
+    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, _) if *of == table && app.is_none_or(|app| by.app() == app));
+    let mut records = Vec::new();
+    while records.len() < limit {
+        let wanted = limit - records.len();
+        let found = list(view, first, wanted, same)?;
+        let next = found.last().filter(|_| found.len() == wanted).map(|(key, _)| key.clone());
+        records.extend(found.into_iter().filter_map(record));
+        let Some(next) = next else { break };
+        first = next;
+    }
+    Ok(records)
+}
