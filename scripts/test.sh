@@ -65,7 +65,7 @@ node_packages() {
     local directory
     node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
         if (major * 1000 + minor < 20019) { console.error(`Node.js 20.19 or later is required, found ${process.version}`); process.exit(1); }'
-    for directory in sdk/js tests/browser tests/vendor scripts/lint; do
+    for directory in sdk/js tests/browser tests/vendor tests/services scripts/lint; do
         (cd "$directory" && npm ci --no-audit --no-fund --silent)
     done
 }
@@ -103,6 +103,10 @@ vendor_tests() {
     (cd tests/vendor && npm run --silent python-packages && HONGYAN_BIN="$binary" npm test --silent)
 }
 
+service_tests() {
+    (cd tests/services && TEST_HONGYAN="$binary" HONGYAN_BIN="$binary" npm test --silent)
+}
+
 browser_tests() {
     (cd tests/browser && HONGYAN_BIN="$binary" npm test --silent)
 }
@@ -117,6 +121,7 @@ step "documentation" docs
 step "types of SDK and page" types
 step "SDK and page" page_tests
 step "RongCloud's server SDKs" vendor_tests
+step "push, webhooks, files, deployment" service_tests
 step "browser" browser_tests
 
 printf '\nAll steps passed in %d s.\n%d passed, 0 failed\n' "$((SECONDS - started))" "$steps"

@@ -63,6 +63,17 @@ struct DrainQuery {
     timeout: Option<u64>,
 }
 
+/// Refuses the requests of browsers to these routes, except for `GET`.
+pub fn without_browsers(routes: Router) -> Router {
+    routes.layer(axum::middleware::from_fn(|request: Request, next: Next| async move {
+        let refused = refuse_browsers(request.headers()).filter(|_| !request.method().is_safe());
+        match refused {
+            Some(refused) => refused,
+            None => next.run(request).await,
+        }
+    }))
+}
+
 /// The routes of the admin server.
 pub fn router<N: Operations>(metrics: Arc<Metrics>, node: Arc<N>) -> Router {
     let (ready_node, status_node, backup_node) = (node.clone(), node.clone(), node.clone());

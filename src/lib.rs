@@ -18,6 +18,7 @@ pub mod logging;
 pub mod mesh;
 pub mod metrics;
 pub mod node;
+pub mod services;
 pub mod token;
 
 pub use hongyan_core::{access, discussion, log, model, read, replica, store};

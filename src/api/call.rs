@@ -313,6 +313,8 @@ pub(super) const CALLS: &[(&str, &[Call])] = &[
 pub(super) struct Context {
     /// Requests and reads.
     pub(super) hub: Hub,
+    /// Push, files and others.
+    pub(super) services: Arc<crate::services::Services>,
     /// Settings.
     pub(super) options: Arc<Options>,
     /// The app that calls.

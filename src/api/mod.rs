@@ -46,6 +46,7 @@ use crate::{
     hub::{Hub, ReadQuota},
     model::Timestamp,
     replica::Refused,
+    services::Services,
 };
 use axum::{
     Router,
@@ -151,6 +152,8 @@ pub struct ApiState {
     pub hub: Hub,
     /// The apps that can use the API.
     pub apps: SharedApps,
+    /// Push, files and others.
+    pub services: Arc<Services>,
     /// Settings.
     pub options: Options,
 }
@@ -163,12 +166,19 @@ pub fn router(state: ApiState) -> Router {
         options: Arc::new(state.options),
         reads: Mutex::default(),
     };
-    let api = Arc::new(Api { hub: state.hub, gate, repeats: Arc::default(), joins: Arc::default() });
+    let api = Arc::new(Api {
+        hub: state.hub,
+        services: state.services,
+        gate,
+        repeats: Arc::default(),
+        joins: Arc::default(),
+    });
     Router::new().fallback(handle).with_state(api)
 }
 
 struct Api {
     hub: Hub,
+    services: Arc<Services>,
     gate: Gate,
     repeats: Arc<Repeats>,
     joins: Arc<Joins>,
@@ -208,6 +218,7 @@ impl Api {
         let hub = self.hub.with_quota(self.gate.read_quota(&app));
         let context = Context {
             hub,
+            services: self.services.clone(),
             options: options.clone(),
             app,
             repeats: self.repeats.clone(),

@@ -43,6 +43,7 @@ use crate::{
     config::Config,
     hub::Hub,
     model::NodeId,
+    services::Services,
 };
 use errors::Code;
 use registry::SessionRegistry;
@@ -60,6 +61,7 @@ use tokio_util::task::TaskTracker;
 pub struct Edge {
     hub: Hub,
     apps: SharedApps,
+    services: Arc<Services>,
     config: Config,
     tracker: TaskTracker,
     registry: SessionRegistry,
@@ -78,16 +80,16 @@ impl Edge {
     /// An edge without sessions. Its tasks run in `tracker`. Without `links`, there are no other nodes.
     #[must_use]
     pub fn new(
-        hub: Hub,
-        apps: SharedApps,
+        services: Arc<Services>,
         config: Config,
         tracker: TaskTracker,
         links: Option<Arc<dyn peers::PeerLinks>>,
     ) -> Arc<Self> {
         let registry = SessionRegistry::new(&config.limits);
         Arc::new(Self {
-            hub,
-            apps,
+            hub: services.hub.clone(),
+            apps: services.apps.clone(),
+            services,
             config,
             tracker,
             registry,

@@ -30,6 +30,7 @@ use crate::{
     metrics::Metrics,
     model::NodeId,
     replica,
+    services::Services,
     store::Store,
 };
 use anyhow::{Context as _, anyhow};
@@ -57,6 +58,7 @@ pub struct Node {
     apps: SharedApps,
     store: Storage,
     hub: Hub,
+    services: Arc<Services>,
     ended: oneshot::Receiver<DriverEnd>,
     tracker: TaskTracker,
     peers: Option<MeshParts>,
@@ -111,7 +113,8 @@ impl Node {
             authoritative: config.authoritative,
         };
         let (hub, ended) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
-        Ok(Self { config, listener, admin, tls, metrics, apps, store, hub, ended, tracker, peers })
+        let services = Services::new(&config, &hub, &apps)?;
+        Ok(Self { config, listener, admin, tls, metrics, apps, store, hub, services, ended, tracker, peers })
     }
 
     /// The address for clients and back ends.
@@ -140,22 +143,40 @@ impl Node {
     /// # Errors
     /// If the store or the state machine has failed.
     pub async fn run(self, stop: CancellationToken) -> anyhow::Result<()> {
-        let Self { config, listener, admin, tls, metrics, apps, store, hub, mut ended, tracker, peers } =
-            self;
+        let Self {
+            config,
+            listener,
+            admin,
+            tls,
+            metrics,
+            apps,
+            store,
+            hub,
+            services,
+            mut ended,
+            tracker,
+            peers,
+        } = self;
         let lifecycle = Arc::new(Lifecycle::new(stop.clone()));
         let background = CancellationToken::new();
         let links = peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn PeerLinks>);
-        let edge = Edge::new(hub.clone(), apps.clone(), config.clone(), tracker.clone(), links);
+        let edge = Edge::new(services.clone(), config.clone(), tracker.clone(), links);
         let options = api::Options::from_config(&config);
-        let api = api::router(api::ApiState { hub: hub.clone(), apps: apps.clone(), options });
+        let api = api::router(api::ApiState {
+            hub: hub.clone(),
+            apps: apps.clone(),
+            services: services.clone(),
+            options,
+        });
         let server = HttpServer::new(
             &config,
             &metrics,
-            Routes { edge: edge.router().merge(api::reference::routes()), api },
+            Routes { edge: edge.router().merge(api::reference::routes()).merge(services.routes()), api },
             tls.clone(),
         );
 
         let mut helpers = tokio::task::JoinSet::new();
+        services.tasks(&mut helpers);
         helpers.spawn(edge.clone().end_idle_sessions());
         if config.sample_group_on()
             && let Some(app) = edge.local_app()
@@ -184,7 +205,8 @@ impl Node {
             helpers.spawn(monitor::run(hub.clone(), collector.clone(), store.clone()));
         }
         if let Some(admin) = admin {
-            let mut routes = admin::router(metrics, collector.clone());
+            let mut routes = admin::router(metrics, collector.clone())
+                .merge(admin::without_browsers(services.admin_routes()));
             if admin.local_addr().is_ok_and(|address| address.ip().is_loopback()) {
                 routes = routes.layer(axum::middleware::from_fn(admin::only_local_names));
             }

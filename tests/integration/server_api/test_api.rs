@@ -69,14 +69,14 @@ impl TestApi {
         .unwrap();
         let locked = App { disabled: true, ..App::new("locked", SECRET) };
         let apps = SharedApps::new(Apps::new([App::new(KEY, SECRET), locked]).unwrap());
-        let router = router(ApiState { hub: hub.clone(), apps: apps.clone(), options });
+        let router = api(&hub, &apps, options);
         Self { hub, apps, router }
     }
 
     /// Another server API with the same store, like that of another node or after a restart.
     pub fn twin(&self, options: Options) -> Self {
         let (hub, apps) = (self.hub.clone(), self.apps.clone());
-        Self { router: router(ApiState { hub: hub.clone(), apps: apps.clone(), options }), hub, apps }
+        Self { router: api(&hub, &apps, options), hub, apps }
     }
 
     /// A request with a valid signature.
@@ -289,4 +289,9 @@ impl Port for EventPort {
         self.send(Event::Kicked(why));
     }
     fn reply(&self, _r: u64, _answer: &Result<Answer, Refused>) {}
+}
+
+fn api(hub: &Hub, apps: &SharedApps, options: Options) -> axum::Router {
+    let services = hongyan::services::Services::new(&hongyan::config::Config::default(), hub, apps).unwrap();
+    router(ApiState { hub: hub.clone(), apps: apps.clone(), services, options })
 }

@@ -1,0 +1,40 @@
+//! The features beside chat, which edge, server API and admin server share.
+
+use crate::{apps::SharedApps, config::Config, hub::Hub};
+use axum::Router;
+use std::sync::Arc;
+use tokio::task::JoinSet;
+
+/// The services of a node.
+pub struct Services {
+    /// Requests and reads.
+    pub hub: Hub,
+    /// The apps.
+    pub apps: SharedApps,
+}
+
+impl Services {
+    /// Assembles the services. Nothing runs until [`Self::tasks`].
+    ///
+    /// # Errors
+    /// If a file or a setting cannot be used.
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps) -> anyhow::Result<Arc<Self>> {
+        let _ = config;
+        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone() }))
+    }
+
+    /// Starts their background work. It is aborted after the state machine has stopped.
+    pub fn tasks(self: &Arc<Self>, tasks: &mut JoinSet<()>) {
+        let _ = tasks;
+    }
+
+    /// Their routes on the address for clients.
+    pub fn routes(self: &Arc<Self>) -> Router {
+        Router::new()
+    }
+
+    /// Their routes on the admin address. Requests other than `GET` are refused if they come from a browser.
+    pub fn admin_routes(self: &Arc<Self>) -> Router {
+        Router::new()
+    }
+}
