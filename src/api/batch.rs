@@ -128,7 +128,7 @@ impl Message {
 
 fn push(text: Option<Text<MAX_PUSH>>, data: Option<Text<MAX_PUSH>>) -> Option<Box<Push>> {
     let [text, data] = [text, data].map(|text| text.map(|text| text.0.to_string()).unwrap_or_default());
-    let push = Push { text, data };
+    let push = Push { text, data, ..Push::default() };
     (push != Push::default()).then(|| Box::new(push))
 }
 

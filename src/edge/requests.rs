@@ -373,8 +373,12 @@ fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientEr
         let why = format_args!("must be 1 to {MAX_CLASS} bytes without control characters");
         return Err(ClientError::field("type", why));
     }
-    if message.push.as_ref().is_some_and(|push| push.text.len().max(push.data.len()) > MAX_PUSH) {
-        let why = format_args!("has a text or data of more than {MAX_PUSH} bytes");
+    if message
+        .push
+        .as_ref()
+        .is_some_and(|push| push.text.len().max(push.data.len()).max(push.options.title.len()) > MAX_PUSH)
+    {
+        let why = format_args!("has a title, text or data of more than {MAX_PUSH} bytes");
         return Err(ClientError::field("push", why));
     }
     let defaults = class_flags(&class);

@@ -5,8 +5,8 @@
 
 use super::{Fact, FactKey, ItemId, MAX_RECORD_NAME, Membership, Vector};
 use crate::model::{
-    Conversation, ConversationId, Kind, Message, MessageId, Timestamp, UserId, UserKey, check_id,
-    is_directed_at,
+    Conversation, ConversationId, Kind, Message, MessageId, PushOptions, Timestamp, UserId, UserKey,
+    check_id, is_directed_at,
 };
 use bytes::Bytes;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
@@ -249,6 +249,9 @@ fn decode(bytes: &[u8]) -> Option<Body> {
     if let Body::Recall(recall) = &mut body {
         recall.marks = postcard::from_bytes(optional).unwrap_or_default();
     }
+    if let Body::Message(Message { push: Some(push), .. }) = &mut body {
+        push.options = postcard::from_bytes(optional).unwrap_or_default();
+    }
     Some(body)
 }
 
@@ -260,6 +263,11 @@ fn encode(id: ItemId, body: &Body) -> Result<Bytes, postcard::Error> {
         && *marks != RecallMarks::default()
     {
         bytes = postcard::to_extend(marks, bytes)?;
+    }
+    if let Body::Message(Message { push: Some(push), .. }) = body
+        && push.options != PushOptions::default()
+    {
+        bytes = postcard::to_extend(&push.options, bytes)?;
     }
     Ok(bytes.into_boxed_slice().into())
 }

@@ -45,6 +45,18 @@ pub struct Push {
     pub text: String,
     /// Payload for the application.
     pub data: String,
+    /// Further settings. An optional field of the item.
+    #[serde(skip)]
+    pub options: PushOptions,
+}
+
+/// Further settings of a push notification.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PushOptions {
+    /// The message causes no notification.
+    pub disabled: bool,
+    /// Title of the notification. Empty: the name of the sender or of the group.
+    pub title: String,
 }
 
 /// A message.

@@ -8,7 +8,7 @@ use crate::{
         protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage},
     },
     log::Vector,
-    model::{Content, ContentError, Conversation, Kind, MessageId, Push, check_id},
+    model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, check_id},
 };
 use bytes::Bytes;
 use serde::{
@@ -143,6 +143,8 @@ impl<'de: 'a, 'a> Deserialize<'de> for Frames<'a> {
 struct RawPush {
     text: String,
     data: String,
+    title: String,
+    disabled: bool,
 }
 
 /// Decodes `hello`.
@@ -306,7 +308,9 @@ fn new_message(frame: RawFrame<'_>, max_content: usize) -> Result<NewMessage, Cl
         status: frame.status,
         mentioned: frame.mentioned.unwrap_or(false),
         content,
-        push: frame.push.map(|RawPush { text, data }| Box::new(Push { text, data })),
+        push: frame.push.map(|RawPush { text, data, title, disabled }| {
+            Box::new(Push { text, data, options: PushOptions { disabled, title } })
+        }),
         only: frame.to,
         again: frame.again,
         follows: frame.follows,

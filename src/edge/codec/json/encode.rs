@@ -8,7 +8,7 @@ use crate::{
         protocol::{Response, ServerFrame, Welcome},
     },
     log::{Body, ConversationSetting, Item},
-    model::{Conversation, Flags, Kind, Message, MessageId, UserKey},
+    model::{Conversation, Flags, Kind, Message, MessageId, Push, PushOptions, UserKey},
     read::{Attribute, Entry, Gap, Listed, NotResumed, Profile},
     replica::{Answer, RoomEnd},
 };
@@ -291,7 +291,11 @@ fn message<'a>(out: &'a mut Vec<u8>, message: &Message, id: MessageId, viewer: &
     if !message.only.is_empty() {
         object.texts("to_users", &message.only);
     }
-    if let Some(push) = &message.push {
+    // Options are for the server alone.
+    let is_for_clients = |push: &Push| {
+        push.options == PushOptions::default() || !push.text.is_empty() || !push.data.is_empty()
+    };
+    if let Some(push) = message.push.as_deref().filter(|push| is_for_clients(push)) {
         let out = object.key("push");
         Object::begin(out).text("text", &push.text).text("data", &push.data).end();
     }
@@ -398,7 +402,7 @@ mod tests {
             class: "RC:TxtMsg".into(),
             content: Content::from_text("{\"content\":\"hi\"}", 100).unwrap(),
             flags: Flags::STORED,
-            push: Some(Box::new(Push { text: "p\n".into(), data: String::new() })),
+            push: Some(Box::new(Push { text: "p\n".into(), ..Push::default() })),
             only: std::sync::Arc::default(),
         }
     }
