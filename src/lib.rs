@@ -6,6 +6,8 @@
 pub mod admin;
 pub mod api;
 pub mod apps;
+pub mod attributes;
+pub mod calls;
 pub mod certificate;
 pub mod cli;
 pub mod config;
@@ -13,12 +15,11 @@ pub mod connections;
 pub mod edge;
 pub mod guide;
 pub mod hub;
-pub mod listen;
 pub mod logging;
 pub mod mesh;
 pub mod metrics;
 pub mod node;
 pub mod services;
-pub mod token;
 
-pub use hongyan_core::{access, discussion, log, model, read, replica, store};
+pub use hongyan_core::{access, discussion, log, model, read, replica, store, token};
+pub use hongyan_support::listen;

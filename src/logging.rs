@@ -8,12 +8,12 @@ use tracing::subscriber::set_global_default;
 use tracing_log::{LogTracer, log::LevelFilter};
 use tracing_subscriber::{EnvFilter, filter::ParseError, fmt};
 
-/// Parses the value of `log.filter`.
+/// Parses the value of `log.filter`. `hongyan::mesh` stands for the crate of the mesh.
 ///
 /// # Errors
 /// If a directive is invalid.
 pub fn filter(directives: &str) -> Result<EnvFilter, ParseError> {
-    EnvFilter::try_new(directives)
+    EnvFilter::try_new(directives.replace("hongyan::mesh", "hongyan_mesh"))
 }
 
 /// Starts the log of this process and logs panics as errors. Further calls have no effect.

@@ -4,14 +4,11 @@
 
 mod peers;
 mod process;
-mod types;
 
-pub use peers::{PerPeer, Seconds};
-pub use types::{Counter, Family, Gauge, Histogram};
+pub use hongyan_support::metrics::{Counter, Family, Gauge, Histogram, PerPeer, Seconds};
 
-use crate::mesh::{CloseReason, ConnectError, Lane};
-use std::time::SystemTime;
-use types::Text;
+use hongyan_support::metrics::Text;
+use std::{ops::Deref, sync::Arc, time::SystemTime};
 
 /// Buckets of durations, in microseconds: 100 µs to 5 s.
 const LATENCY: &[u64] = &[
@@ -27,12 +24,14 @@ macro_rules! metrics {
         #[derive(Debug)]
         pub struct Metrics {
             started: SystemTime,
+            /// Those of the mesh. They can also be used like fields of this struct.
+            pub mesh: Arc<hongyan_mesh::Metrics>,
             $(#[doc = $help] pub $field: $kind,)*
         }
 
         impl Default for Metrics {
             fn default() -> Self {
-                Self { started: SystemTime::now(), $($field: $new,)* }
+                Self { started: SystemTime::now(), mesh: Arc::default(), $($field: $new,)* }
             }
         }
 
@@ -42,11 +41,20 @@ macro_rules! metrics {
             pub fn render(&self) -> String {
                 let mut text = Text::default();
                 $(text.metric($name, $help, &self.$field);)*
+                self.mesh.render_to(&mut text);
                 process::render(&mut text, self.started);
                 text.finish()
             }
         }
     };
+}
+
+impl Deref for Metrics {
+    type Target = hongyan_mesh::Metrics;
+
+    fn deref(&self) -> &Self::Target {
+        &self.mesh
+    }
 }
 
 metrics! {
@@ -138,46 +146,12 @@ metrics! {
         "hongyan_clock_errors_total", "Timestamps of other nodes that were ignored because they were more than 5 s ahead.";
     tls_certificate_expires: Gauge = Gauge::new(),
         "hongyan_tls_certificate_expires_timestamp_seconds", "When the certificate for clients expires, in seconds since 1970. 0 without tls.certificate.";
-    mesh_certificate_expires: Gauge = Gauge::new(),
-        "hongyan_mesh_certificate_expires_timestamp_seconds", "When the certificate for other nodes expires, in seconds since 1970. 0 if mesh.listen is off.";
-    mesh_links: Gauge = Gauge::new(),
-        "hongyan_mesh_links", "Links to other nodes.";
-    mesh_links_ended: Family<Counter> = Family::with("reason", &CloseReason::LABELS),
-        "hongyan_mesh_links_ended_total", "Links to other nodes that have ended, by reason.";
-    mesh_links_refused: Family<Counter> = Family::with("reason", &ConnectError::REFUSALS),
-        "hongyan_mesh_links_refused_total", "Links to other nodes that were refused, by reason. An operator has to solve the problem.";
-    mesh_members: Gauge = Gauge::new(),
-        "hongyan_mesh_members", "Other nodes that the failure detector considers alive.";
-    mesh_frames_received: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
-        "hongyan_mesh_frames_received_total", "Frames received from other nodes, by lane.";
-    mesh_frames_sent: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
-        "hongyan_mesh_frames_sent_total", "Frames sent to other nodes, by lane.";
-    mesh_received_bytes: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
-        "hongyan_mesh_received_bytes_total", "Size of the frames received from other nodes, by lane.";
-    mesh_sent_bytes: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
-        "hongyan_mesh_sent_bytes_total", "Size of the frames sent to other nodes, by lane.";
-    mesh_queue_full: Family<Counter> = Family::with("lane", &Lane::ALL.map(Lane::name)),
-        "hongyan_mesh_queue_full_total", "Attempts to send a frame to another node while the queue of its lane was full, by lane.";
-    mesh_gossip_errors: Family<Counter> = Family::new("reason"),
-        "hongyan_mesh_gossip_errors_total", "Messages of the failure detector that were dropped, by reason.";
-    mesh_relayed_bytes: Counter = Counter::new(),
-        "hongyan_mesh_relayed_bytes_total", "Size of the packets that this node has forwarded for nodes without a direct link.";
-    mesh_relay_dropped: Family<Counter> = Family::with("reason", &["no_route", "queue_full"]),
-        "hongyan_mesh_relay_dropped_total", "Packets of relayed links that this node has dropped, by reason. Their senders repeat them.";
     link_up: PerPeer<Gauge> = PerPeer::default(),
         "hongyan_link_up", "1 if there is a link with the peer, otherwise 0.";
     link_relayed: PerPeer<Gauge> = PerPeer::default(),
         "hongyan_link_relayed", "1 if other nodes carry the link with the peer.";
     link_rtt: PerPeer<Seconds> = PerPeer::default(),
         "hongyan_link_rtt_seconds", "Round trip time of the link with the peer. 0 without a link.";
-    link_sent_packets: PerPeer<Counter> = PerPeer::default(),
-        "hongyan_link_sent_packets_total", "Packets sent to the peer.";
-    link_lost_packets: PerPeer<Counter> = PerPeer::default(),
-        "hongyan_link_lost_packets_total", "Packets that were lost on their way to the peer.";
-    link_sent_bytes: PerPeer<Counter> = PerPeer::default(),
-        "hongyan_link_sent_bytes_total", "Size of the packets sent to the peer.";
-    link_received_bytes: PerPeer<Counter> = PerPeer::default(),
-        "hongyan_link_received_bytes_total", "Size of the packets received from the peer.";
     link_backlog: PerPeer<Seconds> = PerPeer::default(),
         "hongyan_link_backlog_seconds", "Age of the oldest item that the peer lacks, whether or not it is linked. 0 if it lacks none.";
     link_backlog_items: PerPeer<Gauge> = PerPeer::default(),

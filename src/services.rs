@@ -1,6 +1,6 @@
 //! The features beside chat, which edge, server API and admin server share.
 
-use crate::{apps::SharedApps, config::Config, hub::Hub};
+use crate::{apps::SharedApps, calls::PeerCalls, config::Config, hub::Hub};
 use axum::Router;
 use std::sync::Arc;
 use tokio::task::JoinSet;
@@ -11,6 +11,8 @@ pub struct Services {
     pub hub: Hub,
     /// The apps.
     pub apps: SharedApps,
+    /// Calls to and from other nodes.
+    pub calls: PeerCalls,
 }
 
 impl Services {
@@ -18,9 +20,9 @@ impl Services {
     ///
     /// # Errors
     /// If a file or a setting cannot be used.
-    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps) -> anyhow::Result<Arc<Self>> {
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: PeerCalls) -> anyhow::Result<Arc<Self>> {
         let _ = config;
-        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone() }))
+        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone(), calls }))
     }
 
     /// Starts their background work. It is aborted after the state machine has stopped.

@@ -1,21 +1,12 @@
 //! Declarations of calls.
 //!
 //! [`call!`] declares a call: its path, its parameters with their checks, an example of its response, and the documentation of all
-//! of them. It generates a struct; [`Run`] executes the call. [`CALLS`] lists all calls. The reference page and the OpenAPI
+//! of them. It generates a struct; [`Run`] executes the call. `routes` lists all calls. The reference page and the OpenAPI
 //! document (`reference`) are generated from the same declarations.
 
 use super::{
-    Options, bans, conversations,
-    error::ApiError,
-    group_mutes, group_sync, groups,
-    joins::Joins,
-    messages,
-    parameter::Schema,
-    params::Params,
-    recall,
-    repeats::Repeats,
-    reply::{Fields, Format},
-    room_attributes, room_moderation, room_options, rooms, users,
+    Options, error::ApiError, joins::Joins, parameter::Schema, params::Params, repeats::Repeats,
+    reply::Fields,
 };
 use crate::{
     apps::App,
@@ -25,7 +16,7 @@ use crate::{
     replica::{Answer, Refused, Request},
 };
 use futures_util::future::BoxFuture;
-use std::{borrow::Cow, sync::Arc, time::Duration};
+use std::{sync::Arc, time::Duration};
 
 /// Declares a call.
 ///
@@ -172,7 +163,8 @@ impl Call {
 /// Reads the parameters. The returned future carries out the call.
 pub(super) type Start = fn(Context, &Params<'_>) -> Result<BoxFuture<'static, Outcome>, ApiError>;
 
-const fn entry<C: Run>() -> Call {
+/// The entry of a call in the list of all calls.
+pub(super) const fn entry<C: Run>() -> Call {
     Call {
         paths: C::PATHS,
         doc: C::DOC,
@@ -184,129 +176,6 @@ const fn entry<C: Run>() -> Call {
         },
     }
 }
-
-/// All calls, by subject.
-pub(super) const CALLS: &[(&str, &[Call])] = &[
-    (
-        "Users",
-        &[
-            entry::<users::GetToken>(),
-            entry::<users::Update>(),
-            entry::<users::Info>(),
-            entry::<users::IsOnline>(),
-            entry::<users::RevokeTokens>(),
-        ],
-    ),
-    ("Bans", &[entry::<bans::Ban>(), entry::<bans::Unban>(), entry::<bans::Bans>()]),
-    ("Blocked users", &[entry::<bans::Block>(), entry::<bans::Unblock>(), entry::<bans::Blocks>()]),
-    (
-        "Groups",
-        &[
-            entry::<groups::Create>(),
-            entry::<groups::Join>(),
-            entry::<groups::Quit>(),
-            entry::<groups::Dismiss>(),
-            entry::<groups::Rename>(),
-            entry::<group_sync::Sync>(),
-            entry::<groups::Members>(),
-            entry::<groups::GroupsOf>(),
-            entry::<groups::SetHistory>(),
-            entry::<conversations::SetRemark>(),
-            entry::<conversations::RemoveRemark>(),
-            entry::<conversations::Remark>(),
-        ],
-    ),
-    (
-        "Mutes in groups",
-        &[
-            entry::<group_mutes::MuteMembers>(),
-            entry::<group_mutes::UnmuteMembers>(),
-            entry::<group_mutes::MutedMembers>(),
-            entry::<group_mutes::MuteGroups>(),
-            entry::<group_mutes::UnmuteGroups>(),
-            entry::<group_mutes::MutedGroups>(),
-            entry::<group_mutes::Exempt>(),
-            entry::<group_mutes::EndExemption>(),
-            entry::<group_mutes::ExemptMembers>(),
-        ],
-    ),
-    (
-        "Chatrooms",
-        &[
-            entry::<rooms::Create>(),
-            entry::<rooms::CreateWithSettings>(),
-            entry::<rooms::SetClosing>(),
-            entry::<rooms::Close>(),
-            entry::<rooms::Rooms>(),
-            entry::<rooms::Room>(),
-            entry::<rooms::Members>(),
-            entry::<rooms::AreMembers>(),
-            entry::<rooms::IsMember>(),
-            entry::<rooms::Join>(),
-            entry::<room_attributes::SetAttribute>(),
-            entry::<room_attributes::SetAttributes>(),
-            entry::<room_attributes::RemoveAttribute>(),
-            entry::<room_attributes::AttributesOf>(),
-            entry::<room_options::KeepOpen>(),
-            entry::<room_options::EndKeepOpen>(),
-            entry::<room_options::KeptOpen>(),
-            entry::<room_options::Keep>(),
-            entry::<room_options::EndKeep>(),
-            entry::<room_options::Kept>(),
-        ],
-    ),
-    (
-        "Moderation of chatrooms",
-        &[
-            entry::<room_moderation::Mute>(),
-            entry::<room_moderation::Unmute>(),
-            entry::<room_moderation::Muted>(),
-            entry::<room_moderation::Ban>(),
-            entry::<room_moderation::Unban>(),
-            entry::<room_moderation::Banned>(),
-            entry::<room_moderation::MuteEverywhere>(),
-            entry::<room_moderation::UnmuteEverywhere>(),
-            entry::<room_moderation::MutedEverywhere>(),
-            entry::<room_moderation::MuteRoom>(),
-            entry::<room_moderation::UnmuteRoom>(),
-            entry::<room_moderation::IsMuted>(),
-            entry::<room_moderation::MutedRooms>(),
-            entry::<room_moderation::Exempt>(),
-            entry::<room_moderation::EndExemption>(),
-            entry::<room_moderation::ExemptUsers>(),
-            entry::<room_options::Stop>(),
-            entry::<room_options::Resume>(),
-            entry::<room_options::AddLow>(),
-            entry::<room_options::RemoveLow>(),
-            entry::<room_options::Low>(),
-            entry::<room_options::AddHigh>(),
-            entry::<room_options::RemoveHigh>(),
-            entry::<room_options::High>(),
-        ],
-    ),
-    (
-        "Settings of conversations",
-        &[
-            entry::<conversations::SetNotifications>(),
-            entry::<conversations::Notifications>(),
-            entry::<conversations::Pin>(),
-        ],
-    ),
-    (
-        "Messages",
-        &[
-            entry::<messages::SendPrivate>(),
-            entry::<messages::SendGroup>(),
-            entry::<messages::SendDiscussion>(),
-            entry::<messages::SendRoom>(),
-            entry::<messages::SendRooms>(),
-            entry::<messages::SendPrivateStatus>(),
-            entry::<messages::SendGroupStatus>(),
-            entry::<messages::SendSystem>(),
-            entry::<recall::Recall>(),
-        ],
-    ),
-];
 
 /// What a running call can use.
 #[derive(Clone)]
@@ -323,35 +192,6 @@ pub(super) struct Context {
     pub(super) repeats: Arc<Repeats>,
     /// Running calls that add members to groups.
     pub(super) joins: Arc<Joins>,
-}
-
-/// Finds the call of a path, and the format that its extension requests. Repeated slashes count as one. Paths are case-sensitive.
-pub(super) fn find(path: &str) -> (Format, Option<(&'static str, Call)>) {
-    let path = collapse(path);
-    let (name, format) = if let Some(name) = path.strip_suffix(".json") {
-        (name, Format::Json)
-    } else if let Some(name) = path.strip_suffix(".xml") {
-        (name, Format::Xml)
-    } else {
-        return (Format::Json, None);
-    };
-    let name = name.strip_prefix('/');
-    let calls = CALLS.iter().flat_map(|(_, calls)| calls.iter());
-    let mut paths = calls.flat_map(|call| call.paths.iter().map(|path| (*path, *call)));
-    (format, paths.find(|(path, _)| name == Some(path)))
-}
-
-fn collapse(path: &str) -> Cow<'_, str> {
-    if !path.contains("//") {
-        return path.into();
-    }
-    let mut short = String::with_capacity(path.len());
-    for c in path.chars() {
-        if c != '/' || !short.ends_with('/') {
-            short.push(c);
-        }
-    }
-    short.into()
 }
 
 impl Context {
@@ -408,46 +248,3 @@ impl Context {
 const BUSY_ROUNDS: usize = 3;
 /// Longest wait before a repetition.
 const BUSY_WAIT: Duration = Duration::from_millis(500);
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn paths_need_an_extension_and_may_repeat_slashes() {
-        let found = |path| {
-            let (format, call) = find(path);
-            call.map(|_| format)
-        };
-        for path in ["/user/getToken.json", "//user/getToken.json", "/user///getToken.json"] {
-            assert_eq!(found(path), Some(Format::Json), "{path}");
-        }
-        assert_eq!(found("/user/checkOnline.xml"), Some(Format::Xml));
-        for path in [
-            "/",
-            "",
-            "/.json",
-            "user/getToken.json",
-            "/user/getToken",
-            "/user/gettoken.json",
-            "/user/getToken.JSON",
-            "/user/getToken.json/",
-            "/user/getToken.json.json",
-            "/user/get%54oken.json",
-            "/x/user/getToken.json",
-        ] {
-            assert_eq!(found(path), None, "{path}");
-        }
-        assert_eq!(find("/nothing.xml").0, Format::Xml);
-    }
-
-    #[test]
-    fn paths_are_unique() {
-        let calls = CALLS.iter().flat_map(|(_, calls)| calls.iter());
-        let mut paths: Vec<_> = calls.flat_map(|call| call.paths).collect();
-        let count = paths.len();
-        paths.sort_unstable();
-        paths.dedup();
-        assert_eq!(paths.len(), count);
-    }
-}

@@ -76,13 +76,13 @@ pub(super) const IGNORED: &[Ignored] = &[
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::api::call;
+    use crate::api::routes;
 
     #[test]
     fn ignored_parameters_belong_to_calls_that_do_not_use_them() {
         for ignored in IGNORED {
             for path in ignored.paths {
-                let (_, call) = call::find(&format!("/{path}.json")).1.expect(path);
+                let (_, call) = routes::find(&format!("/{path}.json")).1.expect(path);
                 for parameter in call.describe().iter().filter(|parameter| parameter.doc.trim() != "Ignored.")
                 {
                     assert!(!ignored.names.contains(&parameter.name), "{path} uses {}", parameter.name);

@@ -36,6 +36,7 @@ mod room_moderation;
 mod room_notices;
 mod room_options;
 mod rooms;
+mod routes;
 mod settings;
 pub mod time;
 mod users;
@@ -187,7 +188,7 @@ struct Api {
 async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
     let started = Instant::now();
     let (parts, body) = request.into_parts();
-    let (format, found) = call::find(parts.uri.path());
+    let (format, found) = routes::find(parts.uri.path());
     let outcome = api.respond(&parts, body, found.map(|(_, call)| call)).await;
     let metrics = api.hub.metrics();
     if let Some((path, _)) = found {

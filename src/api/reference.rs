@@ -3,11 +3,12 @@
 //! Both are generated from the declarations of the calls.
 
 use super::{
-    call::{CALLS, Call, ParameterDoc},
+    call::{Call, ParameterDoc},
     error::Code,
     ignored::IGNORED,
     parameter::Schema,
     room_notices,
+    routes::CALLS,
 };
 use axum::{Router, http::header, routing::get};
 use serde_json::{Map, Value, json};

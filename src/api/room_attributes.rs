@@ -12,7 +12,7 @@ use super::{
     time::datetime,
 };
 use crate::{
-    edge::rooms::{MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE},
+    attributes::{MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE},
     log::{FactKey, FactValue, GroupKey},
     model::{Kind, UserKey},
     read,

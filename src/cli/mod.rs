@@ -9,21 +9,19 @@ mod certs;
 mod check;
 mod demo;
 mod drain;
-mod files;
 mod forget;
 mod health;
 mod http;
 mod import;
-mod output;
 mod repair;
 mod secrets;
 mod serve;
 mod status;
-mod subprocess;
 mod token;
 
 use crate::config::{self, Loaded, Problems, Setting, Sources, apps_file::AppsFileError};
 use clap::{Args, Parser, Subcommand};
+use hongyan_support::{UsageError, files, output, subprocess};
 use std::{path::PathBuf, process::ExitCode};
 
 /// Self-hosted instant messaging server.
@@ -129,11 +127,6 @@ impl Settings {
         config::load(&Sources { file, environment, flags: sets.chain(flags).collect() })
     }
 }
-
-/// The arguments are invalid.
-#[derive(Debug, thiserror::Error)]
-#[error("{0}")]
-struct UsageError(String);
 
 /// Runs the program.
 #[must_use]

@@ -1,5 +1,7 @@
 //! Apps in the configuration, and their validation.
 
+pub use hongyan_support::names::is_name;
+
 use super::{Origin, Problem};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
@@ -50,12 +52,6 @@ impl App {
         }
         problems
     }
-}
-
-/// Whether a text consists of 1 to 64 letters, digits, `-`, `_`, `.`, which are safe in URLs and file names.
-#[must_use]
-pub fn is_name(text: &str) -> bool {
-    (1..=64).contains(&text.len()) && text.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_.".contains(&b))
 }
 
 /// All problems of a list of apps.

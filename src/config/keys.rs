@@ -2,7 +2,10 @@
 //!
 //! Validation, environment variables, error messages and the tests of the documentation use this table.
 
+pub use hongyan_support::names::{is_endpoint, is_url};
+
 use super::apps;
+use hongyan_support::names::is_origin;
 use std::{net::SocketAddr, ops::RangeInclusive};
 use toml::Value;
 
@@ -235,37 +238,6 @@ impl Kind {
                 .into(),
         }
     }
-}
-
-/// Whether a text is `*` or has the format of the `Origin` header (RFC 6454).
-fn is_origin(text: &str) -> bool {
-    if text == "*" || text == "null" {
-        return true;
-    }
-    let Some(host) = text.strip_prefix("https://").or_else(|| text.strip_prefix("http://")) else {
-        return false;
-    };
-    !host.is_empty()
-        && !host.ends_with(':')
-        && host.bytes().all(|b| b.is_ascii_graphic() && !b"/?#@,*\\".contains(&b) && !b.is_ascii_uppercase())
-}
-
-/// Whether a text is a host and port. The limit of 128 bytes lets a member fit into one datagram of the failure detector.
-#[must_use]
-pub fn is_endpoint(text: &str) -> bool {
-    let Some((host, port)) = text.rsplit_once(':') else { return false };
-    let bracketed = host.strip_prefix('[').and_then(|host| host.strip_suffix(']'));
-    let is_host = match bracketed {
-        Some(v6) => v6.parse::<std::net::Ipv6Addr>().is_ok(),
-        None => !host.is_empty() && host.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._".contains(&b)),
-    };
-    text.len() <= 128 && is_host && port.parse::<u16>().is_ok_and(|port| port != 0)
-}
-
-/// Whether a text is an HTTP or HTTPS URL without path. At most 128 bytes, like [`is_endpoint`].
-#[must_use]
-pub fn is_url(text: &str) -> bool {
-    text.len() <= 128 && is_origin(text) && text.contains("://")
 }
 
 /// The known name that is most similar to `name`, for "did you mean …?". `None` if none is similar.

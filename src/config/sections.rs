@@ -1,5 +1,7 @@
 //! The tables of the configuration. [`Config::validate`](super::Config::validate) enforces the ranges.
 
+pub use hongyan_mesh::CongestionControl;
+
 use super::{BoolOrAuto, formats};
 use serde::{Deserialize, Serialize};
 use std::{net::SocketAddr, path::PathBuf, time::Duration};
@@ -32,17 +34,6 @@ pub struct MeshConfig {
     pub public_url: String,
     /// Congestion control for what this node sends.
     pub congestion_control: CongestionControl,
-}
-
-/// The algorithm that decides how fast a node sends on a link.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum CongestionControl {
-    /// Keeps its rate if packets are lost at random.
-    #[default]
-    Bbr,
-    /// Slows down after each loss.
-    Cubic,
 }
 
 impl Default for MeshConfig {

@@ -1,5 +1,7 @@
 //! Requests about chatrooms.
 
+pub use crate::attributes::{MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE};
+
 use super::{
     errors::{ClientError, Code},
     protocol::Response,
@@ -15,12 +17,6 @@ use crate::{
 };
 use std::sync::Arc;
 
-/// Maximum number of attributes of a room.
-pub const MAX_ATTRIBUTES: usize = 100;
-/// Longest key of an attribute, in bytes.
-pub const MAX_KEY: usize = 128;
-/// Longest value of an attribute, in characters.
-pub const MAX_VALUE: usize = 4_096;
 /// Soft limit for the size of the messages that a new member gets, in bytes.
 const MESSAGE_BYTES: usize = 256 << 10;
 

@@ -1,6 +1,6 @@
 //! Metrics of the process, with the names that Prometheus client libraries use.
 
-use super::types::Text;
+use hongyan_support::metrics::Text;
 use std::{
     fs,
     time::{SystemTime, UNIX_EPOCH},

@@ -21,6 +21,7 @@ pub(crate) use storage::Storage;
 use crate::{
     admin, api,
     apps::{App, Apps, SharedApps},
+    calls::PeerCalls,
     config::{self, Config, apps_file},
     edge::{Edge, peers::PeerLinks},
     guide,
@@ -113,7 +114,8 @@ impl Node {
             authoritative: config.authoritative,
         };
         let (hub, ended) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
-        let services = Services::new(&config, &hub, &apps)?;
+        let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
+        let services = Services::new(&config, &hub, &apps, calls)?;
         Ok(Self { config, listener, admin, tls, metrics, apps, store, hub, services, ended, tracker, peers })
     }
 

@@ -264,7 +264,7 @@ pub async fn exchange_frames(a: &mut Node, b: &mut Node) {
         let nodes = [&mut *a, &mut *b];
         let (sender, receiver) = (nodes[from].id(), nodes[to].id());
         let text = format!("from {}", nodes[from].name());
-        // The arbiter registers the link first (`src/mesh/handshake.rs`). The other node may not have it yet.
+        // The arbiter registers the link first (`crates/mesh/src/handshake.rs`). The other node may not have it yet.
         while nodes[from].handle.send(receiver, Lane::Chat, text.clone().into()) == Err(SendError::NoLink)
             && start.elapsed() < TIMEOUT
         {

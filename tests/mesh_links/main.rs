@@ -1,5 +1,6 @@
 //! Tests of the mesh with real QUIC connections on loopback.
 
+mod calls;
 mod cluster;
 mod links;
 mod membership;

@@ -1,6 +1,6 @@
 //! Links with delay, loss and little bandwidth, and the throughput of a lane.
 
-#[path = "../../src/cli/bench/network.rs"]
+#[path = "../../crates/bench/src/network.rs"]
 mod network;
 
 use crate::cluster::{Cluster, Node, exchange_frames, wait_until_linked};

@@ -1,1 +1,301 @@
-//! Hongyan's load generator.
+//! `hongyan bench`: measure the performance on this machine and check that every message arrives once and in order.
+//!
+//! The server is a child process with an empty data directory. One thread of this process generates the load. The disk and a
+//! WebSocket echo server are measured as well, so results of different machines can be compared. With several nodes, senders and
+//! receivers connect to different ones, and the run alternates between the cluster and a single node. With emulated links
+//! or a baseline, see `links`.
+//!
+//! Exit codes: 0 no message was lost, duplicated or out of order; 1 otherwise.
+
+mod arguments;
+mod client;
+mod cluster;
+mod configuration;
+mod device;
+mod drain;
+mod echo;
+mod fanout;
+mod framing;
+mod http;
+mod idle;
+mod large_group;
+mod links;
+mod listener;
+mod load;
+mod many_groups;
+mod network;
+mod order;
+mod pace;
+mod pair;
+mod poll;
+mod probe;
+mod report;
+mod returning;
+mod roaming;
+mod rounds;
+mod scan;
+mod server;
+mod stats;
+mod websocket;
+
+pub use arguments::Arguments;
+pub use configuration::{App, Configuration};
+pub use echo::serve as serve_echo;
+
+use anyhow::{Context as _, bail};
+use cluster::Cluster;
+use hongyan_support::{
+    UsageError, files, output,
+    subprocess::{self, TempDir},
+};
+use load::{Endpoint, Load, Target};
+use rounds::Measurement;
+use server::{LOAD_CORE, ServerOptions};
+use std::{
+    net::ToSocketAddrs as _,
+    process::{self, Command, Stdio},
+    time::Duration,
+};
+use tokio::signal::unix::{SignalKind, signal};
+
+/// Open files that a process needs in addition to its sessions.
+const OTHER_FILES: u64 = 512;
+
+/// Runs the measurement and prints its report.
+///
+/// # Errors
+/// If it cannot run, or messages were lost, duplicated or out of order.
+pub fn run(arguments: &Arguments, config: &dyn Configuration) -> anyhow::Result<()> {
+    let load = arguments.load(config.max_content())?;
+    raise_file_limit(arguments.connections(&load) as u64 + OTHER_FILES)?;
+    let pinned = arguments.pin && pin()?;
+    let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
+    let runtime = runtime.context("cannot start the runtime")?;
+    let local = tokio::task::LocalSet::new();
+    local.block_on(&runtime, async {
+        // The default handlers of these signals would leave the child processes running and their data on the disk.
+        let (mut terminate, mut interrupt) =
+            (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+        tokio::select! {
+            result = measure(arguments, &load, pinned, config) => result,
+            _ = terminate.recv() => bail!("ended by SIGTERM"),
+            _ = interrupt.recv() => bail!("ended by SIGINT"),
+        }
+    })
+}
+
+/// Moves this process to [`LOAD_CORE`]. Returns `false` if `taskset` is missing.
+fn pin() -> anyhow::Result<bool> {
+    let cores = std::thread::available_parallelism().map_or(1, usize::from);
+    if cores < 2 {
+        return Err(
+            UsageError(format!("--pin needs two cores, but this process can only use {cores}")).into()
+        );
+    }
+    let pid = process::id().to_string();
+    let status = Command::new("taskset")
+        .args(["-a", "-c", "-p", &LOAD_CORE.to_string(), &pid])
+        .stdout(Stdio::null())
+        .status();
+    match status {
+        Ok(status) if status.success() => Ok(true),
+        Ok(status) => bail!("taskset has failed: {status}"),
+        Err(error) => {
+            eprintln!("hongyan: --pin has no effect, because taskset cannot be started: {error}");
+            Ok(false)
+        }
+    }
+}
+
+/// Raises the limit of open files of this process and its children.
+fn raise_file_limit(required: u64) -> anyhow::Result<()> {
+    let allowed = files::raise_limit(required);
+    anyhow::ensure!(
+        allowed >= required,
+        "this load needs {required} open files, but the system allows {allowed}. Raise the limit with `ulimit -Hn` or LimitNOFILE"
+    );
+    Ok(())
+}
+
+async fn measure(
+    arguments: &Arguments,
+    load: &Load,
+    pinned: bool,
+    config: &dyn Configuration,
+) -> anyhow::Result<()> {
+    let run = subprocess::random_hex()?;
+    if let Some(url) = &arguments.url {
+        let App { key: app, secret } = config.select_app(arguments.app.as_deref())?;
+        let target = Target { endpoints: vec![parse_url(url)?], app, secret, run };
+        let mut measurement = Measurement::open(load, arguments.transport, &target, &[]).await?;
+        measurement.round(load).await?;
+        let service = measurement.finish();
+        return finish(arguments, load, pinned, Results { disk: None, single_node: None, service }).await;
+    }
+    let directory = TempDir::new_in(&config.parent_directory(), "bench")?;
+    if let Some(kind) = probe::file_system(directory.path()).filter(|kind| kind == "tmpfs" || kind == "ramfs")
+    {
+        eprintln!(
+            "hongyan: {} is in memory ({kind}), so results exclude disk latency. Choose a disk with --data",
+            directory.path().display()
+        );
+    }
+    let disk = probe::disk(directory.path())?;
+    let connections = arguments.connections(load);
+    let options = ServerOptions { config, connections, pin: pinned, program: arguments.program.as_deref() };
+    if arguments.conditions().is_some() || arguments.baseline.is_some() {
+        let plan = links::Plan {
+            load,
+            transport: arguments.transport,
+            nodes: arguments.nodes.into(),
+            conditions: arguments.conditions(),
+            cut: arguments.cut.map(|seconds| Duration::from_secs(seconds.into())),
+            rounds: arguments.rounds,
+            baseline: arguments.baseline.as_deref(),
+        };
+        let outcome = links::run(directory.path(), &plan, options, &run).await?;
+        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
+        if !outcome.passed() {
+            bail!("the results contain delivery errors, or no message was delivered");
+        }
+        return Ok(());
+    }
+    if arguments.drain {
+        let Cluster { nodes, app, .. } =
+            cluster::start(directory.path(), arguments.nodes.into(), options, None).await?;
+        let endpoints = nodes.iter().map(Endpoint::of).collect();
+        let target = Target { endpoints, app: app.key, secret: app.secret, run };
+        let outcome = drain::run(load, &target, nodes).await?;
+        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
+        if !outcome.passed() {
+            bail!("the results contain delivery errors, or no message was delivered");
+        }
+        return Ok(());
+    }
+    let data = directory.path().join("single-node");
+    let app = config.create_app(&data, None)?;
+    let mut settings = vec![
+        ("groups.room_rate", "100000".to_owned()),
+        ("groups.max_members", "100000".to_owned()),
+        ("groups.client_join", "true".to_owned()),
+    ];
+    if arguments.groups.is_some() {
+        // The quota would measure itself, because the users list their groups without a pause.
+        settings.push(("limits.read_time", "0".to_owned()));
+    }
+    let server = server::start_node(&data, options, &settings).await?;
+    let target =
+        Target { endpoints: vec![Endpoint::of(&server)], app: app.key, secret: app.secret, run: run.clone() };
+    if let Some(count) = arguments.idle {
+        let outcome = idle::run(count as usize, &target, &server).await?;
+        let text =
+            if arguments.json { pretty(&report::idle_json(&outcome))? } else { report::idle_table(&outcome) };
+        return Ok(output::line(&text)?);
+    }
+    if let Some((kind, members)) = arguments.fanout() {
+        let echo = server::start_echo(pinned).await?;
+        let outcome = fanout::run(kind, members, arguments.rounds, load, &target, &server, &echo).await?;
+        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
+        if !outcome.passed() {
+            bail!("members have not received all messages");
+        }
+        return Ok(());
+    }
+    if let Some(members) = arguments.large_group {
+        let outcome = large_group::run(members as usize, arguments.rounds, load, &target, &server).await?;
+        output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?;
+        if !outcome.passed() {
+            bail!("members have not received all messages");
+        }
+        return Ok(());
+    }
+    if let Some(groups) = arguments.returning {
+        let outcome = returning::run(groups as usize, &target, &server).await?;
+        return Ok(output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?);
+    }
+    if let Some(groups) = arguments.groups {
+        let counts = (groups as usize, arguments.left.unwrap_or(0) as usize);
+        let outcome = many_groups::run(counts, arguments.rounds, &target, &server).await?;
+        return Ok(output::line(&if arguments.json { pretty(&outcome.json())? } else { outcome.table() })?);
+    }
+    let servers = [server];
+    let mut single_node = Measurement::open(load, arguments.transport, &target, &servers).await?;
+    if arguments.nodes < 2 {
+        single_node.round(load).await?;
+        let results = Results { disk: Some(disk), single_node: None, service: single_node.finish() };
+        return finish(arguments, load, pinned, results).await;
+    }
+    let Cluster { nodes, app, .. } =
+        cluster::start(directory.path(), arguments.nodes.into(), options, None).await?;
+    let endpoints = nodes.iter().map(Endpoint::of).collect();
+    let target = Target { endpoints, app: app.key, secret: app.secret, run };
+    let mut cluster = Measurement::open(load, arguments.transport, &target, &nodes).await?;
+    for _ in 0..arguments.rounds {
+        single_node.round(load).await?;
+        cluster.round(load).await?;
+    }
+    let results =
+        Results { disk: Some(disk), single_node: Some(single_node.finish()), service: cluster.finish() };
+    drop((servers, nodes));
+    finish(arguments, load, pinned, results).await
+}
+
+/// The results, without those of the echo server.
+struct Results {
+    disk: Option<probe::Spread>,
+    /// The results of a single node, if `service` is a cluster.
+    single_node: Option<load::Outcome>,
+    service: load::Outcome,
+}
+
+/// Measures the echo server and prints the report.
+async fn finish(arguments: &Arguments, load: &Load, pinned: bool, results: Results) -> anyhow::Result<()> {
+    let echo = if arguments.no_echo {
+        None
+    } else {
+        let server = server::start_echo(pinned).await?;
+        Some(echo::run(load, &server).await.context("echo server")?)
+    };
+    let Results { disk, single_node, service } = results;
+    let nodes = arguments.nodes;
+    let transport = arguments.transport;
+    let report = report::Report { load: *load, transport, nodes, pinned, disk, service, single_node, echo };
+    output::line(&if arguments.json { pretty(&report.json())? } else { report.table() })?;
+    if !report.passed() {
+        bail!("the results contain delivery errors, or no message was delivered");
+    }
+    Ok(())
+}
+
+fn pretty(value: &serde_json::Value) -> anyhow::Result<String> {
+    Ok(serde_json::to_string_pretty(value)?)
+}
+
+/// Resolves the value of `--url`.
+fn parse_url(url: &str) -> anyhow::Result<Endpoint> {
+    let Some(rest) = url.strip_prefix("http://").or_else(|| url.strip_prefix("ws://")) else {
+        return Err(UsageError(format!("--url {url}: must begin with http://. TLS is not supported")).into());
+    };
+    let host = rest.split('/').next().unwrap_or_default();
+    let with_port = if host.rsplit(':').next().is_some_and(|port| port.parse::<u16>().is_ok()) {
+        host.to_owned()
+    } else {
+        format!("{host}:80")
+    };
+    let address = with_port.to_socket_addrs().ok().and_then(|mut all| all.next());
+    let address = address.ok_or_else(|| UsageError(format!("--url {url}: cannot resolve the host")))?;
+    Ok(Endpoint { address, host: host.to_owned() })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn urls_are_split_into_host_and_port() {
+        let endpoint = parse_url("http://127.0.0.1:8080/").unwrap();
+        assert_eq!((endpoint.host.as_str(), endpoint.address.port()), ("127.0.0.1:8080", 8080));
+        assert_eq!(parse_url("ws://127.0.0.1").unwrap().address.port(), 80);
+        assert!(parse_url("https://127.0.0.1").unwrap_err().is::<UsageError>());
+    }
+}

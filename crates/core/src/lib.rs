@@ -23,6 +23,7 @@ pub mod model;
 pub mod read;
 pub mod replica;
 pub mod store;
+pub mod token;
 
 #[cfg(test)]
 mod sim;

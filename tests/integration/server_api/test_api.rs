@@ -292,6 +292,12 @@ impl Port for EventPort {
 }
 
 fn api(hub: &Hub, apps: &SharedApps, options: Options) -> axum::Router {
-    let services = hongyan::services::Services::new(&hongyan::config::Config::default(), hub, apps).unwrap();
+    let services = hongyan::services::Services::new(
+        &hongyan::config::Config::default(),
+        hub,
+        apps,
+        hongyan::calls::PeerCalls::default(),
+    )
+    .unwrap();
     router(ApiState { hub: hub.clone(), apps: apps.clone(), services, options })
 }

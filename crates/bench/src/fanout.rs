@@ -1,0 +1,380 @@
+//! Measures a chatroom or a group in which some members send messages to all others.
+//!
+//! Rounds alternate with rounds of the echo server. A delivery costs less than an echo, because a message is encoded once for all
+//! members and several messages are written together.
+
+use super::{
+    client::Protocol,
+    device::Device,
+    echo,
+    load::{self, Endpoint, Load, Sessions, Target},
+    scan::{self, Frame, Mark},
+    server::Server,
+    stats::{Phase, Shared, Times},
+    websocket::{self, WebSocketSession},
+};
+use anyhow::{Context as _, bail};
+use hongyan_core::model::MessageId;
+use serde_json::{Value, json};
+use std::{
+    cell::{Cell, RefCell},
+    rc::Rc,
+    time::Duration,
+};
+
+/// Time for all members to enter the room or the group.
+const ENTER_TIMEOUT: Duration = Duration::from_secs(30);
+/// Time for the last messages to arrive.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// An acknowledgement is sent after this number of entries, or after [`ACK_WITHIN`] nanoseconds.
+const ACK_EVERY: u64 = 64;
+const ACK_WITHIN: u64 = 50_000_000;
+const WINDOW: u32 = 1_024;
+/// The request that enters the room or creates the group. Messages have higher numbers.
+const ENTER: u64 = 0;
+
+/// What is measured.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Kind {
+    /// A chatroom.
+    Room,
+    /// A discussion.
+    Group,
+}
+
+impl Kind {
+    const fn number(self) -> u8 {
+        match self {
+            Self::Room => 4,
+            Self::Group => 2,
+        }
+    }
+}
+
+/// The measured room or group.
+struct Group {
+    kind: Kind,
+    members: usize,
+    target: RefCell<String>,
+    /// Members who have entered.
+    entered: Cell<usize>,
+    /// Messages that were accepted, and those without a response.
+    accepted: Cell<u64>,
+    open: Cell<u64>,
+    /// Messages that members have received in all rounds.
+    received: Cell<u64>,
+}
+
+impl Group {
+    /// Whether every member has received the messages of all others.
+    fn is_settled(&self) -> bool {
+        self.open.get() == 0 && self.missing() == 0
+    }
+
+    fn missing(&self) -> u64 {
+        (self.accepted.get() * (self.members as u64 - 1)).saturating_sub(self.received.get())
+    }
+}
+
+/// A connected member.
+struct Member {
+    shared: Rc<Shared>,
+    group: Rc<Group>,
+    device: Device,
+    number: u64,
+    /// Unanswered messages that the member may have. 0: it sends nothing.
+    window: u64,
+    size: usize,
+    greeted: bool,
+    live: bool,
+    /// Whether the request [`ENTER`] was sent.
+    asked: bool,
+    sent: u64,
+    answered: u64,
+    entries: u64,
+    acked: u64,
+    ack_due: Option<u64>,
+}
+
+impl Member {
+    fn handle(&mut self, frame: &Frame<'_>, now: u64) -> anyhow::Result<()> {
+        let group = &self.group;
+        match frame.t {
+            b"welcome" => self.device.set_time(frame.time.unwrap_or_default(), now),
+            b"live" if !self.live => {
+                self.live = true;
+                self.shared.live.set(self.shared.live.get() + 1);
+            }
+            b"ok" if frame.r == Some(ENTER) => group.entered.set(group.entered.get() + 1),
+            b"ok" => {
+                self.answered += 1;
+                group.open.set(group.open.get() - 1);
+                group.accepted.set(group.accepted.get() + 1);
+            }
+            b"msg" => {
+                if group.kind == Kind::Group {
+                    self.entries += 1;
+                    self.ack_due.get_or_insert(now + ACK_WITHIN);
+                }
+                if let Some(mark) = frame.mark {
+                    group.received.set(group.received.get() + 1);
+                    self.shared.deliver(mark.sent, now);
+                }
+            }
+            b"cursor" => self.entries = frame.n.unwrap_or(self.entries),
+            b"err" | b"kick" => bail!(
+                "the server has refused a request: {}: {}",
+                String::from_utf8_lossy(frame.code),
+                String::from_utf8_lossy(frame.msg)
+            ),
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// The request that enters the room, or creates the group if this is the first member and all others are connected.
+    fn enter(&mut self) -> Option<Value> {
+        let group = &self.group;
+        let request = match group.kind {
+            Kind::Room => {
+                json!({ "t": "room_join", "r": ENTER, "target": &*group.target.borrow(), "count": 0 })
+            }
+            Kind::Group if self.number == 0 && self.shared.live.get() == group.members => {
+                let users: Vec<String> = (1..group.members).map(user).collect();
+                json!({ "t": "group_create", "r": ENTER, "name": "bench", "users": users })
+            }
+            Kind::Group => return None,
+        };
+        self.asked = true;
+        Some(request)
+    }
+
+    fn sendable(&self) -> u64 {
+        let ready = self.live && self.shared.phase().is_load();
+        if ready { self.window.saturating_sub(self.sent - self.answered) } else { 0 }
+    }
+}
+
+fn user(number: usize) -> String {
+    format!("m{number}")
+}
+
+impl Protocol for Member {
+    fn receive(&mut self, message: &[u8], now: u64) -> anyhow::Result<()> {
+        if self.group.kind == Kind::Group && self.number == 0 && self.group.target.borrow().is_empty() {
+            // Only this response contains a field that the scanner skips.
+            let frames: Value = serde_json::from_slice(message)?;
+            let created = frames.as_array().into_iter().flatten().find_map(|frame| frame["target"].as_str());
+            if let Some(target) = created.filter(|_| self.asked) {
+                target.clone_into(&mut self.group.target.borrow_mut());
+            }
+        }
+        let mut outcome = Ok(());
+        scan::frames(message, |frame| {
+            if outcome.is_ok() {
+                outcome = self.handle(&frame, now);
+            }
+        })?;
+        outcome
+    }
+
+    fn send(&mut self, now: u64, out: &mut Vec<u8>) -> bool {
+        if !std::mem::replace(&mut self.greeted, true) {
+            out.extend_from_slice(self.device.hello(WINDOW).as_bytes());
+            return true;
+        }
+        if self.live
+            && !self.asked
+            && let Some(request) = self.enter()
+        {
+            out.extend_from_slice(request.to_string().as_bytes());
+            return true;
+        }
+        let unacked = self.entries - self.acked;
+        let acks = unacked >= ACK_EVERY || unacked > 0 && self.ack_due.is_some_and(|due| due <= now);
+        let count = self.sendable();
+        if !acks && count == 0 {
+            return false;
+        }
+        out.push(b'[');
+        if acks {
+            out.extend_from_slice(format!("{{\"t\":\"ack\",\"n\":{}}},", self.entries).as_bytes());
+            (self.acked, self.ack_due) = (self.entries, None);
+        }
+        for _ in 0..count {
+            self.sent += 1;
+            self.group.open.set(self.group.open.get() + 1);
+            let id = u128::from(self.device.next_time(now)) << 80 | self.device.tail(self.number, self.sent);
+            let head = format!(
+                "{{\"t\":\"send\",\"r\":{},\"id\":\"{}\",\"kind\":{},\"target\":\"{}\",\"type\":\"RC:TxtMsg\",\"content\":{{\"content\":\"",
+                self.sent,
+                MessageId(id),
+                self.group.kind.number(),
+                self.group.target.borrow()
+            );
+            out.extend_from_slice(head.as_bytes());
+            Mark { pair: self.number, seq: self.sent, sent: now }.write(out, self.size);
+            out.extend_from_slice(b"\"}},");
+        }
+        out.pop();
+        out.push(b']');
+        true
+    }
+
+    fn deadline(&self) -> u64 {
+        if self.live && !self.asked && (self.group.kind == Kind::Room || self.number == 0) {
+            return self.shared.now() + 20_000_000;
+        }
+        self.ack_due.unwrap_or(86_400_000_000_000 * 365)
+    }
+
+    fn is_live(&self) -> bool {
+        self.live
+    }
+
+    fn waits(&self) -> bool {
+        self.window > 0 && !self.shared.phase().is_load()
+    }
+}
+
+/// A round: messages that arrived, and the CPU time of the server for each in microseconds.
+#[derive(Clone, Copy, Debug)]
+struct Round {
+    per_second: f64,
+    cost: f64,
+    echo: f64,
+}
+
+/// The results.
+#[derive(Clone, Debug)]
+pub(super) struct Outcome {
+    kind: Kind,
+    members: usize,
+    rounds: Vec<Round>,
+    latency: Times,
+    missing: u64,
+}
+
+/// Measures `rounds` rounds with `members` members, of which `load.pairs` send.
+///
+/// # Errors
+/// If a session fails.
+pub(super) async fn run(
+    kind: Kind,
+    members: usize,
+    rounds: u8,
+    load: &Load,
+    target: &Target,
+    server: &Server,
+    echo: &Server,
+) -> anyhow::Result<Outcome> {
+    let name = if kind == Kind::Room { "bench".to_owned() } else { String::new() };
+    let group = Rc::new(Group {
+        kind,
+        members,
+        target: RefCell::new(name),
+        entered: Cell::new(0),
+        accepted: Cell::new(0),
+        open: Cell::new(0),
+        received: Cell::new(0),
+    });
+    let mut sessions = Sessions::new()?;
+    let shared = sessions.shared.clone();
+    let endpoint: Endpoint = target.endpoint(0)?.clone();
+    for number in 0..members {
+        let member = Member {
+            shared: shared.clone(),
+            group: group.clone(),
+            device: Device::new(target.token(&user(number))?, 0, false),
+            number: number as u64,
+            window: if number < load.pairs { load.window as u64 } else { 0 },
+            size: load.size,
+            greeted: false,
+            live: false,
+            asked: false,
+            sent: 0,
+            answered: 0,
+            entries: 0,
+            acked: 0,
+            ack_due: None,
+        };
+        let (shared, endpoint) = (shared.clone(), endpoint.clone());
+        sessions.start(async move {
+            let stream = websocket::connect(endpoint.address, number).await?;
+            let stream = websocket::upgrade(stream, &endpoint.host, "/v1/ws").await?;
+            WebSocketSession::new(stream, &shared, member).run().await
+        });
+    }
+    sessions.all_live(members).await?;
+    let expected = if kind == Kind::Room { members } else { 1 };
+    if !sessions.until(ENTER_TIMEOUT, || group.entered.get() == expected).await? {
+        bail!("only {} of {expected} members have entered the room", group.entered.get());
+    }
+    let servers = std::slice::from_ref(server);
+    let mut measured = Vec::new();
+    for _ in 0..rounds {
+        let (before, cpu) = (group.received.get(), load::cpu(servers)?.unwrap_or_default());
+        shared.enter(Phase::Warming);
+        sessions.watch(load.warmup).await?;
+        let delivered = shared.delivered.get();
+        let used = load::measure(&mut sessions, load.measure, servers).await?;
+        let per_second = (shared.delivered.get() - delivered) as f64 / used.seconds;
+        sessions.until(SETTLE_TIMEOUT, || group.is_settled()).await?;
+        load::wait_until_idle(&mut sessions, servers).await?;
+        let cpu = load::cpu(servers)?.unwrap_or_default() - cpu;
+        let cost = cpu * 1e6 / (group.received.get() - before).max(1) as f64;
+        let echoes = echo::run(load, echo).await.context("echo server")?;
+        let echo = echoes.used.server_cpu.unwrap_or_default() * 1e6 / echoes.returned.max(1) as f64;
+        measured.push(Round { per_second, cost, echo });
+    }
+    let latency = Times::of(&shared.end_to_end.borrow());
+    Ok(Outcome { kind, members, rounds: measured, latency, missing: group.missing() })
+}
+
+/// Minimum, median and maximum.
+pub(super) fn spread(mut values: Vec<f64>) -> [f64; 3] {
+    values.sort_by(f64::total_cmp);
+    [values[0], values[values.len() / 2], values[values.len() - 1]]
+}
+
+impl Outcome {
+    /// Whether every member has received every message. Chatrooms may omit messages for members who do not read fast enough.
+    pub(super) const fn passed(&self) -> bool {
+        self.missing == 0 || matches!(self.kind, Kind::Room)
+    }
+
+    fn rows(&self) -> [(&'static str, &'static str, [f64; 3]); 4] {
+        let of = |value: fn(&Round) -> f64| spread(self.rounds.iter().map(value).collect());
+        [
+            ("deliveries_per_second", "deliveries per second", of(|round| round.per_second)),
+            ("cpu_per_delivery_us", "server CPU per delivery, µs", of(|round| round.cost)),
+            ("cpu_per_echo_us", "echo server: CPU per message, µs", of(|round| round.echo)),
+            ("ratio", "ratio of the two", of(|round| round.cost / round.echo)),
+        ]
+    }
+
+    /// For people.
+    pub(super) fn table(&self) -> String {
+        let what = if self.kind == Kind::Room { "Chatroom" } else { "Group" };
+        let mut lines = vec![format!("{what} with {} members (minimum, median, maximum)", self.members)];
+        let row = |(_, name, [min, median, max]): (_, &str, [f64; 3])| {
+            let digits = if max < 100.0 { 2 } else { 0 };
+            format!("  {name:<34} {min:>10.digits$} {median:>10.digits$} {max:>10.digits$}")
+        };
+        lines.extend(self.rows().into_iter().map(row));
+        let Times { p50, p99, max, .. } = self.latency;
+        let times = [p50, p99, max].map(|micros| format!("{:.0}", micros / 1_000.0)).join(" / ");
+        lines.push(format!("  {:<34} {times}", "delay in ms: p50 / p99 / max"));
+        lines.push(format!("  {:<34} {}", "missing", self.missing));
+        lines.join("\n")
+    }
+
+    /// For programs.
+    pub(super) fn json(&self) -> Value {
+        let mut out = json!({ "members": self.members, "missing": self.missing });
+        for (key, _, values) in self.rows() {
+            out[key] = json!(values);
+        }
+        out
+    }
+}

@@ -1,0 +1,458 @@
+//! Generates the load: opens sessions, sends messages, and checks that all of them arrive.
+
+use super::{
+    client::{Client, Protocol as _, Role},
+    device::Device,
+    order::Verdict,
+    pace::Pace,
+    pair::Pair,
+    poll,
+    probe::{self, Samples},
+    roaming::Roaming,
+    rounds::Round,
+    server::Server,
+    stats::{Phase, Shared, Times},
+    websocket::{self, WebSocketSession},
+};
+use crate::http;
+use anyhow::{Context as _, anyhow, bail};
+use hongyan_core::{
+    model::{Timestamp, UserKey},
+    token::{Claims, issue},
+};
+use std::{
+    cell::RefCell,
+    collections::BTreeMap,
+    iter::Sum,
+    net::SocketAddr,
+    rc::Rc,
+    time::{Duration, Instant, SystemTime, UNIX_EPOCH},
+};
+use tokio::{sync::Semaphore, task::JoinSet};
+
+/// Maximum number of sessions that are opened concurrently.
+const MAX_OPENING: usize = 64;
+/// Time to open 1,000 sessions.
+const OPEN_TIMEOUT: Duration = Duration::from_secs(60);
+/// Time for the last messages to arrive.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Servers are idle if they use less than [`IDLE_CORES`] for this time.
+const IDLE_TIME: Duration = Duration::from_millis(500);
+/// CPU use in cores. Background work of the store uses a whole core.
+const IDLE_CORES: f64 = 0.05;
+/// Time for servers to become idle after the load.
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
+
+/// How to reach a server.
+#[derive(Clone, Debug)]
+pub(super) struct Endpoint {
+    /// Address for clients.
+    pub(super) address: SocketAddr,
+    /// The `Host` header.
+    pub(super) host: String,
+}
+
+impl Endpoint {
+    /// The endpoint of a child process.
+    pub(super) fn of(server: &Server) -> Self {
+        Self { address: server.address, host: server.address.to_string() }
+    }
+}
+
+/// The servers to measure.
+#[derive(Clone, Debug)]
+pub(super) struct Target {
+    /// At least one server. The users of a pair connect to different ones.
+    pub(super) endpoints: Vec<Endpoint>,
+    /// App key.
+    pub(super) app: String,
+    /// App secret.
+    pub(super) secret: String,
+    /// Eight random hexadecimal digits that distinguish the users and messages of this run from those of other runs.
+    pub(super) run: String,
+}
+
+impl Target {
+    /// The endpoint of the session `number`. Consecutive sessions use different servers.
+    pub(super) fn endpoint(&self, number: usize) -> anyhow::Result<&Endpoint> {
+        self.endpoints.get(number % self.endpoints.len().max(1)).context("no server")
+    }
+
+    /// ID of a user.
+    fn user(&self, prefix: &str, number: usize) -> String {
+        format!("bench-{}-{prefix}{number}", self.run)
+    }
+
+    /// The endpoint with this URL.
+    pub(super) fn find(&self, url: &str) -> Option<&Endpoint> {
+        self.endpoints.iter().find(|endpoint| url.strip_prefix("http://") == Some(&endpoint.host))
+    }
+
+    /// The token of a user.
+    pub(super) fn token(&self, user: &str) -> anyhow::Result<String> {
+        let user = UserKey::new(&self.app, user).map_err(|error| anyhow!("user {error}"))?;
+        let now = SystemTime::now().duration_since(UNIX_EPOCH).context("the system clock is before 1970")?;
+        let claims = Claims { user, issued: Timestamp::from_millis(now.as_millis() as u64), expires: None };
+        Ok(issue(&self.secret, &claims))
+    }
+}
+
+/// The transport of sessions.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, clap::ValueEnum)]
+pub(super) enum Transport {
+    /// WebSocket
+    Ws,
+    /// Long polling
+    Poll,
+}
+
+/// The size of the load.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct Load {
+    /// Pairs of a sender and a receiver.
+    pub(super) pairs: usize,
+    /// Number of users. Users who belong to no pair send nothing.
+    pub(super) users: usize,
+    /// Largest number of unacknowledged messages per sender.
+    pub(super) window: usize,
+    /// Size of a message's text in bytes.
+    pub(super) size: usize,
+    /// Time between two messages of a sender. Zero: as soon as the window allows.
+    pub(super) every: Duration,
+    /// Duration of the load before the measurement.
+    pub(super) warmup: Duration,
+    /// Duration of the measurement.
+    pub(super) measure: Duration,
+}
+
+/// Resources used during a measurement.
+#[derive(Clone, Debug, Default)]
+pub(super) struct ResourceUsage {
+    /// Duration in seconds.
+    pub(super) seconds: f64,
+    /// CPU seconds of the servers. `None` if they are not child processes.
+    pub(super) server_cpu: Option<f64>,
+    /// Resident memory of the servers at the end, in KiB.
+    pub(super) resident: Option<u64>,
+    /// CPU seconds of this process.
+    pub(super) own_cpu: f64,
+    /// Changes of the servers' metrics.
+    pub(super) metrics: Option<Samples>,
+}
+
+impl ResourceUsage {
+    /// Adds a later measurement of the same processes.
+    pub(super) fn add(&mut self, later: &Self) {
+        self.seconds += later.seconds;
+        self.own_cpu += later.own_cpu;
+        self.resident = later.resident.or(self.resident);
+        if let Some(cpu) = later.server_cpu {
+            *self.server_cpu.get_or_insert_default() += cpu;
+        }
+        if let Some(metrics) = &later.metrics {
+            self.metrics.get_or_insert_default().add(metrics);
+        }
+    }
+}
+
+/// The result.
+#[derive(Clone, Debug, Default)]
+pub(super) struct Outcome {
+    /// Messages delivered during the measurement.
+    pub(super) delivered: u64,
+    /// Transport messages that contained them.
+    pub(super) batches: u64,
+    /// Time from sending a message until `ok`.
+    pub(super) ack: Times,
+    /// Time from sending a message until it is received.
+    pub(super) end_to_end: Times,
+    /// Resources used in all rounds.
+    pub(super) used: ResourceUsage,
+    /// The rounds.
+    pub(super) rounds: Vec<Round>,
+    /// Lost messages and other errors of the whole run.
+    pub(super) verdict: Verdict,
+    /// Messages without a response.
+    pub(super) unanswered: usize,
+    /// Refused messages by error code.
+    pub(super) refused: BTreeMap<String, u64>,
+}
+
+/// Running sessions. Dropping this ends them.
+pub(super) struct Sessions {
+    pub(super) shared: Rc<Shared>,
+    /// Number of sessions that were started.
+    pub(super) started: usize,
+    tasks: JoinSet<anyhow::Result<()>>,
+}
+
+impl Sessions {
+    pub(super) fn new() -> anyhow::Result<Self> {
+        Ok(Self { shared: Rc::new(Shared::new()?), started: 0, tasks: JoinSet::new() })
+    }
+
+    /// Starts a session.
+    pub(super) fn start(&mut self, session: impl Future<Output = anyhow::Result<()>> + 'static) {
+        self.started += 1;
+        self.tasks.spawn_local(session);
+    }
+
+    /// Waits until `done`. Returns `false` if that takes longer than `limit`.
+    ///
+    /// # Errors
+    /// If a session ends.
+    pub(super) async fn until(
+        &mut self,
+        limit: Duration,
+        mut done: impl FnMut() -> bool,
+    ) -> anyhow::Result<bool> {
+        let end = Instant::now() + limit;
+        while !done() {
+            let rest = end.saturating_duration_since(Instant::now());
+            if rest.is_zero() {
+                return Ok(false);
+            }
+            self.watch(rest.min(Duration::from_millis(5))).await?;
+        }
+        Ok(true)
+    }
+
+    /// Waits for `time`.
+    ///
+    /// # Errors
+    /// If a session ends.
+    pub(super) async fn watch(&mut self, time: Duration) -> anyhow::Result<()> {
+        tokio::select! {
+            () = tokio::time::sleep(time) => Ok(()),
+            Some(ended) = self.tasks.join_next() => match ended {
+                Ok(Ok(())) => bail!("a session has ended"),
+                Ok(Err(error)) => Err(error.context("a session has failed")),
+                Err(broken) => Err(broken.into()),
+            },
+        }
+    }
+
+    /// Waits until `count` sessions are live.
+    ///
+    /// # Errors
+    /// If that takes too long, or a session ends.
+    pub(super) async fn all_live(&mut self, count: usize) -> anyhow::Result<()> {
+        let shared = self.shared.clone();
+        let limit = OPEN_TIMEOUT * (1 + count as u32 / 1_000);
+        if !self.until(limit, || shared.live.get() >= count).await? {
+            bail!("only {} of {count} sessions are live after {} s", shared.live.get(), limit.as_secs());
+        }
+        Ok(())
+    }
+}
+
+/// A session to open.
+#[derive(Clone, Copy, Debug)]
+pub(super) struct SessionSpec {
+    /// Prefix of the user's name: `s` for senders, `r` for receivers, `i` for idle users.
+    pub(super) prefix: &'static str,
+    /// The number of the user with this prefix.
+    pub(super) number: usize,
+    /// The number of the session.
+    pub(super) index: usize,
+    /// The number of the server, see [`Target::endpoint`].
+    pub(super) endpoint: usize,
+}
+
+/// Opens sessions, at most [`MAX_OPENING`] concurrently.
+#[derive(Clone)]
+pub(super) struct Opener {
+    target: Rc<Target>,
+    permits: Rc<Semaphore>,
+    /// Whether devices continue at another server if theirs shuts down.
+    roams: bool,
+}
+
+impl Opener {
+    pub(super) fn new(target: &Target, roams: bool) -> Self {
+        Self { target: Rc::new(target.clone()), permits: Rc::new(Semaphore::new(MAX_OPENING)), roams }
+    }
+
+    /// Opens a session and runs it until it ends.
+    pub(super) async fn session(
+        self,
+        shared: Rc<Shared>,
+        role: Role,
+        transport: Transport,
+        spec: SessionSpec,
+    ) -> anyhow::Result<()> {
+        let SessionSpec { prefix, number, index, endpoint } = spec;
+        let permit = self.permits.acquire().await?;
+        let target = &self.target;
+        let endpoint = target.endpoint(endpoint)?;
+        let token = target.token(&target.user(prefix, number))?;
+        let run = u32::from_str_radix(&target.run, 16).unwrap_or_default();
+        let device = Rc::new(RefCell::new(Device::new(token, run, self.roams)));
+        if self.roams {
+            return Roaming { target, spec, shared, role, device }.run(permit).await;
+        }
+        let client = Client::new(&shared, role, device);
+        match transport {
+            Transport::Ws => {
+                let stream = websocket::connect(endpoint.address, index).await?;
+                let stream = websocket::upgrade(stream, &endpoint.host, "/v1/ws").await?;
+                let mut session = WebSocketSession::new(stream, &shared, client);
+                session.until(Client::is_live).await?;
+                drop(permit);
+                session.run().await
+            }
+            Transport::Poll => {
+                let session = poll::open(endpoint, index, shared.clone(), client).await?;
+                drop(permit);
+                session.run().await
+            }
+        }
+    }
+}
+
+/// The records of all pairs.
+pub(super) type Pairs = Vec<Rc<RefCell<Pair>>>;
+
+/// To which servers the devices connect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Placement {
+    /// Each server has senders and receivers.
+    Spread,
+    /// Senders connect to the first server, and receivers to the others.
+    OneWay,
+    /// All connect to the first server, and continue at the others when it shuts down.
+    Roaming,
+}
+
+/// Opens all sessions and waits until they are live.
+///
+/// # Errors
+/// If a session fails.
+pub(super) async fn open(
+    load: &Load,
+    transport: Transport,
+    target: &Target,
+    placement: Placement,
+) -> anyhow::Result<(Sessions, Pairs)> {
+    let mut sessions = Sessions::new()?;
+    let shared = sessions.shared.clone();
+    let opener = Opener::new(target, placement == Placement::Roaming);
+    let others = target.endpoints.len().saturating_sub(1).max(1);
+    // The servers of the receiver and of the sender.
+    let endpoints = |number: usize| match placement {
+        Placement::Spread => (number, number + 1),
+        Placement::OneWay => (1 + number % others, 0),
+        Placement::Roaming => (0, 0),
+    };
+    let mut pairs = Vec::with_capacity(load.pairs);
+    for number in 0..load.pairs {
+        let pace = Pace::new(load.every, number, load.pairs);
+        let pair = Rc::new(RefCell::new(Pair::new(number, target.user("r", number), pace)));
+        let sender = Role::Sender { pair: pair.clone(), window: load.window, size: load.size };
+        let receiver_spec =
+            SessionSpec { prefix: "r", number, index: 2 * number, endpoint: endpoints(number).0 };
+        let sender_spec =
+            SessionSpec { prefix: "s", number, index: 2 * number + 1, endpoint: endpoints(number).1 };
+        for (role, spec) in [(Role::Receiver(pair.clone()), receiver_spec), (sender, sender_spec)] {
+            sessions.start(opener.clone().session(shared.clone(), role, transport, spec));
+        }
+        pairs.push(pair);
+    }
+    for number in 2 * load.pairs..load.users {
+        let spec = SessionSpec { prefix: "i", number, index: number, endpoint: endpoints(number).0 };
+        sessions.start(opener.clone().session(shared.clone(), Role::Idle, transport, spec));
+    }
+    sessions.all_live(load.users.max(2 * load.pairs)).await?;
+    Ok((sessions, pairs))
+}
+
+/// Waits for the last messages. Returns all errors and the number of messages without a response.
+///
+/// # Errors
+/// If a session ends.
+pub(super) async fn settle(sessions: &mut Sessions, pairs: &Pairs) -> anyhow::Result<(Verdict, usize)> {
+    sessions.until(SETTLE_TIMEOUT, || pairs.iter().all(|pair| pair.borrow().is_settled())).await?;
+    Ok(check(pairs))
+}
+
+/// The errors so far, and the number of messages without a response.
+pub(super) fn check(pairs: &Pairs) -> (Verdict, usize) {
+    let mut verdict = Verdict::default();
+    pairs.iter().for_each(|pair| verdict.add(pair.borrow().verdict()));
+    (verdict, pairs.iter().map(|pair| pair.borrow().unanswered()).sum())
+}
+
+/// Measures for `time`, then ends the load.
+///
+/// # Errors
+/// If a session or a server ends.
+pub(super) async fn measure(
+    sessions: &mut Sessions,
+    time: Duration,
+    servers: &[Server],
+) -> anyhow::Result<ResourceUsage> {
+    let own = || probe::cpu_seconds(std::process::id());
+    let before = metrics(servers).await?;
+    let (start, server_before, own_before) = (Instant::now(), cpu(servers)?, own()?);
+    sessions.shared.enter(Phase::Measuring);
+    sessions.watch(time).await?;
+    sessions.shared.enter(Phase::Settling);
+    let (seconds, server_after, own_after) = (start.elapsed().as_secs_f64(), cpu(servers)?, own()?);
+    let after = metrics(servers).await?;
+    Ok(ResourceUsage {
+        seconds,
+        server_cpu: server_after.zip(server_before).map(|(after, before)| after - before),
+        resident: total(servers, |server| probe::resident_kib(server.pid()))?,
+        own_cpu: own_after - own_before,
+        metrics: after.zip(before).map(|(after, before)| after.since(&before)),
+    })
+}
+
+/// Waits until the servers have finished their background work, such as compaction.
+///
+/// # Errors
+/// If a session or a server ends.
+pub(super) async fn wait_until_idle(sessions: &mut Sessions, servers: &[Server]) -> anyhow::Result<()> {
+    let deadline = Instant::now() + IDLE_TIMEOUT;
+    while let Some(before) = cpu(servers)? {
+        sessions.watch(IDLE_TIME).await?;
+        if cpu(servers)?.is_none_or(|after| after - before <= IDLE_TIME.as_secs_f64() * IDLE_CORES) {
+            break;
+        }
+        if Instant::now() >= deadline {
+            eprintln!(
+                "hongyan: the servers are still busy {} s after the load, which can distort the next results",
+                IDLE_TIMEOUT.as_secs()
+            );
+            break;
+        }
+    }
+    Ok(())
+}
+
+/// CPU seconds that the servers have used. `None` without servers.
+///
+/// # Errors
+/// If one has ended.
+pub(super) fn cpu(servers: &[Server]) -> anyhow::Result<Option<f64>> {
+    total(servers, |server| probe::cpu_seconds(server.pid()))
+}
+
+/// The sum over all servers. `None` without servers.
+fn total<T: Sum>(
+    servers: &[Server],
+    value: impl Fn(&Server) -> anyhow::Result<T>,
+) -> anyhow::Result<Option<T>> {
+    if servers.is_empty() { Ok(None) } else { servers.iter().map(value).sum::<anyhow::Result<T>>().map(Some) }
+}
+
+/// The sum of the metrics of all servers.
+pub(super) async fn metrics(servers: &[Server]) -> anyhow::Result<Option<Samples>> {
+    let mut sum: Option<Samples> = None;
+    for admin in servers.iter().filter_map(|server| server.admin) {
+        let response = tokio::task::spawn_blocking(move || http::get(admin, "/metrics")).await?;
+        let samples = Samples::parse(&response.context("cannot read the metrics of a server")?.body);
+        sum.get_or_insert_default().add(&samples);
+    }
+    Ok(sum)
+}

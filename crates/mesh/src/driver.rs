@@ -1,0 +1,290 @@
+//! The tasks of a mesh. They accept and open connections, run the failure detector and reload certificates.
+
+use super::{
+    admission::{HandshakeLimiter, HandshakePermit},
+    connect::{HANDSHAKE_TIMEOUT, link_ended, run_attempt},
+    error::ConnectError,
+    event::{Event, EventSender},
+    handshake::{certified_name, establish},
+    member::Member,
+    relay,
+    shared::Shared,
+    swim::{Swim, SwimInput},
+    transport,
+};
+use hongyan_core::model::NodeId;
+use quinn::{Endpoint, Incoming};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, atomic::Ordering},
+    time::{Duration, Instant},
+};
+use tokio::{
+    sync::mpsc,
+    task::{JoinError, JoinSet},
+};
+use tokio_util::sync::CancellationToken;
+use tracing::{debug, error, info, warn};
+
+/// How long the direct links stay up for the close frames of the relayed ones.
+const RELAYED_CLOSE_TIME: Duration = Duration::from_millis(300);
+
+fn log_panic(ended: Result<(), JoinError>) {
+    if let Err(error) = ended
+        && error.is_panic()
+    {
+        error!(%error, "a task of a link panicked");
+    }
+}
+
+/// Waits until all links have ended.
+async fn join_all(mut tasks: JoinSet<()>) {
+    while let Some(ended) = tasks.join_next().await {
+        log_panic(ended);
+    }
+}
+
+/// Accepts connections of other nodes.
+pub(super) async fn accept(shared: Arc<Shared>, endpoint: Endpoint, stop: CancellationToken) {
+    let mut connections = JoinSet::new();
+    let limiter = Arc::new(HandshakeLimiter::default());
+    loop {
+        let incoming = tokio::select! {
+            () = stop.cancelled() => break,
+            incoming = endpoint.accept() => incoming,
+            Some(ended) = connections.join_next() => {
+                log_panic(ended);
+                continue;
+            }
+        };
+        let Some(incoming) = incoming else { break };
+        if shared.is_leaving() {
+            incoming.refuse();
+            continue;
+        }
+        // Many packets at once can have forged source addresses. A retry packet makes the client prove its address.
+        if limiter.is_half_full() && incoming.may_retry() {
+            let _ = incoming.retry();
+            continue;
+        }
+        let Some(permit) = limiter.acquire(incoming.remote_address().ip()) else {
+            debug!(address = %incoming.remote_address(), "too many handshakes");
+            incoming.refuse();
+            continue;
+        };
+        connections.spawn(accept_one(shared.clone(), incoming, permit));
+    }
+    join_all(connections).await;
+}
+
+async fn accept_one(shared: Arc<Shared>, incoming: Incoming, permit: HandshakePermit) {
+    let address = incoming.remote_address();
+    let connection = match incoming.accept() {
+        Ok(connecting) => tokio::time::timeout(HANDSHAKE_TIMEOUT, connecting).await,
+        Err(error) => Ok(Err(error)),
+    };
+    let result = match connection {
+        Ok(Ok(connection)) => {
+            let result = establish(&shared, &connection, None).await;
+            result.map_err(|error| (certified_name(&connection), error))
+        }
+        Ok(Err(error)) => Err((None, error.into())),
+        Err(_) => Err((None, ConnectError::Timeout)),
+    };
+    drop(permit);
+    match result {
+        Ok(established) => {
+            let (peer, start) = (established.peer(), Instant::now());
+            established.run(shared.clone()).await;
+            link_ended(&shared, peer, None, start);
+        }
+        Err((name, error)) => {
+            // The port is omitted because it changes with every connection. Otherwise, each failure would be logged.
+            let (host, address) = match relay::node_at(address) {
+                Some(node) => (node.to_string(), "relayed".to_owned()),
+                None => (format!("at {}", address.ip()), address.to_string()),
+            };
+            shared.connect_failed(&name.unwrap_or(host), &address, &error);
+        }
+    }
+}
+
+/// Connects to the targets that the dialer selects.
+pub(super) async fn dial(shared: Arc<Shared>, stop: CancellationToken) {
+    let mut attempts = JoinSet::new();
+    loop {
+        let now = Instant::now();
+        let linked = |node| shared.links.get(node).is_some();
+        let direct = |node| shared.links.get(node).is_some_and(|link| !link.is_relayed);
+        let (due, deadline) = if shared.is_leaving() {
+            (Vec::new(), None)
+        } else {
+            let mut dialer = shared.dialer.lock();
+            let due = [dialer.due(now, direct), dialer.due_relayed(now, linked)].concat();
+            (due, dialer.deadline(direct).into_iter().chain(dialer.relay_deadline(linked)).min())
+        };
+        for attempt in due {
+            attempts.spawn(run_attempt(shared.clone(), attempt));
+        }
+        let next = deadline.unwrap_or_else(|| now + Duration::from_secs(60));
+        tokio::select! {
+            () = stop.cancelled() => break,
+            () = shared.wake.notified() => {}
+            () = tokio::time::sleep_until(next.into()) => {}
+            Some(ended) = attempts.join_next() => log_panic(ended),
+        }
+    }
+    join_all(attempts).await;
+}
+
+/// Runs the failure detector.
+pub(super) async fn membership(
+    shared: Arc<Shared>,
+    mut swim: Swim,
+    mut inputs: mpsc::Receiver<SwimInput>,
+    stop: CancellationToken,
+) {
+    let mut waiting = Vec::new();
+    let mut sends = JoinSet::new();
+    let events: EventSender = shared.events.clone();
+    let mut has_receiver = true;
+    let mut members = BTreeMap::new();
+    loop {
+        let notify = has_receiver && swim.has_events();
+        tokio::select! {
+            biased;
+            () = stop.cancelled() => return,
+            count = inputs.recv_many(&mut waiting, 64) => if count == 0 { return },
+            slot = events.reserve(), if notify => match (slot, swim.next_event()) {
+                (Ok(slot), Some((event, member))) => {
+                    log_event(&event, &member);
+                    slot.send(event);
+                }
+                (Ok(_), None) => {}
+                (Err(_), _) => has_receiver = false,
+            },
+            () = tokio::time::sleep_until(swim.deadline().into()) => {}
+        }
+        let now = Instant::now();
+        let mut leave_requests = Vec::new();
+        for input in waiting.drain(..) {
+            match input {
+                SwimInput::Message { from, message } => {
+                    if let Err(error) = swim.receive(now, from, &message) {
+                        shared.metrics.mesh_gossip_errors.get(error).inc();
+                        debug!(%from, error, "invalid gossip ignored");
+                    }
+                }
+                SwimInput::LinkUp(peer) => swim.link_up(now, peer),
+                SwimInput::LinkDown { node, left } => {
+                    swim.link_down(now, node, left);
+                    if left && !swim.members().contains_key(&node) {
+                        // It can have been marked as down before the reason was known.
+                        shared.dialer.lock().remove(node);
+                    }
+                }
+                SwimInput::Leave(reply) => {
+                    swim.leave(now);
+                    leave_requests.push(reply);
+                }
+            }
+        }
+        let defunct = swim.is_defunct();
+        swim.tick(now);
+        if swim.is_defunct() && !defunct {
+            error!("this node was declared dead too often and cannot rejoin the cluster; restart it");
+        }
+        for (node, message) in swim.take_messages() {
+            // The failure detector tolerates lost messages.
+            if let Some(link) = shared.links.get(node) {
+                link.send_gossip(message, &mut sends);
+            }
+        }
+        while sends.try_join_next().is_some() {}
+        if *swim.members() != members {
+            update_members(&shared, &swim, &members, now);
+            members.clone_from(swim.members());
+        }
+        for reply in leave_requests {
+            close_links(&shared).await;
+            let _ = reply.send(());
+        }
+    }
+}
+
+fn log_event(event: &Event, member: &Member) {
+    let Member { name: node, region, address, .. } = member;
+    match event {
+        Event::MemberUp { .. } => info!(%node, %region, %address, "node is up"),
+        Event::MemberDown { .. } => warn!(%node, %region, %address, "node is down or cannot be reached"),
+        Event::MemberLeft { .. } => info!(%node, %region, %address, "node has left the cluster"),
+        _ => {}
+    }
+}
+
+/// Updates the list of members and the targets of the dialer.
+fn update_members(shared: &Shared, swim: &Swim, before: &BTreeMap<NodeId, Arc<Member>>, now: Instant) {
+    let members = swim.members();
+    shared.metrics.mesh_members.set(members.len());
+    shared.members.write().clone_from(members);
+    let mut dialer = shared.dialer.lock();
+    for (node, member) in members {
+        if before.get(node) != Some(member) {
+            dialer.add(now, member);
+        }
+    }
+    for node in before.keys().filter(|node| !members.contains_key(node)) {
+        if swim.has_left(*node) {
+            dialer.remove(*node);
+        } else {
+            dialer.mark_down(now, *node);
+        }
+    }
+    drop(dialer);
+    shared.router.changed.notify_one();
+    shared.wake.notify_one();
+}
+
+/// Closes all links because this node leaves the cluster.
+async fn close_links(shared: &Shared) {
+    shared.leaving.store(true, Ordering::Release);
+    let (code, reason) = (ConnectError::Leaving.code(), ConnectError::Leaving.reason());
+    let relayed: Vec<_> = shared.links.all().into_iter().filter(|link| link.is_relayed).collect();
+    relayed.iter().for_each(|link| link.connection.close(code, &reason));
+    if !relayed.is_empty() {
+        tokio::time::sleep(RELAYED_CLOSE_TIME).await;
+    }
+    shared.links.all().iter().for_each(|link| link.connection.close(code, &reason));
+}
+
+/// Loads new certificates when the files have changed.
+pub(super) async fn watch_certificates(shared: Arc<Shared>, interval: Duration, stop: CancellationToken) {
+    let mut last_error = String::new();
+    loop {
+        tokio::select! {
+            () = stop.cancelled() => return,
+            () = tokio::time::sleep(interval) => {}
+        }
+        // Reading three small files does not block noticeably.
+        match shared.tls.reload() {
+            Ok(None) => {}
+            Ok(Some(credentials)) => {
+                for endpoint in [&shared.endpoint, &shared.relayed] {
+                    endpoint
+                        .set_server_config(Some(transport::server(&credentials, shared.congestion_control)));
+                }
+                shared.metrics.mesh_certificate_expires.set(credentials.expires);
+                *shared.client.write() = transport::client(&credentials, shared.congestion_control);
+                last_error.clear();
+                info!("new certificates loaded; new links use them");
+            }
+            Err(error) => {
+                let text = error.to_string();
+                if last_error != text {
+                    error!(%error, "the new certificates cannot be used; the old ones remain in use");
+                    last_error = text;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,185 @@
+//! Handshake: turns a QUIC connection into the link with a node.
+//!
+//! Of two nodes, the one with the smaller id is the *arbiter* and the other one the *follower*.
+//!
+//! ```text
+//!   follower                                       arbiter
+//!   hello ───────────────────────────────────────► validates it
+//!   validates it ◄──────────────────────────────── hello
+//!   welcome (does a link exist already?) ────────► selects this connection or the existing link
+//!   adds the link ◄─────────────────────────────── welcome
+//! ```
+//!
+//! It does not matter which side has dialed. To refuse the connection, a node closes it with a reason.
+
+use super::{
+    error::{ConnectError, code},
+    event::PeerInfo,
+    hello::{FEATURES, Hello, MAGIC, Welcome, body_length, encode},
+    lanes::Lane,
+    link::{Link, Queues},
+    member::Member,
+    shared::Shared,
+    streams::{read_error, read_preamble},
+};
+use crate::certs::node_of;
+use hongyan_core::model::NodeId;
+use quinn::{Connection, RecvStream, SendStream, WriteError};
+use rustls::pki_types::CertificateDer;
+use std::{
+    sync::{Arc, atomic::Ordering::Relaxed},
+    time::Duration,
+};
+
+/// Maximum time from the end of the TLS handshake to the link.
+const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// A link that is registered but does not run yet.
+pub(super) struct Established {
+    link: Arc<Link>,
+    queues: Queues,
+    control: (SendStream, RecvStream),
+    previous: Option<Arc<Link>>,
+}
+
+impl Established {
+    pub(super) fn peer(&self) -> NodeId {
+        self.link.peer.member.node
+    }
+
+    /// Runs the link until it ends.
+    pub(super) async fn run(self, shared: Arc<Shared>) {
+        self.link.run(shared, self.queues, self.control, self.previous).await;
+    }
+}
+
+/// The name of the node in the peer's certificate.
+pub(super) fn certified_name(connection: &Connection) -> Option<String> {
+    let chain = connection.peer_identity()?.downcast::<Vec<CertificateDer<'static>>>().ok()?;
+    node_of(chain.first()?)
+}
+
+/// Performs the handshake. If it fails, closes the connection with the reason.
+///
+/// * `expected`: name of the node that was dialed, if it is known.
+///
+/// # Errors
+/// If one of the nodes refuses the connection, or it is lost.
+pub(super) async fn establish(
+    shared: &Arc<Shared>,
+    connection: &Connection,
+    expected: Option<&str>,
+) -> Result<Established, ConnectError> {
+    if let Some((expected, actual)) = expected.zip(certified_name(connection))
+        && expected != actual
+    {
+        let error = ConnectError::WrongName { expected: expected.to_owned(), actual };
+        connection.close(code::OTHER_NODE.into(), &error.reason());
+        return Err(error);
+    }
+    let result = match tokio::time::timeout(HANDSHAKE_TIMEOUT, negotiate(shared, connection)).await {
+        Ok(result) => result,
+        Err(_) => Err(ConnectError::Timeout),
+    };
+    result.inspect_err(|error| connection.close(error.code(), &error.reason()))
+}
+
+async fn negotiate(shared: &Arc<Shared>, connection: &Connection) -> Result<Established, ConnectError> {
+    let name = certified_name(connection)
+        .ok_or_else(|| ConnectError::Certificate("the certificate contains no node name".into()))?;
+    if shared.is_leaving() {
+        return Err(ConnectError::Leaving);
+    }
+    let mut out = connection.open_uni().await?;
+    let mut message = MAGIC.to_vec();
+    message.push(Lane::Control.number());
+    message.extend(encode(&shared.hello())?);
+    out.write_all(&message).await.map_err(write_error)?;
+    let mut control = connection.accept_uni().await?;
+    if read_preamble(&mut control).await? != Lane::Control.number() {
+        return Err(ConnectError::Protocol("the first stream is not the control lane"));
+    }
+    let hello = Hello::read(&read_body(&mut control).await?, &shared.protocol)?;
+    let version = hello.validate(&shared.protocol, &name, shared.clock.now())?;
+    let me = &shared.me;
+    if *name == *me.name {
+        let same_process = hello.incarnation == me.incarnation;
+        return Err(if same_process { ConnectError::SelfConnection } else { ConnectError::SameName(name) });
+    }
+    let (level, required) = (hello.features.trailing_ones(), shared.level.load(Relaxed));
+    if level < required {
+        return Err(ConnectError::Outdated { node: name, level, required });
+    }
+    let node = NodeId::of(&name);
+    if let Some(other) = shared.name_of(node).filter(|other| **other != *name) {
+        return Err(ConnectError::IdCollision { node: name, other: other.to_string() });
+    }
+    let Hello { incarnation, features, region, address, url, software, .. } = hello;
+    let member = Arc::new(Member {
+        node,
+        name: name.into(),
+        region: region.into(),
+        address: address.into(),
+        url: url.into(),
+        incarnation,
+    });
+    let known = shared.members.read().get(&node).cloned();
+    let linked = shared.links.check_peer(&member, known.as_deref())?;
+    let features = features & FEATURES;
+    let info = PeerInfo { member, version, features, level, software: software.into() };
+    let (link, queues) = Link::new(shared, info, connection.clone());
+    let welcome = Welcome { version, linked };
+    let previous = if me.node < node {
+        let theirs = Welcome::read(&read_body(&mut control).await?, version)?;
+        let previous = shared.links.arbitrate(&link, theirs.linked)?;
+        let registration = Registration { shared, link: Some(&link), previous };
+        out.write_all(&encode(&welcome)?).await.map_err(write_error)?;
+        registration.keep()
+    } else {
+        out.write_all(&encode(&welcome)?).await.map_err(write_error)?;
+        Welcome::read(&read_body(&mut control).await?, version)?;
+        shared.links.follow(&link)?
+    };
+    Ok(Established { link, queues, control: (out, control), previous })
+}
+
+/// Removes the link from the table if the arbiter cannot send its welcome.
+struct Registration<'a> {
+    shared: &'a Shared,
+    link: Option<&'a Link>,
+    previous: Option<Arc<Link>>,
+}
+
+impl Registration<'_> {
+    fn keep(mut self) -> Option<Arc<Link>> {
+        self.link = None;
+        self.previous.take()
+    }
+}
+
+impl Drop for Registration<'_> {
+    fn drop(&mut self) {
+        if let Some(link) = self.link {
+            self.shared.links.remove(link);
+        }
+        if let Some(previous) = &self.previous {
+            previous.replaced.cancel();
+        }
+    }
+}
+
+/// Reads the body of a handshake message.
+async fn read_body(stream: &mut RecvStream) -> Result<Vec<u8>, ConnectError> {
+    let mut length = [0; 2];
+    stream.read_exact(&mut length).await.map_err(read_error)?;
+    let mut body = vec![0; body_length(length)?];
+    stream.read_exact(&mut body).await.map_err(read_error)?;
+    Ok(body)
+}
+
+fn write_error(error: WriteError) -> ConnectError {
+    match error {
+        WriteError::ConnectionLost(error) => error.into(),
+        _ => ConnectError::Protocol("control stream stopped"),
+    }
+}

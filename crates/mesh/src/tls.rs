@@ -1,0 +1,342 @@
+//! Mutual TLS between nodes.
+//!
+//! Each side verifies that the other one has a certificate of the cluster's authority, and reads the name of the node from it
+//! ([`super::certs::node_of`]). Host names and addresses are not verified, so a node can move. Only TLS 1.3 is supported.
+//!
+//! The files can be replaced while the node runs. New connections use the new ones, and existing links continue.
+
+use super::certs::node_of;
+use parking_lot::RwLock;
+use quinn::crypto::rustls::{QuicClientConfig, QuicServerConfig};
+use rustls::{
+    CertificateError, ClientConfig, DigitallySignedStruct, DistinguishedName, Error, RootCertStore,
+    ServerConfig, SignatureScheme,
+    client::{
+        danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+        verify_server_cert_signed_by_trust_anchor,
+    },
+    crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature},
+    pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime, pem::PemObject},
+    server::{ParsedCertificate, WebPkiClientVerifier, danger::ClientCertVerifier},
+};
+use sha2::{Digest as _, Sha256};
+use std::{
+    fs, io,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+
+/// Name of the protocol in the TLS handshake (ALPN).
+const ALPN: &[u8] = b"hongyan/1";
+
+/// Why the certificates of this node cannot be used.
+#[derive(Debug, thiserror::Error)]
+#[non_exhaustive]
+pub enum TlsError {
+    /// A file cannot be read.
+    #[error("{}: {cause}. The directory in mesh.certs has to contain ca.pem, {node}.pem and {node}.key; create them with: hongyan certs", path.display())]
+    Read {
+        /// The file.
+        path: PathBuf,
+        /// Name of this node.
+        node: String,
+        /// The error of the operating system.
+        cause: io::Error,
+    },
+    /// The content of a file is invalid.
+    #[error("{}: {reason}", path.display())]
+    Invalid {
+        /// The file.
+        path: PathBuf,
+        /// The problem.
+        reason: String,
+    },
+    /// The certificate belongs to another node.
+    #[error("{} is the certificate of {}, but this node is {node}", path.display(), actual.as_deref().unwrap_or("no node"))]
+    OtherNode {
+        /// The file.
+        path: PathBuf,
+        /// The name in the certificate.
+        actual: Option<String>,
+        /// Name of this node.
+        node: String,
+    },
+}
+
+/// TLS configurations for new connections.
+#[derive(Clone)]
+pub(super) struct Credentials {
+    pub(super) client: Arc<QuicClientConfig>,
+    pub(super) server: Arc<QuicServerConfig>,
+    /// Key of stateless resets. It stays the same after a restart; see [`super::transport`].
+    pub(super) reset_key: [u8; 32],
+    /// When the certificate expires, in seconds since 1970.
+    pub(super) expires: usize,
+}
+
+/// The certificates of this node. Clones share them.
+#[derive(Clone)]
+pub(super) struct Tls {
+    dir: PathBuf,
+    node: Arc<str>,
+    current: Arc<RwLock<(Digest, Credentials)>>,
+}
+
+type Digest = [u8; 32];
+
+/// Contents of the three files.
+struct Files {
+    ca: Vec<u8>,
+    certificate: Vec<u8>,
+    key: Vec<u8>,
+}
+
+impl Tls {
+    /// Reads the files of `node` in `dir`.
+    pub(super) fn load(dir: &Path, node: &str) -> Result<Self, TlsError> {
+        let files = Files::read(dir, node)?;
+        let current = (files.digest(), files.credentials(dir, node)?);
+        Ok(Self { dir: dir.into(), node: node.into(), current: Arc::new(RwLock::new(current)) })
+    }
+
+    /// The credentials for new connections.
+    pub(super) fn credentials(&self) -> Credentials {
+        self.current.read().1.clone()
+    }
+
+    /// Reads the files again. Returns the new credentials if the files have changed.
+    ///
+    /// # Errors
+    /// If the new files cannot be used. The old credentials remain in use. Invalid contents are reported only once.
+    pub(super) fn reload(&self) -> Result<Option<Credentials>, TlsError> {
+        let files = Files::read(&self.dir, &self.node)?;
+        let digest = files.digest();
+        if self.current.read().0 == digest {
+            return Ok(None);
+        }
+        let credentials = files.credentials(&self.dir, &self.node);
+        let mut current = self.current.write();
+        current.0 = digest;
+        current.1 = credentials?;
+        Ok(Some(current.1.clone()))
+    }
+}
+
+impl Files {
+    fn read(dir: &Path, node: &str) -> Result<Self, TlsError> {
+        let read = |name: String| {
+            let path = dir.join(name);
+            fs::read(&path).map_err(|cause| TlsError::Read { path, node: node.to_owned(), cause })
+        };
+        Ok(Self {
+            ca: read("ca.pem".into())?,
+            certificate: read(format!("{node}.pem"))?,
+            key: read(format!("{node}.key"))?,
+        })
+    }
+
+    fn digest(&self) -> Digest {
+        let mut hash = Sha256::new();
+        for part in [&self.ca, &self.certificate, &self.key] {
+            hash.update((part.len() as u64).to_be_bytes());
+            hash.update(part);
+        }
+        hash.finalize().into()
+    }
+
+    fn credentials(&self, dir: &Path, node: &str) -> Result<Credentials, TlsError> {
+        let invalid_file = |name: &str| {
+            let path = dir.join(name);
+            move |reason: String| TlsError::Invalid { path, reason }
+        };
+        let (pem, key_name) = (format!("{node}.pem"), format!("{node}.key"));
+        let roots = roots(&self.ca).map_err(invalid_file("ca.pem"))?;
+        let chain = chain(&self.certificate).map_err(invalid_file(&pem))?;
+        let key =
+            PrivateKeyDer::from_pem_slice(&self.key).map_err(|e| invalid_file(&key_name)(e.to_string()))?;
+        let actual = chain.first().and_then(node_of);
+        if actual.as_deref() != Some(node) {
+            return Err(TlsError::OtherNode { path: dir.join(&pem), actual, node: node.to_owned() });
+        }
+        let reset_key = Sha256::new().chain_update("hongyan reset").chain_update(key.secret_der()).finalize();
+        let verifier = client_verifier(&roots).map_err(invalid_file("ca.pem"))?;
+        verifier
+            .verify_client_cert(&chain[0], &chain[1..], UnixTime::now())
+            .map_err(|e| invalid_file(&pem)(describe(&e)))?;
+        let mismatch = |e: Error| invalid_file(&key_name)(format!("does not belong to {pem}: {e}"));
+        let invalid = |e: &dyn std::fmt::Display| invalid_file(&pem)(e.to_string());
+        let expires = crate::certs::expires(&chain);
+        let mut server = ServerConfig::builder_with_provider(provider())
+            .with_protocol_versions(&[&rustls::version::TLS13])
+            .map_err(|e| invalid(&e))?
+            .with_client_cert_verifier(verifier)
+            .with_single_cert(chain.clone(), key.clone_key())
+            .map_err(mismatch)?;
+        let mut client = ClientConfig::builder_with_provider(provider())
+            .with_protocol_versions(&[&rustls::version::TLS13])
+            .map_err(|e| invalid(&e))?
+            .dangerous() // required for every custom verifier
+            .with_custom_certificate_verifier(Arc::new(NodeCertVerifier { roots, provider: provider() }))
+            .with_client_auth_cert(chain, key)
+            .map_err(mismatch)?;
+        server.alpn_protocols = vec![ALPN.to_vec()];
+        client.alpn_protocols = vec![ALPN.to_vec()];
+        client.enable_sni = false;
+        // A resumed session would skip the verification, even if the authority has been removed from ca.pem since.
+        client.resumption = rustls::client::Resumption::disabled();
+        server.send_tls13_tickets = 0;
+        Ok(Credentials {
+            client: Arc::new(QuicClientConfig::try_from(client).map_err(|e| invalid(&e))?),
+            server: Arc::new(QuicServerConfig::try_from(server).map_err(|e| invalid(&e))?),
+            reset_key: reset_key.into(),
+            expires,
+        })
+    }
+}
+
+/// Checks that nodes with this `ca.pem` accept a certificate.
+pub(super) fn verify_certificate(ca: &[u8], certificate: &CertificateDer<'_>) -> Result<(), String> {
+    let verifier = client_verifier(&roots(ca)?)?;
+    verifier.verify_client_cert(certificate, &[], UnixTime::now()).map_err(|e| describe(&e))?;
+    Ok(())
+}
+
+/// Describes the error in terms of the files.
+fn describe(error: &Error) -> String {
+    match error {
+        Error::InvalidCertificate(CertificateError::UnknownIssuer | CertificateError::BadSignature) => {
+            "it was not issued by the authority in ca.pem".into()
+        }
+        other => other.to_string(),
+    }
+}
+
+fn provider() -> Arc<CryptoProvider> {
+    Arc::new(rustls::crypto::aws_lc_rs::default_provider())
+}
+
+fn client_verifier(roots: &Arc<RootCertStore>) -> Result<Arc<dyn ClientCertVerifier>, String> {
+    WebPkiClientVerifier::builder_with_provider(roots.clone(), provider()).build().map_err(|e| e.to_string())
+}
+
+fn chain(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, String> {
+    let chain: Vec<_> =
+        CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(|e| e.to_string())?;
+    if chain.is_empty() { Err("it contains no certificate".into()) } else { Ok(chain) }
+}
+
+fn roots(pem: &[u8]) -> Result<Arc<RootCertStore>, String> {
+    let mut roots = RootCertStore::empty();
+    for certificate in chain(pem)? {
+        roots.add(certificate).map_err(|e| e.to_string())?;
+    }
+    Ok(Arc::new(roots))
+}
+
+/// Accepts certificates of the cluster's authority that contain the name of a node.
+///
+/// The name itself is verified after the TLS handshake, because the close frame can then contain a reason.
+#[derive(Debug)]
+struct NodeCertVerifier {
+    roots: Arc<RootCertStore>,
+    provider: Arc<CryptoProvider>,
+}
+
+impl ServerCertVerifier for NodeCertVerifier {
+    fn verify_server_cert(
+        &self,
+        end_entity: &CertificateDer<'_>,
+        intermediates: &[CertificateDer<'_>],
+        _server_name: &ServerName<'_>,
+        _ocsp_response: &[u8],
+        now: UnixTime,
+    ) -> Result<ServerCertVerified, Error> {
+        let parsed = ParsedCertificate::try_from(end_entity)?;
+        let algorithms = self.provider.signature_verification_algorithms.all;
+        verify_server_cert_signed_by_trust_anchor(&parsed, &self.roots, intermediates, now, algorithms)?;
+        match node_of(end_entity) {
+            Some(_) => Ok(ServerCertVerified::assertion()),
+            None => Err(CertificateError::NotValidForName.into()),
+        }
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        cert: &CertificateDer<'_>,
+        dss: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls12_signature(message, cert, dss, &self.provider.signature_verification_algorithms)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        cert: &CertificateDer<'_>,
+        dss: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, Error> {
+        verify_tls13_signature(message, cert, dss, &self.provider.signature_verification_algorithms)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.provider.signature_verification_algorithms.supported_schemes()
+    }
+
+    fn root_hint_subjects(&self) -> Option<&[DistinguishedName]> {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::certs::{CA_DAYS, Issue, init, issue};
+
+    fn certificates(node: &str) -> tempfile::TempDir {
+        let dir = tempfile::tempdir().unwrap();
+        init(dir.path(), CA_DAYS).unwrap();
+        renew(dir.path(), node);
+        dir
+    }
+
+    fn renew(dir: &Path, node: &str) {
+        issue(dir, &Issue { node, hosts: &[], days: 1, replace: true }).unwrap();
+    }
+
+    #[test]
+    fn changed_files_are_loaded_if_they_are_valid() {
+        let dir = certificates("eu-1");
+        let tls = Tls::load(dir.path(), "eu-1").unwrap();
+        assert!(tls.reload().unwrap().is_none());
+        renew(dir.path(), "eu-1");
+        assert!(tls.reload().unwrap().is_some());
+        assert!(tls.reload().unwrap().is_none());
+        fs::write(dir.path().join("eu-1.pem"), "").unwrap();
+        assert!(tls.reload().is_err());
+        assert!(tls.reload().unwrap().is_none(), "an error is returned once");
+        renew(dir.path(), "eu-1");
+        assert!(tls.reload().unwrap().is_some());
+    }
+
+    #[test]
+    fn errors_name_the_file_and_the_problem() {
+        let text = |dir: &Path, node: &str| Tls::load(dir, node).err().unwrap().to_string();
+        let dir = certificates("eu-1");
+        let missing = text(dir.path(), "eu-2");
+        assert!(missing.contains("eu-2.pem") && missing.contains("hongyan certs"), "{missing}");
+        let rename = |end: &str| {
+            fs::copy(dir.path().join(format!("eu-1.{end}")), dir.path().join(format!("eu-2.{end}")))
+        };
+        rename("pem").unwrap();
+        rename("key").unwrap();
+        assert!(text(dir.path(), "eu-2").ends_with("is the certificate of eu-1, but this node is eu-2"));
+        renew(dir.path(), "eu-3");
+        fs::copy(dir.path().join("eu-3.key"), dir.path().join("eu-1.key")).unwrap();
+        assert!(text(dir.path(), "eu-1").contains("eu-1.key: does not belong to eu-1.pem"));
+        fs::write(dir.path().join("eu-1.key"), "x").unwrap();
+        assert!(text(dir.path(), "eu-1").contains("eu-1.key: "));
+        let other = certificates("eu-1");
+        fs::copy(dir.path().join("ca.pem"), other.path().join("ca.pem")).unwrap();
+        assert!(text(other.path(), "eu-1").contains("was not issued by the authority in ca.pem"));
+    }
+}

@@ -1,0 +1,13 @@
+//! Small tools that Hongyan's node, mesh and load generator share.
+
+pub mod files;
+pub mod listen;
+pub mod metrics;
+pub mod names;
+pub mod output;
+pub mod subprocess;
+
+/// The arguments are invalid.
+#[derive(Debug, thiserror::Error)]
+#[error("{0}")]
+pub struct UsageError(pub String);
