@@ -1,7 +1,7 @@
 //! The sample group and its guide, so that one person alone can try everything in local mode.
 //!
 //! Everybody who logs in by name is added to the group. The guide is a user of this program: it reads messages, and answers if it is
-//! mentioned or alone with the sender.
+//! mentioned or alone with the sender. In the sample group, it also answers the first messages of each member.
 
 use crate::{
     discussion::{Change, Discussion},
@@ -13,7 +13,7 @@ use crate::{
     store::StoreError,
 };
 use serde_json::{Value, json};
-use std::{sync::Arc, time::Duration};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio::sync::mpsc;
 
 /// Id of the guide's user.
@@ -37,6 +37,8 @@ struct Texts {
     mentioned: &'static str,
     /// Said one after the other.
     tips: [&'static str; 4],
+    /// Follows the tips in the sample group, if other people are in it.
+    goodbye: &'static str,
 }
 
 const ENGLISH: Texts = Texts {
@@ -50,6 +52,7 @@ const ENGLISH: Texts = Texts {
         "Log in with another name in a second browser window, and you have somebody to chat with.",
         "You can also send pictures and voice messages, and recall what you have sent.",
     ],
+    goodbye: "Those were my tips. I will let you talk: type @ and my name if you want an answer from me.",
 };
 
 const CHINESE: Texts = Texts {
@@ -63,6 +66,7 @@ const CHINESE: Texts = Texts {
         "在另一个浏览器窗口用别的名字登录，就有人陪你聊天了。",
         "还可以发送图片和语音，也可以撤回已发送的消息。",
     ],
+    goodbye: "小提示就这些，不打扰你们聊天了。需要我回复时，@ 我就好。",
 };
 
 fn texts(chinese: bool) -> &'static Texts {
@@ -198,7 +202,7 @@ async fn chat(hub: &Hub, guide: &UserKey) -> anyhow::Result<()> {
         window: QUEUE as u32,
     };
     hub.open(open, Arc::new(Ears(sender))).await?;
-    let (mut waiting, mut tip) = (Vec::new(), 0);
+    let (mut waiting, mut tips) = (Vec::new(), HashMap::new());
     while let Some(event) = events.recv().await {
         match event {
             Event::Message(message, id) => waiting.push((message, id)),
@@ -206,7 +210,7 @@ async fn chat(hub: &Hub, guide: &UserKey) -> anyhow::Result<()> {
                 hub.submit(vec![Input::Ack(session, n)]).await?;
                 for (message, id) in waiting.drain(..) {
                     if message.from != *guide && message.kind != Kind::System {
-                        answer(hub, guide, &message, id, &cursor, &mut tip).await?;
+                        answer(hub, guide, &message, id, &cursor, &mut tips).await?;
                     }
                 }
             }
@@ -217,21 +221,21 @@ async fn chat(hub: &Hub, guide: &UserKey) -> anyhow::Result<()> {
     Ok(())
 }
 
-/// Marks a message as read, and answers it.
+/// Marks a message as read, and answers it. `tips` counts the answers that each user has got without a mention.
 async fn answer(
     hub: &Hub,
     guide: &UserKey,
     message: &Message,
     id: MessageId,
     cursor: &Vector,
-    tip: &mut usize,
+    tips: &mut HashMap<String, usize>,
 ) -> anyhow::Result<()> {
     let conversation = message.conversation(guide);
     let (upto, newest) = (cursor.clone(), Some(id));
     let read = Request::Read { conversation: conversation.clone(), upto, newest, removed: false };
     hub.call(guide.clone(), read).await?;
     let is_mentioned = message.mentions(guide.id());
-    if !message.flags.has(Flags::COUNTED) || !is_mentioned && !is_alone(hub, guide, &conversation).await? {
+    if !message.flags.has(Flags::COUNTED) {
         return Ok(());
     }
     let texts = texts(is_chinese(&message.content.text()));
@@ -241,8 +245,17 @@ async fn answer(
         let info = json!({ "type": 2, "userIdList": [message.from.id()] });
         json!({ "content": format!("@{name}{}", texts.mentioned), "mentionedInfo": info })
     } else {
-        *tip += 1;
-        json!({ "content": texts.tips[(*tip - 1) % texts.tips.len()] })
+        let is_sample = conversation.kind == Kind::Discussion && &*conversation.target == GROUP;
+        let given = tips.entry(message.from.id().to_owned()).or_default();
+        let text = if is_alone(hub, guide, &conversation).await? {
+            texts.tips[*given % texts.tips.len()]
+        } else if is_sample && *given <= texts.tips.len() {
+            texts.tips.get(*given).copied().unwrap_or(texts.goodbye)
+        } else {
+            return Ok(());
+        };
+        *given += 1;
+        json!({ "content": text })
     };
     let typing = send(hub, &conversation, "RC:TypSts", &json!({ "typingContentType": "RC:TxtMsg" }));
     hub.call(guide.clone(), typing).await?;
