@@ -1,74 +1,159 @@
 //! Embeds the files of the chat page (`web/`) and the browser SDK (`sdk/js/`) into the binary.
 //!
-//! Writes `assets.rs`, a list of URL paths and file contents, to `OUT_DIR`. Joins the modules of RongIMLib and the SDK
-//! into one script, because pages use it as soon as it has loaded, and copy it to their own sites.
+//! Writes `assets.rs` to `OUT_DIR`: the version of the files, and each file with its compressed forms. Three files are joined from
+//! others. `RongIMLib.js` is one script because pages use it as soon as it has loaded, and copy it to their own sites. `app.js` and
+//! `page.css` are the whole chat page, so that it loads with few round trips.
 
 #[path = "sdk/js/tools/join.rs"]
 mod join;
 
+use sha2::{Digest, Sha256};
 use std::{
+    collections::BTreeMap,
     env,
     fmt::Write as _,
     fs,
+    io::Write as _,
     path::{Path, PathBuf},
 };
 
 /// Extensions of the embedded files.
-const EXTENSIONS: &[&str] = &["html", "css", "js", "svg", "png", "ico", "json", "webmanifest"];
-/// Files and directories that browsers do not need, and the script that npm generates.
-const EXCLUDED: &[&str] =
-    &["test", "node_modules", "package.json", "package-lock.json", "tsconfig.json", "tools", "RongIMLib.js"];
+const EXTENSIONS: &[&str] = &["html", "css", "js", "svg", "png", "ico", "json", "webmanifest", "txt"];
+/// Files and directories that browsers do not need, and those that npm generates.
+const EXCLUDED: &[&str] = &[
+    "test",
+    "node_modules",
+    "package.json",
+    "package-lock.json",
+    "tsconfig.json",
+    "tools",
+    "dist",
+    "types",
+    "RongIMLib.js",
+];
+/// Files in which `assets/VERSION/` is replaced with the directory of this version.
+const VERSIONED: &[&str] = &["/index.html", "/sw.js"];
+/// Precedes the joined modules of the page. They keep the addresses that they have as single files.
+const PAGE_HEAD: &str = "const modules = {};\n\
+    const moduleUrl = (name) => new URL(name.replace(/^web\\//, '').replace(/^sdk\\/js\\//, 'sdk/'), import.meta.url).href;\n";
+/// Build scripts are not optimised. The qualities 10 and 11 would take a minute, and save less than a tenth.
+const BROTLI_QUALITY: u32 = 9;
+/// Base-2 logarithm of the window size. The largest file fits into the window.
+const BROTLI_WINDOW: u32 = 20;
+
+/// Contents by URL path.
+type Files = BTreeMap<String, Vec<u8>>;
 
 fn main() {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
-    let mut table = String::from("&[\n");
-    for (directory, prefix) in [("web", "/"), ("sdk/js", "/sdk/")] {
+    let mut files = Files::new();
+    for (directory, prefix) in [("web", ""), ("sdk/js", "/sdk")] {
         println!("cargo:rerun-if-changed={directory}");
-        let mut files = Vec::new();
-        collect(&root.join(directory), &mut files);
-        files.sort();
-        for file in files {
-            let name = file
-                .strip_prefix(root.join(directory))
-                .expect("all files are in the directory")
-                .to_string_lossy()
-                .replace('\\', "/");
-            writeln!(table, "    (\"{prefix}{name}\", include_bytes!({file:?})),")
-                .expect("writing to a string cannot fail");
-        }
+        collect(&root.join(directory), prefix, &mut files);
     }
-    let script = out.join("RongIMLib.js");
-    let code = rong_im_lib(&root.join("sdk/js"))
-        .unwrap_or_else(|error| panic!("cannot create RongIMLib.js: sdk/js/{error}"));
-    fs::write(&script, code).expect("OUT_DIR is writable");
-    writeln!(table, "    (\"/sdk/RongIMLib.js\", include_bytes!({script:?})),\n]")
-        .expect("writing to a string cannot fail");
-    fs::write(out.join("assets.rs"), table).expect("OUT_DIR is writable");
+    for (name, text) in [
+        ("/sdk/RongIMLib.js", rong_im_lib(&root.join("sdk/js")).map_err(|error| format!("sdk/js/{error}"))),
+        ("/app.js", page_script(&root)),
+        ("/page.css", page_style(&root.join("web"))),
+    ] {
+        let text = text.unwrap_or_else(|error| panic!("cannot create {name}: {error}"));
+        files.insert(name.to_owned(), text.into_bytes());
+    }
+    let all: String = files.iter().flat_map(|(name, body)| [name.clone(), hash(body)]).collect();
+    let version = hash(all.as_bytes());
+    for (_, body) in files.iter_mut().filter(|(name, _)| VERSIONED.contains(&name.as_str())) {
+        *body =
+            String::from_utf8_lossy(body).replace("assets/VERSION/", &format!("assets/{version}/")).into();
+    }
+    fs::write(out.join("assets.rs"), table(&out, &version, &files)).expect("OUT_DIR is writable");
 }
 
-/// The text of `RongIMLib.js`.
-fn rong_im_lib(sdk: &Path) -> Result<String, String> {
-    let read = |name: &str| match fs::read_to_string(sdk.join(name)) {
-        Ok(code) => Ok(code.replace("\r\n", "\n")),
-        Err(error) => Err(format!("{name}: {error}")),
-    };
-    Ok(read("tools/wrapper.js")?.replacen("// MODULES\n", &join::join("rongimlib/index.js", &read)?, 1))
-}
-
-/// Adds all files to embed in `directory` and its subdirectories.
-fn collect(directory: &Path, files: &mut Vec<PathBuf>) {
-    let Ok(entries) = fs::read_dir(directory) else { return };
+/// Adds all files to embed in `directory` and its subdirectories. `prefix` is the URL path of the directory.
+fn collect(directory: &Path, prefix: &str, files: &mut Files) {
+    let entries = fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
     for path in entries.flatten().map(|entry| entry.path()) {
         let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
         if EXCLUDED.contains(&&*name) || name.starts_with('.') {
             continue;
         }
         if path.is_dir() {
-            collect(&path, files);
+            collect(&path, &format!("{prefix}/{name}"), files);
         } else if path.extension().is_some_and(|extension| EXTENSIONS.iter().any(|known| extension == *known))
         {
-            files.push(path);
+            let body = fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
+            files.insert(format!("{prefix}/{name}"), body);
         }
     }
+}
+
+fn read_text(directory: &Path, name: &str) -> Result<String, String> {
+    match fs::read_to_string(directory.join(name)) {
+        Ok(text) => Ok(text.replace("\r\n", "\n")),
+        Err(error) => Err(format!("{name}: {error}")),
+    }
+}
+
+/// The text of `RongIMLib.js`.
+fn rong_im_lib(sdk: &Path) -> Result<String, String> {
+    let read = |name: &str| read_text(sdk, name);
+    Ok(read("tools/wrapper.js")?.replacen("// MODULES\n", &join::join("rongimlib/index.js", &read)?, 1))
+}
+
+/// `web/app.js` with all its imports, as one module.
+fn page_script(root: &Path) -> Result<String, String> {
+    Ok(format!("{PAGE_HEAD}{}", join::join("web/app.js", &|name| read_text(root, name))?))
+}
+
+/// `page.css`, with each `@import` replaced by its file.
+fn page_style(web: &Path) -> Result<String, String> {
+    let expand = |line: &str| match line.strip_prefix("@import \"").and_then(|rest| rest.strip_suffix("\";"))
+    {
+        Some(name) => read_text(web, name),
+        None => Ok(format!("{line}\n")),
+    };
+    read_text(web, "page.css")?.lines().map(expand).collect()
+}
+
+/// 16 hexadecimal digits.
+fn hash(bytes: &[u8]) -> String {
+    let first = Sha256::digest(bytes)[..8].try_into().expect("a digest has 32 bytes");
+    format!("{:016x}", u64::from_be_bytes(first))
+}
+
+/// The code that `src/edge/assets.rs` includes.
+fn table(out: &Path, version: &str, files: &Files) -> String {
+    let mut code = format!("const VERSION: &str = {version:?};\nstatic ASSETS: &[Asset] = &[\n");
+    for (name, body) in files {
+        let hash = hash(body);
+        // Files are named by their content, so a later run compresses only what has changed.
+        let embed = |form: &str, encode: fn(&[u8]) -> Vec<u8>| {
+            let path = out.join(format!("{hash}.{form}"));
+            if !path.exists() {
+                let part = out.join("unfinished");
+                fs::write(&part, encode(body))
+                    .and_then(|()| fs::rename(&part, &path))
+                    .expect("OUT_DIR is writable");
+            }
+            format!("include_bytes!(concat!(env!(\"OUT_DIR\"), \"/{hash}.{form}\"))")
+        };
+        let (plain, brotli, gzip) = (embed("plain", <[u8]>::to_vec), embed("br", brotli), embed("gz", gzip));
+        writeln!(
+            code,
+            "Asset {{ name: {name:?}, hash: {hash:?}, plain: {plain}, brotli: {brotli}, gzip: {gzip} }},"
+        )
+        .expect("writing to a string cannot fail");
+    }
+    code + "];\n"
+}
+
+fn brotli(bytes: &[u8]) -> Vec<u8> {
+    let mut writer = brotli::CompressorWriter::new(Vec::new(), 1 << 16, BROTLI_QUALITY, BROTLI_WINDOW);
+    writer.write_all(bytes).expect("writing to memory cannot fail");
+    writer.into_inner()
+}
+
+fn gzip(bytes: &[u8]) -> Vec<u8> {
+    let mut writer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::best());
+    writer.write_all(bytes).and_then(|()| writer.finish()).expect("writing to memory cannot fail")
 }

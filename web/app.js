@@ -6,14 +6,16 @@
  * | `model` | what the page knows: conversations, messages, people. Pure |
  * | `service` | between the SDK and the model |
  * | `view` | the elements of the page |
+ *
+ * build.rs joins this module and its imports into one file, by the rules of sdk/js/tools/join.rs.
  */
 
-import { Hongyan } from '/sdk/hongyan.js';
+import { Hongyan } from '../sdk/js/hongyan.js';
 import { explain } from './actions.js';
 import { errorText, t, texts } from './language.js';
 import { Page } from './page.js';
 import { code } from './service/chat.js';
-import { devLogin, fetchMode, lastName, leaveNotice, rememberName, saveLogin, savedLogin, takeNotice } from './service/login.js';
+import { devLogin, fetchMode, home, lastName, leaveNotice, rememberName, saveLogin, savedLogin, takeNotice } from './service/login.js';
 import { applyTexts } from './view/dom.js';
 import { LoginView } from './view/login.js';
 
@@ -58,7 +60,7 @@ async function logInAs(name) {
 /** @param {import('./service/login.js').Login} account */
 async function logIn(account) {
   login.busy(() => t('login.busy'));
-  const client = new Hongyan();
+  const client = new Hongyan({ url: home() });
   client.addEventListener('state', (e) => {
     const { state, retryIn = 0 } = /** @type {CustomEvent} */ (e).detail;
     if (state !== 'waiting' || page) return;

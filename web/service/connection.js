@@ -82,5 +82,5 @@ export class Connection extends EventTarget {
  * @param {string} url of the node; empty: that of the page
  */
 export async function ping(url) {
-  await fetch(new URL('/v1/ping', url || location.href), { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(TIMEOUT) });
+  await fetch(url ? `${url}/v1/ping` : 'v1/ping', { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(TIMEOUT) });
 }

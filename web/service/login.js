@@ -8,6 +8,9 @@ const LOGIN = 'hongyan.login';
 const NOTICE = 'hongyan.notice';
 const LAST_NAME = 'hongyan.name';
 
+/** The address of the node that has served the page, with the path of a proxy. */
+export const home = () => new URL('.', location.href).href.slice(0, -1);
+
 /** `code` is an error code of the server, or `network`. */
 export class ServerError extends Error {
   /** @param {string} code @param {string} [message] */
@@ -25,7 +28,7 @@ export class ServerError extends Error {
 async function ask(path, options) {
   let response;
   try {
-    response = await fetch(path, { cache: 'no-store', credentials: 'omit', ...options });
+    response = await fetch(home() + path, { cache: 'no-store', credentials: 'omit', ...options });
   } catch {
     throw new ServerError('network');
   }
