@@ -1,0 +1,84 @@
+/** How a node serves the chat page and the SDK: compression, caching, and the addresses of earlier releases. */
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { get } from 'node:http';
+import { join } from 'node:path';
+import { buffer } from 'node:stream/consumers';
+import { after, before, test } from 'node:test';
+import { brotliDecompressSync, gunzipSync } from 'node:zlib';
+import { RealNode } from '../../sdk/js/test/support/real-node.js';
+
+const root = join(import.meta.dirname, '../..');
+const node = new RealNode(process.env.TEST_HONGYAN ?? join(root, 'target/debug/hongyan'));
+
+before(() => node.start());
+after(() => node.remove());
+
+/** The response as it was sent. `fetch` would decompress it. */
+async function request(path, headers = {}) {
+  const response = await new Promise((resolve, reject) => get(node.url + path, { headers }, resolve).on('error', reject));
+  return { status: response.statusCode, headers: response.headers, body: await buffer(response) };
+}
+
+/** The files that index.html names. */
+async function linked() {
+  const page = String((await request('/')).body);
+  return [...new Set([...page.matchAll(/ (?:href|src)="([^"]*)"/g)].map((match) => match[1]))];
+}
+
+test('a file is compressed with the best coding that the client accepts', async () => {
+  const plain = (await request('/app.js')).body;
+  const decoders = { br: brotliDecompressSync, gzip: gunzipSync };
+  for (const [accepted, coding] of [
+    ['gzip, deflate, br, zstd', 'br'], ['gzip, deflate', 'gzip'], ['GZIP', 'gzip'], ['br;q=0, gzip;q=0.5', 'gzip'], ['*', 'br'],
+    ['*, br; q=0.0', 'gzip'], ['identity', undefined], ['', undefined], ['gzip;q=0', undefined], ['brotli, ;;=', undefined],
+  ]) {
+    const { headers, body } = await request('/app.js', { 'accept-encoding': accepted });
+    assert.deepEqual([headers['content-encoding'], headers.vary], [coding, 'accept-encoding'], accepted);
+    assert.ok(plain.equals(coding ? decoders[coding](body) : body), accepted);
+  }
+});
+
+test('the page has relative links, and less than 150 kB even with gzip', async () => {
+  const links = await linked();
+  assert.deepEqual(links.filter((link) => /^(\/|\w+:)/.test(link)), []);
+  const responses = await Promise.all(['', 'sw.js', ...links].map((link) => request(`/${link}`, { 'accept-encoding': 'gzip' })));
+  assert.equal(links.filter((link) => /\.(js|css)$/.test(link)).length, 2);
+  const size = responses.reduce((sum, { body }) => sum + body.length, 0);
+  assert.ok(size > 20_000 && size < 150_000, `${size} bytes`);
+});
+
+test('only addresses with the version of the node are cached without revalidation', async () => {
+  const script = (await linked()).find((link) => link.endsWith('/app.js'));
+  assert.match(script, /^assets\/[0-9a-f]{16}\/app\.js$/);
+  assert.equal((await request(`/${script}`)).headers['cache-control'], 'public, max-age=31536000, immutable');
+  for (const path of ['/', '/app.js', '/sdk/RongIMLib.js', '/assets/0123456789abcdef/app.js']) {
+    const { status, headers } = await request(path);
+    assert.deepEqual([status, headers['cache-control']], [200, 'no-cache'], path);
+  }
+  for (const path of ['/assets/', '/assets/x', '/assets/x/', '/assets/x/none.js', '/sdk/package.json', '/test/pure.test.js']) {
+    assert.equal((await request(path)).status, 404, path);
+  }
+});
+
+test('an unchanged file is not sent again, also if a proxy has made its tag weak', async () => {
+  const gzip = { 'accept-encoding': 'gzip' };
+  const { etag } = (await request('/', gzip)).headers;
+  for (const tag of [etag, `W/${etag}`, `"other", ${etag}`]) {
+    const { status, body } = await request('/', { ...gzip, 'if-none-match': tag });
+    assert.deepEqual([status, body.length], [304, 0], tag);
+  }
+  assert.equal((await request('/', { 'if-none-match': etag })).status, 200, 'another coding has another tag');
+});
+
+test('each module and style sheet has an address of its own', async () => {
+  for (const [directory, prefix] of [['web', '/'], ['sdk/js', '/sdk/']]) {
+    const names = ['', 'model/', 'service/', 'view/', 'rongimlib/']
+      .filter((folder) => !folder || readdirSync(join(root, directory)).includes(folder.slice(0, -1)))
+      .flatMap((folder) => readdirSync(join(root, directory, folder)).map((name) => folder + name))
+      .filter((name) => /\.(js|css|svg)$/.test(name) && !['app.js', 'page.css', 'sw.js', 'RongIMLib.js'].includes(name));
+    assert.ok(names.length > 40);
+    for (const name of names) assert.ok((await request(prefix + name)).body.equals(readFileSync(join(root, directory, name))), name);
+  }
+});
