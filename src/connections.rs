@@ -2,8 +2,14 @@
 //!
 //! Both have a limit for all clients and one per network address, so one client cannot use up what the others need. A connection also
 //! counts its traffic, which tells a slow client from a dead one.
+//!
+//! A connection of a trusted proxy counts for the client of its latest request. With HTTP/2, each further concurrent request counts as a
+//! connection.
+
+mod account;
 
 use crate::{config::Limits, metrics::Metrics};
+use account::Account;
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
@@ -103,36 +109,41 @@ impl Connections {
     /// # Errors
     /// If there are too many.
     pub fn add(self: &Arc<Self>, address: IpAddr) -> Result<Connection, LimitReached> {
-        let Limits { connections, connections_per_address, .. } = self.limits;
-        let network = network(address);
-        let mut addresses = self.addresses.lock();
-        let usage = addresses.get(&network).cloned().unwrap_or_default();
-        let limit = if self.total.connections.load(Relaxed) >= connections {
-            Some(LimitReached::Connections)
-        } else if connections_per_address > 0 && usage.connections.load(Relaxed) >= connections_per_address {
-            Some(LimitReached::ConnectionsPerAddress)
-        } else {
-            None
-        };
-        if let Some(limit) = limit {
-            drop(addresses);
-            self.refused(limit, network);
-            return Err(limit);
+        let account = Account::open(self, address, true)?;
+        self.open(account, Role::Client)
+    }
+
+    /// Like [`Self::add`], for a connection of a trusted proxy, which has no limit per address.
+    ///
+    /// # Errors
+    /// If all clients together have too many.
+    pub fn add_proxy(self: &Arc<Self>, address: IpAddr) -> Result<Connection, LimitReached> {
+        let account = Account::open(self, address, false)?;
+        self.open(account, Role::Proxy(address))
+    }
+
+    fn open(self: &Arc<Self>, account: Account, role: Role) -> Result<Connection, LimitReached> {
+        let add = |count: usize| (count < self.limits.connections).then_some(count + 1);
+        if role.is_counted() && self.total.connections.fetch_update(Relaxed, Relaxed, add).is_err() {
+            self.refused(LimitReached::Connections, account.network);
+            return Err(LimitReached::Connections);
         }
-        usage.connections.fetch_add(1, Relaxed);
-        self.total.connections.fetch_add(1, Relaxed);
-        addresses.insert(network, usage.clone());
-        drop(addresses);
-        self.metrics.connections.inc();
-        let [incoming, received, sent] = [0; 3].map(AtomicUsize::new);
+        if !matches!(role, Role::Stream { .. }) {
+            self.metrics.connections.inc();
+        }
+        let [incoming, received, sent, streams] = [0; 4].map(AtomicUsize::new);
+        let [large, multiplexed] = [false; 2].map(AtomicBool::new);
+        let account = Mutex::new(account);
         Ok(Connection {
             all: self.clone(),
-            network,
-            usage,
+            account,
+            role,
             incoming,
             received,
             sent,
-            large: AtomicBool::new(false),
+            streams,
+            large,
+            multiplexed,
         })
     }
 
@@ -146,19 +157,43 @@ impl Connections {
     }
 }
 
+/// What a [`Connection`] stands for.
+#[derive(Debug)]
+enum Role {
+    Client,
+    /// A connection from the trusted proxy with this address.
+    Proxy(IpAddr),
+    /// A request on an HTTP/2 connection. The first of concurrent ones is covered by that connection.
+    Stream {
+        parent: Arc<Connection>,
+        is_first: bool,
+    },
+}
+
+impl Role {
+    /// Whether it counts towards `limits.connections`.
+    const fn is_counted(&self) -> bool {
+        !matches!(self, Self::Stream { is_first: true, .. })
+    }
+}
+
 /// A connection, until it is dropped.
 #[derive(Debug)]
 pub struct Connection {
     all: Arc<Connections>,
-    network: IpAddr,
-    usage: Arc<Usage>,
+    account: Mutex<Account>,
+    role: Role,
     /// Bytes that were received since the last complete request or message.
     incoming: AtomicUsize,
     /// See [`Traffic`].
     received: AtomicUsize,
     sent: AtomicUsize,
+    /// Requests in progress, see [`Self::stream`].
+    streams: AtomicUsize,
     /// See [`Self::expect_large`].
     large: AtomicBool,
+    /// See [`Self::multiplex`].
+    multiplexed: AtomicBool,
 }
 
 /// Bytes since a connection was opened. The numbers wrap around.
@@ -171,6 +206,46 @@ pub struct Traffic {
 }
 
 impl Connection {
+    /// A request of `client` begins. If this is a connection of a trusted proxy, it counts for that client from now on.
+    ///
+    /// # Errors
+    /// If the client has too many connections.
+    pub fn forward(&self, client: IpAddr) -> Result<(), LimitReached> {
+        let Role::Proxy(proxy) = self.role else { return Ok(()) };
+        let mut account = self.account.lock();
+        if account.network != network(client) {
+            // Without a header, the request may be that of any client.
+            let new = Account::open(&self.all, client, client != proxy)?;
+            let counted = self.incoming.load(Relaxed).saturating_sub(FREE);
+            account.usage.incoming.fetch_sub(counted, Relaxed);
+            new.usage.incoming.fetch_add(counted, Relaxed);
+            *account = new;
+        }
+        Ok(())
+    }
+
+    /// The connection uses HTTP/2, so its [streams](Self::stream) count what is incomplete.
+    pub fn multiplex(&self) {
+        self.multiplexed.store(true, Relaxed);
+    }
+
+    /// Counts a request of `client` on this HTTP/2 connection until the result is dropped.
+    ///
+    /// # Errors
+    /// If there are too many connections and requests.
+    pub fn stream(self: &Arc<Self>, client: IpAddr) -> Result<Self, LimitReached> {
+        let is_first = self.streams.fetch_add(1, Relaxed) == 0;
+        let account = match self.role {
+            Role::Proxy(proxy) => Account::open(&self.all, client, client != proxy),
+            Role::Client | Role::Stream { .. } if is_first => Ok(self.account.lock().share()),
+            Role::Client | Role::Stream { .. } => Account::open(&self.all, client, true),
+        };
+        let role = Role::Stream { parent: self.clone(), is_first };
+        account.and_then(|account| self.all.open(account, role)).inspect_err(|_| {
+            self.streams.fetch_sub(1, Relaxed);
+        })
+    }
+
     /// What was transferred so far.
     pub fn traffic(&self) -> Traffic {
         Traffic { received: self.received.load(Relaxed), sent: self.sent.load(Relaxed) }
@@ -184,6 +259,9 @@ impl Connection {
     /// A session sends much data over this connection, so the system has to be patient with a slow line.
     pub fn expect_large(&self) {
         self.large.store(true, Relaxed);
+        if let Role::Stream { parent, .. } = &self.role {
+            parent.expect_large();
+        }
     }
 
     /// Whether [`Self::expect_large`] was called.
@@ -216,18 +294,23 @@ impl Connection {
     /// If incomplete requests use too much memory. The connection has to be closed.
     pub fn received(&self, bytes: usize) -> Result<(), LimitReached> {
         self.received.fetch_add(bytes, Relaxed);
+        if self.multiplexed.load(Relaxed) {
+            return Ok(());
+        }
         let before = self.incoming.fetch_add(bytes, Relaxed);
         let counted = (before + bytes).max(FREE) - before.max(FREE);
         if counted == 0 {
             return Ok(());
         }
         let Limits { incoming, connections_per_address, .. } = self.all.limits;
+        let account = self.account.lock();
         // Without a limit per address, all clients can have the same one, that of a reverse proxy.
-        let share = if connections_per_address == 0 { incoming } else { incoming / SHARE };
-        let of_address = self.usage.incoming.fetch_add(counted, Relaxed) + counted;
+        let share =
+            if connections_per_address == 0 || !account.is_limited { incoming } else { incoming / SHARE };
+        let of_address = account.usage.incoming.fetch_add(counted, Relaxed) + counted;
         let total = self.all.total.incoming.fetch_add(counted, Relaxed) + counted;
         if of_address > share || total > incoming {
-            self.all.refused(LimitReached::Incoming, self.network);
+            self.all.refused(LimitReached::Incoming, account.network);
             return Err(LimitReached::Incoming);
         }
         Ok(())
@@ -244,7 +327,7 @@ impl Connection {
         let (Ok(before) | Err(before)) = self.incoming.fetch_update(Relaxed, Relaxed, subtract);
         let counted = before.max(FREE) - before.saturating_sub(bytes).max(FREE);
         if counted > 0 {
-            self.usage.incoming.fetch_sub(counted, Relaxed);
+            self.account.lock().usage.incoming.fetch_sub(counted, Relaxed);
             self.all.total.incoming.fetch_sub(counted, Relaxed);
         }
     }
@@ -253,13 +336,14 @@ impl Connection {
 impl Drop for Connection {
     fn drop(&mut self) {
         self.completed();
-        let mut addresses = self.all.addresses.lock();
-        if self.usage.connections.fetch_sub(1, Relaxed) == 1 {
-            addresses.remove(&self.network);
+        if self.role.is_counted() {
+            self.all.total.connections.fetch_sub(1, Relaxed);
         }
-        drop(addresses);
-        self.all.total.connections.fetch_sub(1, Relaxed);
-        self.all.metrics.connections.dec();
+        if let Role::Stream { parent, .. } = &self.role {
+            parent.streams.fetch_sub(1, Relaxed);
+        } else {
+            self.all.metrics.connections.dec();
+        }
     }
 }
 

@@ -19,6 +19,7 @@ pub mod logging;
 pub mod mesh;
 pub mod metrics;
 pub mod node;
+pub mod public;
 pub mod services;
 
 pub use hongyan_core::{access, discussion, log, model, read, replica, store, token};

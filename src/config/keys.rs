@@ -49,7 +49,9 @@ pub enum Kind {
     HostPort,
     /// A list of hosts and ports. Can be empty.
     HostPorts,
-    /// A URL without path. Can be empty.
+    /// A list of IP addresses and networks. Can be empty.
+    Networks,
+    /// A URL with an optional path. Can be empty.
     Url,
     /// URL of a PostgreSQL database, which may contain a password. Can be empty.
     Database,
@@ -76,6 +78,8 @@ pub static KEYS: &[Key] = &[
     key("origins", Kind::Origins),
     key("tls.certificate", Kind::Path { empty: true }),
     key("tls.key", Kind::Path { empty: true }),
+    key("proxy.trusted", Kind::Networks),
+    key("proxy.header", Kind::Choice(&["x-forwarded-for", "x-real-ip", "forwarded"])),
     key("mesh.listen", Kind::AddressOrOff),
     key("mesh.advertise", Kind::HostPort),
     key("mesh.seeds", Kind::HostPorts),
@@ -152,8 +156,8 @@ impl Kind {
                 Err(_) => text.parse().map_or_else(|_| string(), Value::Float),
             },
             Self::Bool | Self::BoolOrAuto => text.parse().map_or_else(|_| string(), Value::Boolean),
-            Self::HostPorts if text.is_empty() => Value::Array(Vec::new()),
-            Self::Origins | Self::HostPorts => {
+            Self::HostPorts | Self::Networks if text.is_empty() => Value::Array(Vec::new()),
+            Self::Origins | Self::HostPorts | Self::Networks => {
                 let item = |item: &str| Value::String(item.trim().to_owned());
                 Value::Array(text.split(',').map(item).collect())
             }
@@ -186,6 +190,9 @@ impl Kind {
             (Self::HostPort, Value::String(text)) => text.is_empty() || is_endpoint(text),
             (Self::HostPorts, Value::Array(list)) => {
                 list.len() <= 64 && list.iter().all(|item| item.as_str().is_some_and(is_endpoint))
+            }
+            (Self::Networks, Value::Array(list)) => {
+                list.iter().all(|item| item.as_str().and_then(crate::public::parse_network).is_some())
             }
             (Self::Url, Value::String(text)) => text.is_empty() || is_url(text),
             (Self::Database, Value::String(text)) => {
@@ -230,7 +237,8 @@ impl Kind {
             Self::Origins => "a list of origins such as https://chat.example.com, or *".into(),
             Self::HostPort => "a host and port, such as eu.example.com:7400, or empty".into(),
             Self::HostPorts => "a list of hosts and ports, such as eu.example.com:7400".into(),
-            Self::Url => "a URL without path, such as https://eu.example.com, or empty".into(),
+            Self::Networks => "a list of IP addresses and networks, such as 127.0.0.1 or 10.0.0.0/8".into(),
+            Self::Url => "a URL such as https://eu.example.com or https://example.com/im, or empty".into(),
             Self::Database => "a URL such as postgres://user:password@host/database, or empty".into(),
             Self::Choice(words) => words.join(" or "),
             Self::LogFilter => "a level (error, warn, info, debug, trace, off) or directives such as \

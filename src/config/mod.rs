@@ -20,8 +20,8 @@ pub use apps::{App, is_name, merged};
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use problem::{Origin, Problem, Problems};
 pub use sections::{
-    ApiConfig, CongestionControl, GroupConfig, Limits, LogConfig, LogFormat, MeshConfig, ReplicationConfig,
-    RetentionConfig, SessionConfig, StoreConfig, TlsConfig, TokenConfig,
+    ApiConfig, CongestionControl, GroupConfig, Limits, LogConfig, LogFormat, MeshConfig, ProxyConfig,
+    ReplicationConfig, RetentionConfig, SessionConfig, StoreConfig, TlsConfig, TokenConfig,
 };
 
 use serde::{Deserialize, Serialize};
@@ -61,6 +61,8 @@ pub struct Config {
     pub apps: Vec<App>,
     /// HTTPS.
     pub tls: TlsConfig,
+    /// Reverse proxies.
+    pub proxy: ProxyConfig,
     /// Links to other nodes.
     pub mesh: MeshConfig,
     /// Limits for clients.
@@ -101,6 +103,7 @@ impl Default for Config {
             origins: vec!["*".into()],
             apps: Vec::new(),
             tls: TlsConfig::default(),
+            proxy: ProxyConfig::default(),
             mesh: MeshConfig::default(),
             limits: Limits::default(),
             sessions: SessionConfig::default(),

@@ -16,6 +16,22 @@ pub struct TlsConfig {
     pub key: PathBuf,
 }
 
+/// `[proxy]`: the reverse proxies in front of the node.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct ProxyConfig {
+    /// IP addresses and networks of the proxies whose headers are believed.
+    pub trusted: Vec<String>,
+    /// The header in which these proxies report the client's address, in lower case.
+    pub header: String,
+}
+
+impl Default for ProxyConfig {
+    fn default() -> Self {
+        Self { trusted: Vec::new(), header: "x-forwarded-for".into() }
+    }
+}
+
 /// `[mesh]`: links to the other nodes of a cluster, over QUIC (UDP).
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
@@ -29,7 +45,7 @@ pub struct MeshConfig {
     pub seeds: Vec<String>,
     /// Directory with `ca.pem`, `NODE.pem` and `NODE.key`.
     pub certs: PathBuf,
-    /// URL at which clients reach this node, such as `https://eu.example.com`. At most 128 bytes. Empty: clients do not learn
+    /// URL at which clients reach this node, such as `https://example.com/im`. At most 128 bytes. Empty: clients do not learn
     /// about this node.
     pub public_url: String,
     /// Congestion control for what this node sends.
@@ -73,11 +89,11 @@ pub struct Limits {
     pub frames_per_second: u32,
     /// Sessions per user. 1..=1,000.
     pub sessions_per_user: usize,
-    /// Sessions per network address. 0..=1,000,000, 0: no limit. Behind a reverse proxy, all clients have its address.
+    /// Sessions per network address. 0..=1,000,000, 0: no limit.
     pub sessions_per_address: usize,
     /// Client connections. 1..=1,000,000. Each needs an open file.
     pub connections: usize,
-    /// Client connections per network address. 0..=1,000,000, 0: no limit. Behind a reverse proxy, all clients have its address.
+    /// Client connections per network address. 0..=1,000,000, 0: no limit.
     pub connections_per_address: usize,
     /// Bytes of large requests that have not arrived completely. An address can use a quarter of it. 16,777,216..=1,073,741,824, and
     /// at least four times `frame`.

@@ -1,7 +1,10 @@
 //! HTTP routes, and which pages may use them.
 
 use super::{Edge, assets, codec::json, local_login, nodes, websocket};
-use crate::connections::Connection;
+use crate::{
+    connections::Connection,
+    public::{BaseUrl, Caller},
+};
 use axum::{
     Extension, Router,
     extract::{DefaultBodyLimit, FromRequestParts, Request, State, WebSocketUpgrade},
@@ -27,9 +30,9 @@ impl<S: Sync> FromRequestParts<S> for ClientAddress {
     type Rejection = Infallible;
 
     async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, Infallible> {
-        let address =
-            parts.extensions.get::<PeerAddress>().map_or(Ipv4Addr::UNSPECIFIED.into(), |peer| peer.0.ip());
-        Ok(Self(address))
+        let peer = || parts.extensions.get::<PeerAddress>().map(|peer| peer.0.ip());
+        let address = parts.extensions.get::<Caller>().map(|caller| caller.address).or_else(peer);
+        Ok(Self(address.unwrap_or(Ipv4Addr::UNSPECIFIED.into())))
     }
 }
 
@@ -52,12 +55,13 @@ pub(super) fn router(edge: &Arc<Edge>) -> Router {
 async fn upgrade(
     State(edge): State<Arc<Edge>>,
     ClientAddress(address): ClientAddress,
+    Caller { base, .. }: Caller,
     headers: HeaderMap,
     Extension(connection): Extension<Arc<Connection>>,
     upgrade: WebSocketUpgrade,
 ) -> Response {
     if let Some(origin) = headers.get(header::ORIGIN)
-        && !allows(&edge, origin, &headers)
+        && !allows(&edge, origin, &headers, &base)
     {
         return (
             StatusCode::FORBIDDEN,
@@ -93,20 +97,25 @@ async fn ping() -> Response {
 }
 
 /// Whether pages of `origin` may use this node. Pages that a node of the cluster has served always can.
-fn allows(edge: &Edge, origin: &HeaderValue, headers: &HeaderMap) -> bool {
+fn allows(edge: &Edge, origin: &HeaderValue, headers: &HeaderMap, base: &BaseUrl) -> bool {
     let Ok(origin) = origin.to_str() else { return false };
     let own = headers.get(header::HOST).and_then(|host| host.to_str().ok());
     let host = origin.split_once("://").map(|(_, host)| host);
     edge.config.origins.iter().any(|allowed| allowed == "*" || allowed == origin)
         || (host.is_some() && host == own)
-        || edge.peers.nodes().iter().any(|node| !node.url.is_empty() && *node.url == *origin)
+        || base.origin() == origin
+        || edge
+            .peers
+            .nodes()
+            .iter()
+            .any(|node| BaseUrl::parse(&node.url).is_some_and(|url| url.origin() == origin))
 }
 
 async fn cors(State(edge): State<Arc<Edge>>, request: Request, next: Next) -> Response {
     let origin = request
         .headers()
         .get(header::ORIGIN)
-        .filter(|origin| allows(&edge, origin, request.headers()))
+        .filter(|origin| allows(&edge, origin, request.headers(), &Caller::of(request.extensions()).base))
         .cloned();
     let preflight = request.method() == Method::OPTIONS;
     let mut response =

@@ -1,24 +1,27 @@
 //! The HTTP server for clients and back ends, with TLS if it is configured.
 //!
 //! [`Connections`] limits the number of connections. Handshakes, headers, bodies and requests have timeouts. Those of bodies
-//! and requests begin again while data arrives, so a slow upload succeeds.
+//! and requests begin again while data arrives, so a slow upload succeeds. With TLS, clients can use HTTP/2.
+
+mod http2;
 
 use super::{
     socket::{self, Counted},
-    tls::Tls,
+    tls::{self, Tls},
 };
 use crate::{
     config::Config,
-    connections::{Connection, Connections, is_progress},
+    connections::{Connection, Connections, LimitReached, is_progress},
     edge::PeerAddress,
     metrics::Metrics,
+    public::{self, Caller, Frontage},
 };
 use axum::{
     Router,
     body::Bytes,
     extract::Request,
-    http::{Method, StatusCode},
-    response::{IntoResponse as _, Response},
+    http::{Method, StatusCode, Uri, header},
+    response::{IntoResponse as _, Redirect, Response},
 };
 use hyper::{
     body::{Body, Frame, Incoming, SizeHint},
@@ -79,12 +82,15 @@ pub(super) struct HttpServer {
     routes: Routes,
     tls: Option<Tls>,
     connections: Arc<Connections>,
+    frontage: Frontage,
     /// Time for a client to receive something, if data is waiting.
     write_timeout: Duration,
     header_timeout: Duration,
     /// Includes the body and the waiting time of a poll.
     request_timeout: Duration,
     tracker: TaskTracker,
+    /// Cancelled when the server accepts no more connections.
+    stop: CancellationToken,
 }
 
 impl HttpServer {
@@ -93,16 +99,18 @@ impl HttpServer {
             routes,
             tls,
             connections: Connections::new(&config.limits, metrics),
+            frontage: Frontage::new(config, config.listen),
             write_timeout: config.sessions.idle_timeout,
             header_timeout: config.sessions.hello_timeout,
             request_timeout: config.sessions.poll_timeout + BODY_TIMEOUT,
             tracker: TaskTracker::new(),
+            stop: CancellationToken::new(),
         }
     }
 
     /// Accepts connections until `stop`. Open connections continue until their sessions end.
     pub async fn run(self, listener: TcpListener, stop: CancellationToken) {
-        let server = Arc::new(self);
+        let server = Arc::new(Self { stop: stop.clone(), ..self });
         let mut warned: Option<Instant> = None;
         loop {
             let accepted = tokio::select! {
@@ -121,13 +129,18 @@ impl HttpServer {
                     continue;
                 }
             };
-            let Ok(connection) = server.connections.add(address.ip()) else { continue };
+            let connection = if server.frontage.trusts(address.ip()) {
+                server.connections.add_proxy(address.ip())
+            } else {
+                server.connections.add(address.ip())
+            };
+            let Ok(connection) = connection else { continue };
             let (connection, server) = (Arc::new(connection), server.clone());
             server.clone().tracker.spawn(async move { server.serve(socket, address, connection).await });
         }
     }
 
-    async fn serve(&self, socket: TcpStream, address: SocketAddr, connection: Arc<Connection>) {
+    async fn serve(self: Arc<Self>, socket: TcpStream, address: SocketAddr, connection: Arc<Connection>) {
         // Each frame is written at once. Nagle's algorithm would only delay them.
         if let Err(error) = socket.set_nodelay(true) {
             tracing::debug!(%error, %address, "cannot set TCP_NODELAY");
@@ -135,9 +148,15 @@ impl HttpServer {
         if let Err(error) = socket::set_options(&socket, self.write_timeout) {
             tracing::debug!(%error, %address, "cannot limit the buffers of a connection");
         }
-        match &self.tls {
+        match self.tls.as_ref().map(Tls::acceptor) {
             None => self.serve_http(socket, |socket| socket, address, connection).await,
-            Some(tls) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, tls.acceptor().accept(socket)).await {
+            Some(acceptor) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(socket)).await {
+                Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2) => {
+                    connection.multiplex();
+                    let stream = Counted::new(stream, |stream| stream.get_ref().0, &connection);
+                    // Boxed, so that other connections do not reserve memory for it.
+                    Box::pin(self.serve_http2(stream, address, connection)).await;
+                }
                 Ok(Ok(stream)) => {
                     self.serve_http(stream, |stream| stream.get_ref().0, address, connection).await;
                 }
@@ -148,24 +167,23 @@ impl HttpServer {
     }
 
     async fn serve_http<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
-        &self,
+        self: Arc<Self>,
         stream: S,
         socket: fn(&S) -> &TcpStream,
         address: SocketAddr,
         connection: Arc<Connection>,
     ) {
-        let stream = Counted { stream, connection: connection.clone(), socket: Some(socket) };
-        let (routes, request_timeout) = (self.routes.clone(), self.request_timeout);
+        let stream = Counted::new(stream, socket, &connection);
+        let server = self.clone();
         let service = service_fn(move |request: hyper::Request<Incoming>| {
-            let mut request = request.map(|body| axum::body::Body::new(TimedBody::new(body, BODY_TIMEOUT)));
-            request.extensions_mut().insert(PeerAddress(address));
-            request.extensions_mut().insert(connection.clone());
-            let response = routes.clone().respond(request);
-            let connection = connection.clone();
+            let (server, connection) = (server.clone(), connection.clone());
             async move {
-                let response = connection.while_receiving(request_timeout, response).await;
-                connection.completed();
-                response.unwrap_or_else(|| Ok(StatusCode::REQUEST_TIMEOUT.into_response()))
+                let caller = server.frontage.caller(address.ip(), request.headers());
+                if let Err(limit) = connection.forward(caller.address) {
+                    connection.completed();
+                    return Ok::<_, Infallible>(too_many(limit));
+                }
+                Ok(server.respond(request.map(axum::body::Body::new), address, caller, &connection).await)
             }
         });
         let served = http1::Builder::new()
@@ -178,6 +196,41 @@ impl HttpServer {
             tracing::debug!(%error, %address, "connection failed");
         }
     }
+
+    /// Passes a request of either version of HTTP to the routes.
+    async fn respond(
+        &self,
+        request: Request,
+        address: SocketAddr,
+        caller: Caller,
+        connection: &Arc<Connection>,
+    ) -> Response {
+        let mut request = request.map(|body| axum::body::Body::new(TimedBody::new(body, BODY_TIMEOUT)));
+        if let Some(rest) = public::below_sub_path(request.uri(), &caller.base) {
+            let Some(uri) = rest.parse::<Uri>().ok().filter(|_| rest.starts_with('/')) else {
+                connection.completed();
+                // The page has relative links, which need the slash.
+                return Redirect::temporary(&format!("{}/{rest}", caller.base.path())).into_response();
+            };
+            *request.uri_mut() = uri;
+        }
+        request.extensions_mut().insert(PeerAddress(address));
+        request.extensions_mut().insert(caller);
+        request.extensions_mut().insert(connection.clone());
+        let response = self.routes.clone().respond(request);
+        let response = connection.while_receiving(self.request_timeout, response).await;
+        connection.completed();
+        match response {
+            Some(Ok(response)) => response,
+            None => StatusCode::REQUEST_TIMEOUT.into_response(),
+        }
+    }
+}
+
+/// Refuses a request on a connection that may carry those of other clients, too.
+fn too_many(limit: LimitReached) -> Response {
+    let text = format!("There are too many concurrent requests ({limit}).\n");
+    (StatusCode::TOO_MANY_REQUESTS, [(header::RETRY_AFTER, "1")], text).into_response()
 }
 
 /// A request's body, which fails after a period in which little or nothing of it has arrived.

@@ -38,7 +38,10 @@ use anyhow::{Context as _, anyhow};
 use http::{HttpServer, Routes};
 use lifecycle::Lifecycle;
 use std::{future::IntoFuture, net::SocketAddr, sync::Arc, time::Duration};
-use tokio::{net::TcpListener, sync::oneshot};
+use tokio::{
+    net::TcpListener,
+    sync::{oneshot, watch},
+};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tracing::{error, info, warn};
 
@@ -63,6 +66,7 @@ pub struct Node {
     ended: oneshot::Receiver<DriverEnd>,
     tracker: TaskTracker,
     peers: Option<MeshParts>,
+    reloaded: watch::Sender<Config>,
 }
 
 /// Only nodes with peers have these parts.
@@ -116,7 +120,22 @@ impl Node {
         let (hub, ended) = Hub::start(store.store(), options, metrics.clone(), &tracker).await?;
         let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
         let services = Services::new(&config, &hub, &apps, calls)?;
-        Ok(Self { config, listener, admin, tls, metrics, apps, store, hub, services, ended, tracker, peers })
+        let reloaded = watch::Sender::new(config.clone());
+        Ok(Self {
+            config,
+            reloaded,
+            listener,
+            admin,
+            tls,
+            metrics,
+            apps,
+            store,
+            hub,
+            services,
+            ended,
+            tracker,
+            peers,
+        })
     }
 
     /// The address for clients and back ends.
@@ -140,6 +159,12 @@ impl Node {
         self.hub.clone()
     }
 
+    /// Takes a configuration that was loaded again. The running node applies its apps and its TLS files.
+    #[must_use]
+    pub fn reloaded(&self) -> watch::Sender<Config> {
+        self.reloaded.clone()
+    }
+
     /// Serves until `stop`, then drains and shuts down.
     ///
     /// # Errors
@@ -147,6 +172,7 @@ impl Node {
     pub async fn run(self, stop: CancellationToken) -> anyhow::Result<()> {
         let Self {
             config,
+            reloaded,
             listener,
             admin,
             tls,
@@ -186,9 +212,9 @@ impl Node {
             helpers.spawn(guide::run(hub.clone(), app));
         }
         helpers.spawn(retention::run(hub.clone(), config.retention.messages));
-        helpers.spawn(watch_apps(config.clone(), edge.clone(), background.clone()));
+        helpers.spawn(reload_apps(config.clone(), reloaded.subscribe(), edge.clone(), background.clone()));
         if let Some(tls) = tls {
-            helpers.spawn(tls.watch());
+            helpers.spawn(tls.watch(reloaded.subscribe()));
         }
         let accepting = background.child_token();
         let stop_mesh = CancellationToken::new();
@@ -312,6 +338,22 @@ fn runtime_apps(apps: Vec<config::App>) -> anyhow::Result<Apps> {
             anyhow!(list.join("; "))
         })
         .context("invalid apps")
+}
+
+/// Runs [`watch_apps`] with the apps of the latest configuration.
+async fn reload_apps(
+    mut config: Config,
+    mut reloaded: watch::Receiver<Config>,
+    edge: Arc<Edge>,
+    stop: CancellationToken,
+) {
+    loop {
+        config.apps.clone_from(&reloaded.borrow_and_update().apps);
+        tokio::select! {
+            () = watch_apps(config.clone(), edge.clone(), stop.clone()) => return,
+            Ok(()) = reloaded.changed() => {}
+        }
+    }
 }
 
 async fn watch_apps(config: Config, edge: Arc<Edge>, stop: CancellationToken) {

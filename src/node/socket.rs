@@ -23,8 +23,7 @@ const UNSENT: u32 = 16 * 1_024;
 
 /// Additional time for large transfers of sessions: what a full send buffer needs at 8 kbit/s. Behind a long queue, Linux counts
 /// `TCP_USER_TIMEOUT` from its first needless retransmission, even while the client receives data.
-#[cfg(target_os = "linux")]
-const LARGE_TRANSFER: Duration = Duration::from_secs(512);
+pub(super) const LARGE_TRANSFER: Duration = Duration::from_secs(512);
 
 /// Sets the options of an accepted socket. It would not inherit them from the listener if it has connected before they were set.
 ///
@@ -43,13 +42,18 @@ pub(super) fn set_options(stream: &TcpStream, stalled: Duration) -> io::Result<(
 
 /// A stream that counts what it receives and sends.
 pub(super) struct Counted<S> {
-    pub stream: S,
-    pub connection: Arc<Connection>,
+    stream: S,
+    connection: Arc<Connection>,
     /// Returns the socket of the stream. `None` after its timeout was extended.
-    pub socket: Option<fn(&S) -> &TcpStream>,
+    socket: Option<fn(&S) -> &TcpStream>,
 }
 
 impl<S> Counted<S> {
+    /// * `socket`: returns the socket of the stream.
+    pub fn new(stream: S, socket: fn(&S) -> &TcpStream, connection: &Arc<Connection>) -> Self {
+        Self { stream, connection: connection.clone(), socket: Some(socket) }
+    }
+
     /// Extends the socket's timeout once, if a large transfer is expected.
     fn prepare_write(&mut self) {
         let Some(socket) = self.socket.take_if(|_| self.connection.expects_large()) else { return };

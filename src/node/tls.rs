@@ -1,29 +1,31 @@
 //! TLS for clients. Changed certificates are loaded while the node runs.
 
-use crate::metrics::Metrics;
-use anyhow::Context as _;
-use parking_lot::RwLock;
-use rustls::{
-    ServerConfig,
-    pki_types::{CertificateDer, PrivateKeyDer, pem::PemObject},
+use crate::{
+    certificate::{self, Identity},
+    config::Config,
+    metrics::Metrics,
 };
+use parking_lot::RwLock;
+use rustls::{ServerConfig, sign::SingleCertAndKey};
 use std::{
-    fs,
     path::{Path, PathBuf},
     sync::Arc,
-    time::{Duration, SystemTime},
+    time::Duration,
 };
+use tokio::sync::watch;
 use tokio_rustls::TlsAcceptor;
 
-/// How often the files are checked for changes.
+/// How often the files are read again.
 const INTERVAL: Duration = Duration::from_secs(5);
+/// The name of HTTP/2 in the handshake.
+pub(super) const HTTP2: &[u8] = b"h2";
 
 /// Certificate and key. Clones share them.
 #[derive(Clone)]
 pub(super) struct Tls {
     certificate: PathBuf,
     key: PathBuf,
-    current: Arc<RwLock<Arc<ServerConfig>>>,
+    current: Arc<RwLock<(Identity, Arc<ServerConfig>)>>,
     metrics: Arc<Metrics>,
 }
 
@@ -33,71 +35,67 @@ impl Tls {
     /// # Errors
     /// If a file is invalid.
     pub fn load(certificate: &Path, key: &Path, metrics: &Arc<Metrics>) -> anyhow::Result<Self> {
-        let config = server_config(certificate, key, metrics)?;
+        let identity = Identity::load(certificate, key)?;
+        let config = server_config(&identity, metrics)?;
         Ok(Self {
             certificate: certificate.into(),
             key: key.into(),
-            current: Arc::new(RwLock::new(Arc::new(config))),
+            current: Arc::new(RwLock::new((identity, config))),
             metrics: metrics.clone(),
         })
     }
 
     /// Accepts new connections with the current certificate.
     pub fn acceptor(&self) -> TlsAcceptor {
-        TlsAcceptor::from(self.current.read().clone())
+        TlsAcceptor::from(self.current.read().1.clone())
     }
 
-    /// Loads changed files, for new connections. Never returns.
-    pub async fn watch(self) {
-        let mut loaded = self.modified();
+    /// Loads a changed certificate for new connections: regularly, and when the configuration was reloaded. Never returns.
+    pub async fn watch(mut self, mut reloaded: watch::Receiver<Config>) {
+        let mut reported = None;
         loop {
-            tokio::time::sleep(INTERVAL).await;
-            let modified = self.modified();
-            if modified == loaded {
-                continue;
-            }
-            loaded = modified;
-            match server_config(&self.certificate, &self.key, &self.metrics) {
-                Ok(config) => {
-                    *self.current.write() = Arc::new(config);
-                    tracing::info!(certificate = %self.certificate.display(), "TLS certificate loaded");
-                }
-                Err(error) => {
-                    let error = format!("{error:#}");
-                    tracing::error!(
-                        error,
-                        "cannot load the new TLS certificate. The previous one stays in use"
-                    );
+            tokio::select! {
+                () = tokio::time::sleep(INTERVAL) => {}
+                Ok(()) = reloaded.changed() => {
+                    reported = None;
+                    if let Some((certificate, key)) = reloaded.borrow_and_update().tls_files() {
+                        (self.certificate, self.key) = (certificate.into(), key.into());
+                    }
                 }
             }
+            let tls = self.clone();
+            let Ok(result) = tokio::task::spawn_blocking(move || tls.renew()).await else { continue };
+            let error = result.err().map(|error| format!("{error:#}"));
+            if let Some(error) = error.as_deref().filter(|_| error != reported) {
+                tracing::error!(error, "cannot load the new TLS certificate. The previous one stays in use");
+            }
+            reported = error;
         }
     }
 
-    /// Modification times of certificate and key.
-    fn modified(&self) -> [Option<SystemTime>; 2] {
-        [&self.certificate, &self.key].map(|path| fs::metadata(path).and_then(|data| data.modified()).ok())
+    /// Compares contents, because times do not show a changed permission, or a copy that has kept its time.
+    fn renew(&self) -> anyhow::Result<()> {
+        if self.current.read().0.is_in(&self.certificate) {
+            return Ok(());
+        }
+        let identity = Identity::load(&self.certificate, &self.key)?;
+        let config = server_config(&identity, &self.metrics)?;
+        *self.current.write() = (identity, config);
+        tracing::info!(certificate = %self.certificate.display(), "TLS certificate loaded");
+        Ok(())
     }
 }
 
-fn server_config(certificate: &Path, key: &Path, metrics: &Metrics) -> anyhow::Result<ServerConfig> {
-    let setting = |name: &str, path: &Path| format!("tls.{name} = {}", path.display());
-    let chain: Vec<_> = CertificateDer::pem_file_iter(certificate)
-        .and_then(Iterator::collect)
-        .with_context(|| setting("certificate", certificate))?;
-    anyhow::ensure!(
-        !chain.is_empty(),
-        "{}: the file contains no certificate",
-        setting("certificate", certificate)
-    );
-    let private = PrivateKeyDer::from_pem_file(key).with_context(|| setting("key", key))?;
+fn server_config(identity: &Identity, metrics: &Metrics) -> anyhow::Result<Arc<ServerConfig>> {
     let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-    let expires = crate::certificate::expires(&chain);
     let mut config = ServerConfig::builder_with_provider(provider)
         .with_safe_default_protocol_versions()?
         .with_no_client_auth()
-        .with_single_cert(chain, private)
-        .with_context(|| format!("tls.key = {} does not match tls.certificate", key.display()))?;
-    config.alpn_protocols = vec![b"http/1.1".to_vec()];
-    metrics.tls_certificate_expires.set(expires);
-    Ok(config)
+        .with_cert_resolver(Arc::new(SingleCertAndKey::from(identity.certified().clone())));
+    config.alpn_protocols = vec![HTTP2.to_vec(), b"http/1.1".to_vec()];
+    if let Some(problem) = identity.validity_problem() {
+        tracing::error!(problem, "clients will refuse the TLS certificate");
+    }
+    metrics.tls_certificate_expires.set(certificate::expires(&identity.certified().cert));
+    Ok(Arc::new(config))
 }

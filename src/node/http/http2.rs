@@ -1,0 +1,220 @@
+//! HTTP/2 connections, with the same limits as HTTP/1.1.
+//!
+//! Each request is counted like a connection of its own, see [`Connection::stream`]. A client can stop reading a response without stalling
+//! TCP, so the node itself closes connections that make no progress. WebSockets over HTTP/2 (RFC 8441) are not offered, so browsers open an
+//! HTTP/1.1 connection for them.
+
+use super::{BoxError, HttpServer, MAX_HEADER, socket::LARGE_TRANSFER, too_many};
+use crate::connections::{Connection, is_progress};
+use axum::{
+    body::{Body, Bytes},
+    http::{HeaderValue, header},
+    response::Response,
+};
+use hyper::{
+    body::{Frame, Incoming, SizeHint},
+    server::conn::http2,
+    service::service_fn,
+};
+use hyper_util::rt::{TokioExecutor, TokioIo};
+use parking_lot::Mutex;
+use std::{
+    convert::Infallible,
+    net::SocketAddr,
+    pin::{Pin, pin},
+    sync::Arc,
+    task::{Context, Poll, ready},
+    time::Duration,
+};
+use tokio::{
+    io::{AsyncRead, AsyncWrite},
+    time::{Instant, sleep},
+};
+
+/// Concurrent requests of a connection. Browsers queue further ones. RFC 9113 recommends at least this number.
+const MAX_STREAMS: u32 = 100;
+/// Bytes that a client can send before the node reads them, like the receive buffer of a socket.
+const WINDOW: u32 = 256 * 1_024;
+/// Bytes of a response that are buffered at once.
+const CHUNK: usize = 16 * 1_024;
+
+/// What the requests of a connection do.
+struct Activity {
+    /// Requests whose handler runs. They have timeouts of their own.
+    handling: usize,
+    /// When the last handler has ended. `None` before the first one.
+    handled: Option<Instant>,
+}
+
+/// Counts a running handler. hyper drops it if the client cancels the request.
+struct Handling(Arc<Mutex<Activity>>);
+
+impl Handling {
+    fn new(activity: &Arc<Mutex<Activity>>) -> Self {
+        activity.lock().handling += 1;
+        Self(activity.clone())
+    }
+}
+
+impl Drop for Handling {
+    fn drop(&mut self) {
+        let mut activity = self.0.lock();
+        activity.handling -= 1;
+        activity.handled = Some(Instant::now());
+    }
+}
+
+impl HttpServer {
+    /// Serves a connection until the client closes it, or it is idle or stalled.
+    pub(super) async fn serve_http2<S: AsyncRead + AsyncWrite + Unpin + Send + 'static>(
+        self: Arc<Self>,
+        stream: S,
+        address: SocketAddr,
+        connection: Arc<Connection>,
+    ) {
+        let activity = Arc::new(Mutex::new(Activity { handling: 0, handled: None }));
+        let (server, parent, shared) = (self.clone(), connection.clone(), activity.clone());
+        let service = service_fn(move |request: hyper::Request<Incoming>| {
+            let (server, parent, handling) = (server.clone(), parent.clone(), Handling::new(&shared));
+            async move {
+                let response = server.respond_on_stream(request, address, &parent).await;
+                drop(handling);
+                Ok::<_, Infallible>(response)
+            }
+        });
+        let mut builder = http2::Builder::new(TokioExecutor::new());
+        builder
+            .max_concurrent_streams(MAX_STREAMS)
+            .max_header_list_size(MAX_HEADER as u32)
+            .initial_connection_window_size(WINDOW)
+            .initial_stream_window_size(WINDOW)
+            .max_send_buf_size(CHUNK);
+        let mut served = pin!(builder.serve_connection(TokioIo::new(stream), service));
+        let period = self.header_timeout;
+        let (mut is_closing, mut sent, mut stalled) = (false, connection.traffic().sent, Duration::ZERO);
+        loop {
+            tokio::select! {
+                result = &mut served => {
+                    if let Err(error) = result {
+                        tracing::debug!(%error, %address, "connection failed");
+                    }
+                    return;
+                }
+                () = self.stop.cancelled(), if !is_closing => {}
+                () = sleep(period) => {
+                    let before = std::mem::replace(&mut sent, connection.traffic().sent);
+                    let Activity { handling, handled } = *activity.lock();
+                    if handling == 0 && handled.is_none() {
+                        return;
+                    }
+                    if handling > 0 || handled.is_some_and(|at| at.elapsed() < period) {
+                        stalled = Duration::ZERO;
+                        continue;
+                    }
+                    let receives = is_progress(sent.wrapping_sub(before), period);
+                    stalled = if receives { Duration::ZERO } else { stalled + period };
+                    let patience = if connection.expects_large() { LARGE_TRANSFER } else { Duration::ZERO };
+                    if stalled > self.write_timeout + patience {
+                        return;
+                    }
+                }
+            }
+            if !is_closing {
+                // The client completes its requests and closes the connection.
+                served.as_mut().graceful_shutdown();
+                is_closing = true;
+            }
+        }
+    }
+
+    async fn respond_on_stream(
+        &self,
+        mut request: hyper::Request<Incoming>,
+        address: SocketAddr,
+        parent: &Arc<Connection>,
+    ) -> Response {
+        // Handlers expect the host in the header.
+        let authority = request.uri().authority().map(|host| HeaderValue::from_str(host.as_str()));
+        if let Some(Ok(host)) = authority {
+            request.headers_mut().insert(header::HOST, host);
+        }
+        let caller = self.frontage.caller(address.ip(), request.headers());
+        let connection = match parent.stream(caller.address) {
+            Ok(connection) => Arc::new(connection),
+            Err(limit) => return too_many(limit),
+        };
+        let counter = connection.clone();
+        let request = request.map(|body| Body::new(CountedBody { body, connection: counter }));
+        let response = self.respond(request, address, caller, &connection).await;
+        response.map(|body| Body::new(Chunks { body, rest: Bytes::new(), _connection: connection }))
+    }
+}
+
+/// The body of a request, which counts towards `limits.incoming`.
+struct CountedBody {
+    body: Incoming,
+    connection: Arc<Connection>,
+}
+
+impl hyper::body::Body for CountedBody {
+    type Data = Bytes;
+    type Error = BoxError;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, BoxError>>> {
+        let frame = ready!(Pin::new(&mut self.body).poll_frame(cx)).transpose()?;
+        if let Some(data) = frame.as_ref().and_then(Frame::data_ref) {
+            self.connection.received(data.len())?;
+        }
+        Poll::Ready(frame.map(Ok))
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        self.body.size_hint()
+    }
+}
+
+/// The body of a response, in small parts. hyper would buffer a large one at once, and the request would no longer be counted.
+struct Chunks {
+    body: Body,
+    /// What is left of the current frame.
+    rest: Bytes,
+    _connection: Arc<Connection>,
+}
+
+impl hyper::body::Body for Chunks {
+    type Data = Bytes;
+    type Error = axum::Error;
+
+    fn poll_frame(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+    ) -> Poll<Option<Result<Frame<Bytes>, axum::Error>>> {
+        if self.rest.is_empty() {
+            let Some(frame) = ready!(Pin::new(&mut self.body).poll_frame(cx)) else {
+                return Poll::Ready(None);
+            };
+            match frame?.into_data() {
+                Ok(data) => self.rest = data,
+                Err(trailers) => return Poll::Ready(Some(Ok(trailers))),
+            }
+        }
+        let size = self.rest.len().min(CHUNK);
+        Poll::Ready(Some(Ok(Frame::data(self.rest.split_to(size)))))
+    }
+
+    fn is_end_stream(&self) -> bool {
+        self.rest.is_empty() && self.body.is_end_stream()
+    }
+
+    fn size_hint(&self) -> SizeHint {
+        let exact = self.body.size_hint().exact();
+        exact.map_or_else(SizeHint::new, |size| SizeHint::with_exact(size + self.rest.len() as u64))
+    }
+}
