@@ -360,11 +360,15 @@ impl Driver {
 
     /// Starts a read. Its result is queued as an input.
     fn read(&self, query: Query) {
+        let mut limits = GroupLimits::default();
         let quota = match query.caller() {
             None => None,
             Some(Caller::Api(ticket)) => self.calls.quota(ticket),
             Some(Caller::Session(session, _)) => match self.ports.get(&session) {
-                Some(port) => port.read_quota().cloned(),
+                Some(port) => {
+                    limits = port.group_limits();
+                    port.read_quota().cloned()
+                }
                 // The session has ended, so nobody needs the result.
                 None => return,
             },
@@ -373,7 +377,7 @@ impl Driver {
         let unavailable = self.unavailable.clone();
         tokio::spawn(async move {
             let panicked = query.failed(StoreError::Failed("a read panicked, see the log".into()));
-            let found = reads.run(quota.as_ref(), |view| Ok(query.run(view, GroupLimits::default()))).await;
+            let found = reads.run(quota.as_ref(), move |view| Ok(query.run(view, limits))).await;
             let found = found.unwrap_or(panicked);
             if let Some(error) = found.error() {
                 metrics.store_read_errors.inc();

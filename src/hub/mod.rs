@@ -26,7 +26,7 @@ use crate::{
     log::{ConversationSetting, Item},
     metrics::Metrics,
     model::{Conversation, Message, MessageId, NodeId, Timestamp, UserKey},
-    read::{Attribute, Entry, View},
+    read::{Attribute, Entry, GroupLimits, View},
     replica::{Answer, Backlog, Input, Kick, Open, Options, Refused, Request, RoomEnd, SessionId, Welcome},
     store::{Store, StoreError},
 };
@@ -47,6 +47,10 @@ pub trait Port: Send + Sync + 'static {
     /// Limits the reads of the session's user. `None`: no limit.
     fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
         None
+    }
+    /// How many messages of groups the session gets when it catches up.
+    fn group_limits(&self) -> GroupLimits {
+        GroupLimits::default()
     }
     /// Lets the session send, after the end of a turn. Until then, an entry and its cursor are kept together.
     fn flush(&self);

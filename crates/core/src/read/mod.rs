@@ -71,7 +71,10 @@ impl View<'_> {
     }
 
     /// The newest checkpoint that satisfies `holds`, by binary search: all earlier checkpoints have to satisfy it, too.
-    pub(crate) fn last_checkpoint(&self, holds: impl Fn(&Checkpoint) -> bool) -> Result<Checkpoint> {
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn last_checkpoint(&self, holds: impl Fn(&Checkpoint) -> bool) -> Result<Checkpoint> {
         // The usual case: the reader lacks only the newest items.
         let newest = self.store.checkpoint(self.end.seq)?;
         if holds(&newest) {

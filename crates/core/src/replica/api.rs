@@ -6,7 +6,7 @@ use crate::{
         Content, Conversation, DeviceId, Flags, Kind, Message, MessageId, NodeId, Push, Timestamp, UserId,
         UserKey,
     },
-    read::{Attribute, Entry, Member, NotResumed},
+    read::{Attribute, CatchUp, Entry, Member, NotResumed},
     store::{Appended, Batch, StoreError},
 };
 use bytes::Bytes;
@@ -45,11 +45,18 @@ pub struct Open {
     pub window: u32,
 }
 
+impl Open {
+    /// The [`Self::window`] of a device that names its cursor later. The session gets no entries until [`Input::Resume`].
+    pub const HELD: u32 = u32::MAX;
+}
+
 /// An input of the state machine.
 #[derive(Clone, Debug)]
 pub enum Input {
     /// A device connects.
     Open(Open),
+    /// A session that was opened with [`Open::HELD`] begins this catch-up, with this window. Only after its [`Effect::Welcome`].
+    Resume(SessionId, Box<CatchUp>, u32),
     /// A session has ended.
     Close(SessionId),
     /// A device has processed its first `n` entries.

@@ -207,6 +207,7 @@ impl Replica {
     pub fn handle(&mut self, turn: &mut Turn, input: Input) {
         match input {
             Input::Open(open) => self.open(turn, open),
+            Input::Resume(id, catch_up, window) => self.sessions.resume(turn, id, catch_up, window),
             Input::Close(id) => self.close(turn, id),
             Input::Ack(id, n) => self.sessions.ack(turn, id, n),
             Input::Request(caller, user, request) => self.request(turn, caller, user, request),

@@ -63,6 +63,7 @@ pub(super) struct Session {
     sent: u64,
     unacked: VecDeque<Unacked>,
     unacked_bytes: usize,
+    /// 0 while the session is held, see [`Open::HELD`].
     window: usize,
     /// Whether a new cursor is due.
     touched: bool,
@@ -131,7 +132,7 @@ impl Sessions {
             sent: 0,
             unacked: VecDeque::new(),
             unacked_bytes: 0,
-            window: open.window.max(1) as usize,
+            window: if open.window == Open::HELD { 0 } else { open.window.max(1) as usize },
             touched: false,
             requests: VecDeque::new(),
             lookup: Lookup::None,
@@ -139,7 +140,9 @@ impl Sessions {
             watching: Vec::new(),
         };
         self.all.insert(open.session, session);
-        let Open { session, user, cursor, .. } = open;
+        let Open { session, user, cursor, window, .. } = open;
+        // The catch-up of a held session is replaced, so it should cost nothing.
+        let cursor = if window == Open::HELD { Some(self.vector.clone()) } else { cursor };
         turn.push(Effect::Read(Query::Open { session, user, cursor, now: turn.now }));
     }
 
@@ -226,12 +229,24 @@ impl Sessions {
         true
     }
 
+    /// A held session begins its catch-up.
+    pub fn resume(&mut self, turn: &mut Turn, id: SessionId, catch_up: Box<CatchUp>, window: u32) {
+        let is_held =
+            |session: &&mut Session| session.window == 0 && matches!(session.stream, Stream::Paused(_));
+        let Some(session) = self.all.get_mut(&id).filter(is_held) else { return };
+        (session.known, session.window) = (catch_up.known().clone(), window.max(1) as usize);
+        // Its requests wait for items that the device has, as those of any new session do.
+        session.started = turn.steady;
+        session.stream = Stream::Paused(Resume::Next(catch_up));
+        self.advance(turn, id);
+    }
+
     /// Reads the next page if at least half of the client's window is free.
     fn advance(&mut self, turn: &mut Turn, id: SessionId) {
         let Some(session) = self.all.get_mut(&id) else { return };
         let room =
             session.unacked.len() * 2 <= session.window && session.unacked_bytes * 2 <= self.window_bytes;
-        if !room || !matches!(session.stream, Stream::Paused(_)) {
+        if !room || session.window == 0 || !matches!(session.stream, Stream::Paused(_)) {
             return;
         }
         if let Stream::Paused(from) = std::mem::replace(&mut session.stream, Stream::Reading) {
