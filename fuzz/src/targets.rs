@@ -17,6 +17,7 @@ use hongyan::{
         },
         peers::frame,
         protocol::{ClientFrame, ClientRequest},
+        rong,
     },
     hub,
     log::Vector,
@@ -46,6 +47,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("mesh_relay", mesh::fuzz_relay),
     ("edge_frames", frame::fuzz),
     ("node_frames", hub::fuzz_chunk),
+    ("rong_frames", rong::fuzz),
 ];
 
 const MAX_CONTENT: usize = 131_072;

@@ -1,6 +1,6 @@
 //! HTTP routes, and which pages may use them.
 
-use super::{Edge, assets, codec::json, local_login, nodes, websocket};
+use super::{Edge, assets, codec::json, local_login, nodes, rong, websocket};
 use crate::{
     connections::Connection,
     public::{BaseUrl, Caller},
@@ -49,7 +49,7 @@ pub(super) fn router(edge: &Arc<Edge>) -> Router {
         .route("/v1/dev/login", post(local_login::login))
         .route("/v1/dev/users", get(local_login::users))
         .layer(DefaultBodyLimit::max(4_096));
-    clients.merge(own).fallback(get(assets::serve)).with_state(edge.clone())
+    clients.merge(own).merge(rong::routes(edge)).fallback(get(assets::serve)).with_state(edge.clone())
 }
 
 async fn upgrade(
@@ -60,15 +60,23 @@ async fn upgrade(
     Extension(connection): Extension<Arc<Connection>>,
     upgrade: WebSocketUpgrade,
 ) -> Response {
-    if let Some(origin) = headers.get(header::ORIGIN)
-        && !allows(&edge, origin, &headers, &base)
-    {
-        return (
-            StatusCode::FORBIDDEN,
-            "This page is not allowed to connect. Add its origin to `origins` in the server configuration.\n",
-        )
-            .into_response();
+    if let Some(refusal) = refuse_origin(&edge, &headers, &base) {
+        return refusal;
     }
+    limited(&edge, upgrade)
+        .on_upgrade(move |socket| websocket::run(edge, &json::Json, socket, address, connection))
+}
+
+/// The response to a page that may not connect.
+pub(super) fn refuse_origin(edge: &Edge, headers: &HeaderMap, base: &BaseUrl) -> Option<Response> {
+    let why =
+        "This page is not allowed to connect. Add its origin to `origins` in the server configuration.\n";
+    let is_refused = !allows(edge, headers.get(header::ORIGIN)?, headers, base);
+    is_refused.then(|| (StatusCode::FORBIDDEN, why).into_response())
+}
+
+/// Sets the limits of a WebSocket.
+pub(super) fn limited(edge: &Edge, upgrade: WebSocketUpgrade) -> WebSocketUpgrade {
     let frame = edge.config.limits.frame;
     upgrade
         // Initial size. It grows with longer messages.
@@ -78,7 +86,6 @@ async fn upgrade(
         .max_write_buffer_size(edge.config.limits.outbox.saturating_mul(8).max(4 << 20))
         .max_message_size(frame)
         .max_frame_size(frame)
-        .on_upgrade(move |socket| websocket::run(edge, &json::Json, socket, address, connection))
 }
 
 const JSON: (HeaderName, HeaderValue) = (header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
@@ -111,7 +118,7 @@ fn allows(edge: &Edge, origin: &HeaderValue, headers: &HeaderMap, base: &BaseUrl
             .any(|node| BaseUrl::parse(&node.url).is_some_and(|url| url.origin() == origin))
 }
 
-async fn cors(State(edge): State<Arc<Edge>>, request: Request, next: Next) -> Response {
+pub(super) async fn cors(State(edge): State<Arc<Edge>>, request: Request, next: Next) -> Response {
     let origin = request
         .headers()
         .get(header::ORIGIN)

@@ -9,6 +9,7 @@
 //! | `open`, `session`, `outbox` | sessions |
 //! | `requests`, `reads`, `groups`, `rooms`, `rate` | process the frames of clients |
 //! | `registry`, `idle`, `drain` | all sessions: limits, timeouts, shutdown |
+//! | `rong` | RongCloud's own web SDKs |
 //! | `nodes`, `peers` | the other nodes |
 //! | `assets`, `local_login` | the chat page, and its login by name |
 //!
@@ -32,6 +33,7 @@ mod rate;
 mod reads;
 mod registry;
 mod requests;
+pub mod rong;
 pub mod rooms;
 pub mod session;
 mod websocket;
@@ -70,6 +72,7 @@ pub struct Edge {
     outgoing: Arc<AtomicUsize>,
     peers: peers::Peers,
     polls: polling::PollSessions,
+    rong: rong::Shared,
     started: Instant,
     draining: AtomicBool,
     /// WebSockets whose session has ended, but which are still sending the close reason. A drain waits for them.
@@ -97,6 +100,7 @@ impl Edge {
             outgoing: Arc::default(),
             peers: peers::Peers::new(links),
             polls: polling::PollSessions::default(),
+            rong: rong::Shared::default(),
             started: Instant::now(),
             draining: AtomicBool::new(false),
             closing: AtomicUsize::new(0),

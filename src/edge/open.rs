@@ -5,6 +5,7 @@ use super::{
     codec::Codec,
     errors::{ClientError, Code},
     protocol::Hello,
+    rong::Tap,
     session::{Client, End, Session, Transport},
 };
 use crate::{
@@ -24,6 +25,21 @@ pub async fn open(
     message: &Bytes,
     transport: Transport,
     address: IpAddr,
+) -> Result<Arc<Session>, ClientError> {
+    open_with(edge, codec, message, transport, address, None).await
+}
+
+/// The same. A session with a `tap` gets no entries until [`Input::Resume`].
+///
+/// # Errors
+/// If `hello` is invalid or refused.
+pub async fn open_with(
+    edge: &Arc<Edge>,
+    codec: &'static dyn Codec,
+    message: &Bytes,
+    transport: Transport,
+    address: IpAddr,
+    tap: Option<Arc<Tap>>,
 ) -> Result<Arc<Session>, ClientError> {
     let hello = codec.decode_hello(message)?;
     let leaving = || ClientError::new(Code::Busy, "this node is shutting down; connect to another one");
@@ -57,7 +73,8 @@ pub async fn open(
         cursor_deltas,
         parts,
     };
-    let session = Session::new(edge, client);
+    let window = if tap.is_some() { Open::HELD } else { window };
+    let session = Session::with_tap(edge, client, tap);
     session.quota.frames.lock().open().map_err(|wait| {
         ClientError::new(Code::RateLimited, "the user opens too many sessions").retry_after(wait)
     })?;

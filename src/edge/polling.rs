@@ -211,7 +211,7 @@ impl PollSession {
 }
 
 /// Creates the secret of a session: the id of its node, random bits, and a signature, as hexadecimal digits.
-fn create_sid(node: NodeId, secret: &str) -> Result<String, getrandom::Error> {
+pub fn create_sid(node: NodeId, secret: &str) -> Result<String, getrandom::Error> {
     let mut random = [0; 16];
     getrandom::fill(&mut random)?;
     let text = format!("{node}{:032x}", u128::from_be_bytes(random));
@@ -311,6 +311,9 @@ pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollRespo
 /// # Errors
 /// If there is no such session, or the request is invalid.
 pub async fn request_here(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
+    if let Some(session) = edge.rong.polls.get(request.sid()) {
+        return session.request(request).await;
+    }
     let poll = edge.polls.get(request.sid())?;
     let session = &poll.session;
     match request {

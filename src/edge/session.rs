@@ -12,12 +12,13 @@ use super::{
     protocol::{self, Response, ServerFrame},
     rate::Quota,
     reads::KeptOrder,
+    rong::{self, Tap},
 };
 use crate::{
     hub::{Encoded, Hub, Port, ReadQuota},
     log::{Body, ConversationSetting, Item, Recall, Vector},
     model::{Conversation, DeviceId, Message, MessageId, UserKey},
-    read::{Attribute, Entry},
+    read::{Attribute, Entry, GroupLimits},
     replica::{Answer, Kick, Refused, RoomEnd, SessionId, Welcome},
 };
 use futures_util::task::AtomicWaker;
@@ -128,6 +129,8 @@ pub struct Session {
     pub client: Client,
     pub(super) edge: Arc<Edge>,
     state: Mutex<State>,
+    /// Gets the frames instead of the outbox.
+    tap: Option<Arc<Tap>>,
     /// Shared by all sessions of the user.
     pub(super) quota: Quota,
     /// The state machine. Reads through this handle are at the expense of the user.
@@ -151,11 +154,17 @@ pub struct Session {
 impl Session {
     /// A session that has not begun yet.
     pub fn new(edge: &Arc<Edge>, client: Client) -> Arc<Self> {
+        Self::with_tap(edge, client, None)
+    }
+
+    /// The same for a client that may use the vendor's protocol.
+    pub(super) fn with_tap(edge: &Arc<Edge>, client: Client, tap: Option<Arc<Tap>>) -> Arc<Self> {
         let quota = edge.quotas.of(&client.user, &edge.config.limits);
         Arc::new(Self {
             id: edge.hub.next_session(),
             client,
             edge: edge.clone(),
+            tap,
             state: Mutex::new(State {
                 outbox: Outbox::new(edge.outgoing.clone()),
                 welcomed: false,
@@ -220,6 +229,9 @@ impl Session {
 
     fn push(&self, state: &mut State, frame: &ServerFrame<'_>) {
         let Client { codec, user, .. } = &self.client;
+        if let Some(tap) = self.tap.as_ref().filter(|_| state.end.is_none()) {
+            return tap.receive(user, frame);
+        }
         self.push_with(state, matches!(frame, ServerFrame::Entry(_)), |out| codec.encode(out, user, frame));
     }
 
@@ -229,7 +241,7 @@ impl Session {
         // Senders also get the id that their client has chosen. In private conversations, the two users get different frames.
         let is_same =
             item.message().is_some_and(|message| message.from != *user && !message.kind.is_between_two());
-        if !is_same {
+        if !is_same || self.tap.is_some() {
             return self.push(state, frame);
         }
         self.push_with(state, matches!(frame, ServerFrame::Entry(_)), |out| {
@@ -290,7 +302,8 @@ impl Session {
 
     /// How many entries the client can have received.
     pub fn entries_sent(&self) -> u64 {
-        self.state.lock().outbox.taken()
+        // With a tap, it is the server that counts them.
+        if self.tap.is_some() { u64::MAX } else { self.state.lock().outbox.taken() }
     }
 
     /// Whether there is something to send, or the session has ended.
@@ -340,6 +353,11 @@ impl Session {
         self.waker.wake();
     }
 
+    /// Whether [`Self::take_probe`] would return `true`.
+    pub fn wants_probe(&self) -> bool {
+        self.probe.load(Ordering::Acquire)
+    }
+
     /// Whether the transport has to check now.
     pub fn take_probe(&self) -> bool {
         self.probe.load(Ordering::Acquire) && self.probe.swap(false, Ordering::AcqRel)
@@ -361,6 +379,10 @@ impl Session {
 impl Port for Session {
     fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
         Some(&self.quota.reads)
+    }
+
+    fn group_limits(&self) -> GroupLimits {
+        if self.tap.is_some() { rong::GROUP_LIMITS } else { GroupLimits::default() }
     }
 
     fn flush(&self) {

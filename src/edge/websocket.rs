@@ -33,10 +33,10 @@ use tokio::time::Sleep;
 use tokio_util::sync::PollSender;
 
 /// Time for a client to receive the close reason.
-const CLOSE_WITHIN: Duration = Duration::from_secs(3);
+pub const CLOSE_WITHIN: Duration = Duration::from_secs(3);
 
 /// Size of the header of a ping or pong from a client, in bytes (RFC 6455, section 5.2).
-const CONTROL_HEADER: usize = 6;
+pub const CONTROL_HEADER: usize = 6;
 
 /// Largest part of a message, in bytes. It takes half a second at 64 kbit/s.
 const PART: usize = 4_096;
@@ -159,10 +159,10 @@ async fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connect
 }
 
 /// Counts a connection that is being closed, so that a drain waits for it.
-struct Closing(Arc<Edge>);
+pub struct Closing(Arc<Edge>);
 
 impl Closing {
-    fn begin(edge: &Arc<Edge>) -> Self {
+    pub fn begin(edge: &Arc<Edge>) -> Self {
         edge.closing.fetch_add(1, Ordering::AcqRel);
         Self(edge.clone())
     }
@@ -174,7 +174,7 @@ impl Drop for Closing {
     }
 }
 
-async fn close(socket: &mut WebSocket, code: u16, reason: &str) {
+pub async fn close(socket: &mut WebSocket, code: u16, reason: &str) {
     let frame = CloseFrame { code, reason: reason.to_owned().into() };
     if socket.send(Message::Close(Some(frame))).await.is_ok() {
         // A browser reports the code only if it can send its own close frame before the socket closes.
@@ -368,7 +368,7 @@ impl Driver {
     }
 }
 
-fn is_too_large(error: &axum::Error) -> bool {
+pub fn is_too_large(error: &axum::Error) -> bool {
     use tokio_tungstenite::tungstenite::Error;
     let source = std::error::Error::source(error).and_then(|source| source.downcast_ref::<Error>());
     matches!(source, Some(Error::Capacity(_)))

@@ -70,6 +70,7 @@ impl Routes {
         let path = request.uri().path();
         let has_extension = path.ends_with(".json") || path.ends_with(".xml");
         let is_edge = path.starts_with("/v1/")
+            || crate::edge::rong::has_route(path)
             || path == "/docs"
             || path.starts_with("/docs/")
             || (!has_extension && matches!(*request.method(), Method::GET | Method::HEAD));

@@ -15,5 +15,6 @@ mod kill9;
 mod operators;
 mod protocol_examples;
 mod released;
+mod rong_frames;
 mod serve;
 mod server_api;

@@ -1,0 +1,183 @@
+//! Converts what a user receives into the vendor's messages.
+//!
+//! The vendor's protocol has only messages, so recalls, read marks and gaps become commands. The time of a message is that of its id,
+//! because histories are sorted by it.
+
+use super::schema::Down;
+use crate::{
+    log::{Body, Item, ReadMark, RecallMarks},
+    model::{Content, Conversation, Flags, Kind, Message, MessageId, UserKey},
+    read::Gap,
+};
+use serde_json::json;
+use std::sync::Arc;
+
+/// The class of a recall.
+pub const RECALL: &str = "RC:RcCmd";
+/// The class of a receipt in a private conversation.
+pub const RECEIPT: &str = "RC:ReadNtf";
+/// The class of a receipt in a group.
+pub const GROUP_RECEIPT: &str = "RC:RRRspMsg";
+/// The class that tells a user's other devices what was read.
+pub const READ_ELSEWHERE: &str = "RC:SRSMsg";
+/// A page of new messages ends with the one that makes it exceed this size, in bytes. It takes 8 s at 64 kbit/s.
+pub const PAGE_BYTES: usize = 64 << 10;
+
+// Flags of `Down::status` and `Down::ext_status`.
+const STORED: i64 = 16;
+const COUNTED: i64 = 32;
+const MENTIONED: i64 = 64;
+const STATUS_MESSAGE: i64 = 64;
+
+/// Something that waits until the client pulls it.
+#[derive(Clone, Debug)]
+pub enum Delivery {
+    Item(Arc<Item>),
+    Status(Arc<Message>),
+    Gap(Box<Gap>),
+}
+
+impl Delivery {
+    /// Its size in bytes, approximately.
+    pub fn size(&self) -> usize {
+        100 + match self {
+            Self::Item(item) => item.bytes().len(),
+            Self::Status(message) => message.content.json().len(),
+            Self::Gap(_) => 0,
+        }
+    }
+
+    pub fn to_down(&self, user: &UserKey) -> Option<Down> {
+        match self {
+            Self::Item(item) => of_item(user, item),
+            Self::Status(message) => {
+                Some(of_message(user, message, MessageId::of(&message.from, message.cid)))
+            }
+            Self::Gap(gap) => Some(of_gap(gap)),
+        }
+    }
+}
+
+/// Whether the vendor's clients know this kind of conversation.
+pub const fn is_known(kind: Kind) -> bool {
+    matches!(kind, Kind::Private | Kind::Group | Kind::Chatroom | Kind::System)
+}
+
+/// The time of a message, in milliseconds since 1970.
+pub const fn time(id: MessageId) -> i64 {
+    id.time().millis() as i64
+}
+
+/// The id of the command that recalls this message.
+pub const fn recall_id(id: MessageId) -> MessageId {
+    MessageId(id.0 ^ 1)
+}
+
+/// The id of the receipt for this message.
+pub const fn receipt_id(id: MessageId) -> MessageId {
+    MessageId(id.0 ^ 2)
+}
+
+/// An item as `user` sees it. `None` if it has no such form.
+pub fn of_item(user: &UserKey, item: &Item) -> Option<Down> {
+    Some(match &item.body {
+        Body::Message(message) => of_message(user, message, item.concerned().message),
+        Body::Recall(recall) => {
+            let mut down = addressed(user, recall.kind, recall.from.id(), &recall.to);
+            make_recall(&mut down, recall.id, &recall.extra, recall.marks);
+            Down { msg_id: recall_id(recall.id).to_string(), data_time: recall.at.millis() as i64, ..down }
+        }
+        Body::Read(mark) => of_read_mark(user, mark, item.id.number),
+        _ => return None,
+    })
+}
+
+/// A message without class and content. In a private conversation, clients take `from_user_id` for the other user.
+fn addressed(user: &UserKey, kind: Kind, from: &str, to: &str) -> Down {
+    let is_own = from == user.id() && kind != Kind::System;
+    Down {
+        from_user_id: if is_own && kind == Kind::Private { to } else { from }.to_owned(),
+        kind: kind.number().into(),
+        group_id: if kind.is_between_two() { "" } else { to }.to_owned(),
+        direction: if is_own { 1 } else { 2 },
+        ..Down::default()
+    }
+}
+
+fn of_message(user: &UserKey, message: &Message, id: MessageId) -> Down {
+    let mut down = addressed(user, message.kind, message.from.id(), &message.to);
+    (down.msg_id, down.data_time) = (id.to_string(), time(id));
+    if message.flags.has(Flags::RECALLED) {
+        make_recall(&mut down, id, "", RecallMarks::default());
+        return down;
+    }
+    let flag = |flag, value: i64| if message.flags.has(flag) { value } else { 0 };
+    Down {
+        classname: message.class.to_string(),
+        content: text(&message.content),
+        status: flag(Flags::STORED, STORED)
+            | flag(Flags::COUNTED, COUNTED)
+            | flag(Flags::MENTIONED, MENTIONED),
+        ext_status: flag(Flags::STATUS, STATUS_MESSAGE),
+        push_content: message.push.as_ref().map(|push| push.text.clone()).unwrap_or_default(),
+        to_user_ids: message.only.iter().map(ToString::to_string).collect(),
+        ..down
+    }
+}
+
+/// A content as clients parse it. Plain text stays a JSON string: the text `null` would make them drop the whole page.
+fn text(content: &Content) -> String {
+    let json = content.json();
+    // An object that is stored as a string, for example because it has half of a surrogate pair.
+    if json.starts_with(b"\"{") { content.text() } else { String::from_utf8_lossy(json).into_owned() }
+}
+
+/// Turns an addressed message into the recall of the message `id`.
+fn make_recall(down: &mut Down, id: MessageId, extra: &str, marks: RecallMarks) {
+    let target = if down.group_id.is_empty() { &down.from_user_id } else { &down.group_id };
+    let content = json!({
+        "conversationType": down.kind, "targetId": target, "messageUId": id.to_string(), "sentTime": time(id),
+        "extra": extra, "isAdmin": marks.admin, "isDelete": marks.delete,
+    });
+    (down.classname, down.content, down.status) = (RECALL.into(), content.to_string(), STORED);
+}
+
+fn of_read_mark(user: &UserKey, mark: &ReadMark, number: u64) -> Down {
+    let Conversation { kind, target } = &mark.conversation;
+    let mut down = addressed(user, *kind, mark.user.id(), target);
+    down.data_time = mark.at.millis() as i64;
+    let read = mark.newest.map_or(down.data_time, time);
+    let (class, id, content) = match mark.newest.filter(|_| mark.user != *user) {
+        Some(newest) => {
+            let content = json!({ "messageUId": newest.to_string(), "lastMessageSendTime": read, "type": 1 });
+            (RECEIPT, receipt_id(newest), content)
+        }
+        None => {
+            if *kind == Kind::System {
+                (down.from_user_id, down.direction) = (target.to_string(), 1);
+            }
+            (
+                READ_ELSEWHERE,
+                MessageId(number.into()).with_time(mark.at),
+                json!({ "lastMessageSendTime": read }),
+            )
+        }
+    };
+    Down { classname: class.into(), msg_id: id.to_string(), content: content.to_string(), ..down }
+}
+
+/// A command that tells the application to read the history.
+fn of_gap(Gap { conversation, missed, since }: &Gap) -> Down {
+    let data = json!({ "missed": missed, "since": time(*since) });
+    Down {
+        from_user_id: "__system__".into(),
+        kind: conversation.kind.number().into(),
+        group_id: conversation.target.to_string(),
+        classname: "RC:CmdMsg".into(),
+        content: json!({ "name": "hongyan:gap", "data": data.to_string() }).to_string(),
+        data_time: time(*since),
+        msg_id: MessageId(since.0 ^ 3).to_string(),
+        direction: 2,
+        ..Down::default()
+    }
+}

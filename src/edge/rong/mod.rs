@@ -1,0 +1,96 @@
+//! Serves RongCloud's own web SDKs, versions 2.9 to 5 (`docs/migrating.md`).
+//!
+//! An adapter acts as a native client in an ordinary session. It turns the vendor's frames into [`ClientRequest`](super::protocol::ClientRequest)s,
+//! and keeps what the session receives until the client pulls it. `docs/decisions/vendor-clients.md` explains the design.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `http`, `navigation` | routes, and the list of nodes |
+//! | `socket`, `polling` | transports |
+//! | `frame`, `schema`, `dialect`, `status` | frames, payloads, differences of versions, error codes |
+//! | `adapter`, `link`, `tap` | a session, its requests, and what it receives |
+//! | `inbox`, `notice`, `messages`, `devices` | delivery, and the cursors of browsers |
+//! | `sending`, `topics` and the others | requests of clients |
+
+mod adapter;
+mod attributes;
+mod conversations;
+mod devices;
+mod dialect;
+pub mod frame;
+mod history;
+mod http;
+mod inbox;
+mod link;
+mod messages;
+mod navigation;
+mod notice;
+mod polling;
+mod rooms;
+mod schema;
+mod sending;
+mod settings;
+mod socket;
+mod status;
+mod tap;
+mod topics;
+
+pub use http::has_route;
+pub(super) use http::routes;
+pub use tap::Tap;
+
+use super::Edge;
+use crate::read::GroupLimits;
+use bytes::Bytes;
+use frame::Incoming;
+use std::sync::{
+    Arc,
+    atomic::{AtomicU32, Ordering},
+};
+
+/// These clients do not read the history when messages are missing, so they get many more than native ones.
+pub(super) const GROUP_LIMITS: GroupLimits = GroupLimits { each: 5_000, all: 20_000, counted: 10_000 };
+/// Seconds for which a node refuses these clients after it has asked one to move. They would otherwise return to it.
+const REFUSE_FOR: u32 = 10;
+
+/// What the sessions of a node share.
+#[derive(Default)]
+pub(super) struct Shared {
+    devices: devices::Devices,
+    pub polls: polling::Sessions,
+    /// In seconds since the edge started.
+    refuse_until: AtomicU32,
+}
+
+impl Shared {
+    fn refuse_for_a_while(&self, now: u32) {
+        self.refuse_until.store(now + REFUSE_FOR, Ordering::Relaxed);
+    }
+}
+
+/// Whether these clients can connect to this node.
+fn accepts_clients(edge: &Edge) -> bool {
+    !edge.is_draining()
+        && edge.hub.is_ready()
+        && edge.rong.refuse_until.load(Ordering::Relaxed) <= edge.seconds()
+}
+
+/// Decodes bytes as a frame, and its payload as each type in both encodings. For fuzzing.
+///
+/// # Panics
+/// If a result changes when it is encoded and decoded again.
+pub fn fuzz(data: &[u8]) {
+    let Ok(decoded) = Incoming::decode(Bytes::copy_from_slice(data)) else { return };
+    assert_eq!(Incoming::decode(decoded.encode().into()).as_ref(), Ok(&decoded));
+    if let Incoming::Publish(call) | Incoming::Query(call) = decoded {
+        schema::check_round_trips(&call.payload);
+    }
+}
+
+/// Writes the cursors that are due. Call it every few seconds.
+pub(super) fn save_cursors(edge: &Arc<Edge>) {
+    let (due, hub) = (edge.rong.devices.due(), edge.hub.clone());
+    if !due.is_empty() {
+        edge.tracker.spawn(async move { devices::save(&hub, &due).await });
+    }
+}
