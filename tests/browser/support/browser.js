@@ -8,13 +8,14 @@ import { chromium } from 'playwright-core';
 const found = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 const executablePath = found.find((path) => path && existsSync(path));
 
-export function launch() {
+/** @param {string[]} [flags] additional arguments of Chromium */
+export function launch(flags = []) {
   if (!executablePath) throw new Error('Chromium not found. Install it, or set CHROMIUM to its path');
   return chromium.launch({
     executablePath,
     args: [
       '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-      '--disable-background-networking', '--disable-component-update', '--disable-sync',
+      '--disable-background-networking', '--disable-component-update', '--disable-sync', ...flags,
     ],
   });
 }

@@ -1,0 +1,135 @@
+/**
+ * Runs RongCloud's own web SDKs in Chromium.
+ *
+ * They contact the vendor's hosts, some with the user's token. Three things prevent that: the browser resolves no address but
+ * 127.0.0.1, other requests are aborted, and the page has the Content Security Policy of docs/migrating.md.
+ *
+ * TEST_RONG_VERSIONS selects versions, such as `5.28.0,4.5.1/polling`. Install others under the same aliases as in package.json:
+ *
+ *     npm install --no-save imlib-5.28.0@npm:@rongcloud/imlib-next@5.28.0 engine-for-5.28.0@npm:@rongcloud/engine@5.28.0
+ */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { existsSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { join } from 'node:path';
+import { launch } from './browser.js';
+import { until } from './wait.js';
+
+const root = join(import.meta.dirname, '..');
+const POLICY = "connect-src http://127.0.0.1:* ws://127.0.0.1:*";
+
+export const SDKS = (process.env.TEST_RONG_VERSIONS ?? '5.38.0,5.7.3,4.6.4,2.9.2,4.6.4/polling,2.9.2/polling').split(',').map((name) => {
+  const [version, polling] = name.split('/');
+  const [major, minor] = version.split('.').map(Number);
+  return { name, version, major, minor, polling: Boolean(polling) };
+});
+
+function source(path) {
+  const [, kind, name] = path.split('/');
+  if (kind === 'app') return join(root, 'pages/vendor', name);
+  return ['index.esm.js', 'dist/index.esm.js'].map((file) => join(root, 'node_modules', name, file)).find(existsSync);
+}
+
+async function serve(request, response) {
+  const { pathname, searchParams } = new URL(request.url, 'http://host');
+  if (pathname === '/') {
+    const version = searchParams.get('version');
+    const imports = { imlib: `/package/imlib-${version}`, '@rongcloud/engine': `/package/engine-for-${version}` };
+    response.writeHead(200, { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': POLICY });
+    return response.end(`<link rel="icon" href="data:,"><script type="importmap">${JSON.stringify({ imports })}</script>`);
+  }
+  const body = await Promise.resolve().then(() => readFile(source(pathname))).catch(() => null);
+  response.writeHead(body ? 200 : 404, { 'Content-Type': 'text/javascript; charset=utf-8' }).end(body);
+}
+
+export class VendorSite {
+  /** Requests to other hosts that the policy has not stopped. */
+  escaped = [];
+  #server = createServer(serve);
+
+  static async start() {
+    const site = new VendorSite();
+    await once(site.#server.listen(0, '127.0.0.1'), 'listening');
+    site.origin = `http://127.0.0.1:${site.#server.address().port}`;
+    site.browser = await launch(['--host-resolver-rules=MAP * ~NOTFOUND , EXCLUDE 127.0.0.1', '--no-proxy-server']);
+    // `localhost` is this same server, and works in any browser without the rules.
+    const page = await site.browser.newPage();
+    await assert.rejects(page.goto(site.origin.replace('127.0.0.1', 'localhost')), /ERR_NAME_NOT_RESOLVED/);
+    await page.close();
+    return site;
+  }
+
+  /** A browser with its own storage. */
+  async open(sdk, navigator) {
+    const context = await this.browser.newContext();
+    await context.route((url) => url.hostname !== '127.0.0.1', (route) => {
+      this.escaped.push(route.request().url());
+      return route.abort();
+    });
+    const app = new App(await context.newPage(), `${this.origin}/?version=${sdk.version}`, sdk, navigator);
+    await app.load();
+    return app;
+  }
+
+  async stop() {
+    await this.browser.close();
+    this.#server.closeAllConnections();
+    this.#server.close();
+    assert.deepEqual(this.escaped, []);
+  }
+}
+
+/** A page with one of the applications in pages/vendor. They offer the same functions for all versions. */
+class App {
+  errors = [];
+
+  constructor(page, url, sdk, navigator) {
+    Object.assign(this, { page, url, sdk, navigator });
+    page.on('pageerror', (error) => this.errors.push(String(error.stack ?? error)));
+    if (process.env.TEST_RONG_CONSOLE) page.on('console', (message) => console.log(message.text()));
+  }
+
+  /** Loads or reloads the page. */
+  async load() {
+    await this.page.goto(this.url);
+    await this.page.evaluate(async ([{ major, polling }, navigator]) => {
+      const { start } = await import(`/app/v${major}.js`);
+      window.seen = { messages: [], typing: [], rooms: [], states: [], expansions: [] };
+      window.app = start({ appkey: 'test', navigator, polling }, window.seen);
+    }, [this.sdk, this.navigator]);
+  }
+
+  /** Calls a function of the application. Resolves with `{ code, data }`. */
+  try(name, ...values) {
+    return this.page.evaluate(async ([name, values]) => JSON.parse(JSON.stringify(await window.app[name](...values))), [name, values]);
+  }
+
+  /** The same for a call that has to succeed. Resolves with the data. */
+  async call(name, ...values) {
+    const { code, data } = await this.try(name, ...values);
+    assert.equal(code, 0, `${name} has failed`);
+    return data;
+  }
+
+  /** What the SDK has reported since the page was loaded. */
+  seen(what = 'messages') {
+    return this.page.evaluate((what) => JSON.parse(JSON.stringify(window.seen[what])), what);
+  }
+
+  async texts() {
+    return (await this.seen()).filter(({ type }) => type === 'RC:TxtMsg').map(({ content }) => content.content);
+  }
+
+  /** Waits for a message with this text or class. */
+  receives(wanted, ms) {
+    const find = async () => (await this.seen()).find(({ type, content }) => type === wanted || content.content === wanted);
+    return until(`${this.sdk.name} receives ${wanted}`, find, ms);
+  }
+
+  close() {
+    return this.page.context().close();
+  }
+}

@@ -1,0 +1,224 @@
+/** RongCloud's own web SDKs, unmodified, with a real node. Each version chats with itself, with the server API and with a native client. */
+
+import assert from 'node:assert/strict';
+import { after, before, describe } from 'node:test';
+import { client, text } from '../../sdk/js/test/support/clients.js';
+import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { it } from './support/it.js';
+import { binary } from './support/server.js';
+import { SDKS, VendorSite } from './support/vendor.js';
+import { until } from './support/wait.js';
+
+const [PRIVATE, GROUP, ROOM, SYSTEM] = [1, 3, 4, 6];
+const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
+let site;
+
+before(async () => {
+  [site] = await Promise.all([VendorSite.start(), node.start()]);
+});
+after(() => Promise.all([site?.stop(), node.remove()]));
+
+async function api(path, fields) {
+  const answer = await node.api(path, fields);
+  assert.equal(answer.code, 200, `${path}: ${JSON.stringify(answer)}`);
+  return answer;
+}
+const token = async (userId) => (await api('user/getToken', { userId, name: userId })).token;
+const publish = (kind, fromUserId, to, content, more) =>
+  api(`message/${kind}/publish`, { fromUserId, [kind === 'group' ? 'toGroupId' : 'toUserId']: to, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }), ...more });
+const say = (app, kind, target, content, options) => app.call('send', kind, target, 'RC:TxtMsg', { content }, options);
+const contents = ({ list }) => list.map(({ content }) => content.content);
+const pick = (object, ...keys) => keys.map((key) => object[key]);
+
+for (const [number, sdk] of SDKS.entries()) {
+  describe(`RongCloud's SDK ${sdk.name}`, () => {
+    const [ANN, BO, CY, CLUB, HALL] = ['ann', 'bo', 'cy', 'club', 'hall'].map((name) => `${name}${number}`);
+    let ann, bo, cy;
+    const listed = async (app, target) => (await app.call('conversations')).find(({ targetId }) => targetId === target);
+    async function reload(app, user) {
+      await app.load();
+      await app.call('connect', await token(user));
+    }
+
+    before(async () => {
+      [ann, bo] = await Promise.all([site.open(sdk, node.url), site.open(sdk, node.url)]);
+      cy = client(node);
+      await cy.connect(await token(CY));
+      await api('group/create', [['groupId', CLUB], ['groupName', 'Club'], ...[ANN, BO, CY].map((user) => ['userId', user])]);
+    });
+    after(async () => {
+      await Promise.all([ann.close(), bo.close(), cy.disconnect()]);
+      assert.deepEqual([...ann.errors, ...bo.errors], []);
+    });
+
+    it('refuses a bad token, and connects with a good one', async () => {
+      assert.equal((await ann.try('connect', 'no-token')).code, sdk.major === 2 ? 30002 : 31004);
+      await reload(ann, ANN);
+      assert.equal(await bo.call('connect', `${await token(BO)}@${node.url}`), BO);
+    });
+
+    it('sends private messages of all kinds of classes', async () => {
+      const sent = await say(ann, PRIVATE, BO, 'Hi é 鸿 😀');
+      const got = await bo.receives('Hi é 鸿 😀');
+      assert.deepEqual(pick(got, 'kind', 'from', 'target', 'id', 'time', 'messageDirection'), [PRIVATE, ANN, ANN, sent.id, sent.time, 2]);
+      await ann.call('send', PRIVATE, BO, 'app:Card', { title: 'card' });
+      await ann.call('send', PRIVATE, BO, 'app:Signal', { title: 'signal' });
+      await ann.call('send', PRIVATE, BO, 'RC:ImgMsg', { content: 'A'.repeat(100_000), imageUri: 'picture' });
+      assert.equal((await bo.receives('RC:ImgMsg')).content.content.length, 100_000);
+      assert.deepEqual((await bo.seen()).map(({ type }) => type), ['RC:TxtMsg', 'app:Card', 'app:Signal', 'RC:ImgMsg']);
+      const { list } = await ann.call('history', PRIVATE, BO, 0, 20, 0);
+      assert.deepEqual(list.map(({ type }) => type), ['RC:TxtMsg', 'app:Card', 'RC:ImgMsg']);
+      assert.deepEqual(pick(list[0], 'from', 'target', 'messageDirection'), [ANN, BO, 1]);
+      assert.deepEqual(await ann.seen(), []);
+    });
+
+    it('chats with a native client, with receipts in both directions', async () => {
+      const sent = await say(ann, PRIVATE, CY, 'to native');
+      await until('cy has it', () => cy.texts().includes('to native'));
+      await cy.read(PRIVATE, ANN, sent.id);
+      assert.equal((await ann.receives('RC:ReadNtf')).content.lastMessageSendTime, sent.time);
+      await cy.send(text('from native', ANN));
+      await ann.call('receipt', await ann.receives('from native'));
+      await until('cy has the receipt', () => cy.log.some(([name, detail]) => name === 'receipt' && detail.what === 'read'));
+    });
+
+    it('shows typing, one receipt, and system messages', async () => {
+      await ann.call('typing', PRIVATE, BO);
+      await until('bo sees typing', async () => (await bo.seen('typing')).includes(ANN));
+      await say(bo, PRIVATE, ANN, 'read me');
+      await ann.call('receipt', await ann.receives('read me'));
+      await publish('system', 'shop', BO, 'shipped');
+      assert.deepEqual(pick(await bo.receives('shipped'), 'kind', 'target'), [SYSTEM, 'shop']);
+      assert.equal((await bo.seen()).filter(({ type }) => type === 'RC:ReadNtf').length, 1);
+      assert.deepEqual(contents(await bo.call('history', SYSTEM, 'shop', 0, 20, 0)), ['shipped']);
+    });
+
+    it('sends to groups, with mentions, directed messages and receipts', async () => {
+      await say(ann, GROUP, CLUB, 'only cy', { only: [CY] });
+      const content = { content: '@bo', mentionedInfo: { type: 2, userIdList: [BO] } };
+      const sent = await ann.call('send', GROUP, CLUB, 'RC:TxtMsg', content, { isMentioned: true });
+      const got = await bo.receives('@bo');
+      assert.deepEqual([got.from, got.target, got.content.mentionedInfo.userIdList], [ANN, CLUB, [BO]]);
+      assert.ok(!(await bo.texts()).includes('only cy'));
+      await until('cy has both', () => cy.texts().includes('only cy') && cy.log.some(([, message]) => message?.id === sent.id && message.mentioned));
+      await ann.call('askReceipt', sent);
+      await bo.receives('RC:RRReqMsg');
+      await bo.call('groupReceipt', got);
+      await ann.receives('RC:RRRspMsg');
+    });
+
+    it('recalls its own messages', async () => {
+      for (const [kind, target] of [[PRIVATE, BO], [GROUP, CLUB]]) {
+        const sent = await say(ann, kind, target, `oops ${kind}`);
+        assert.notEqual((await bo.try('recall', await bo.receives(`oops ${kind}`))).code, 0);
+        await ann.call('recall', sent);
+        const isRecall = ({ type, content }) => type === 'RC:RcCmd' && content.messageUId === sent.id;
+        const recall = await until('bo has the recall', async () => (await bo.seen()).find(isRecall));
+        assert.deepEqual(pick(recall, 'kind', 'from', 'target'), [kind, ANN, kind === GROUP ? CLUB : ANN]);
+        assert.ok(isRecall((await ann.call('history', kind, target, 0, 20, 0)).list.at(-1)));
+      }
+    });
+
+    it('gets offline messages once, and pages through the history', async () => {
+      await bo.load();
+      const numbers = Array.from({ length: 45 }, (_, n) => `n${n}`);
+      for (const content of numbers) await cy.send({ ...text(content, CLUB), kind: GROUP });
+      await bo.call('connect', await token(BO));
+      await bo.receives('n44');
+      assert.deepEqual(await bo.texts(), numbers);
+      await reload(bo, BO);
+      await publish('private', CY, BO, 'after the reload');
+      await bo.receives('after the reload');
+      assert.deepEqual(await bo.texts(), ['after the reload']);
+      const newest = await bo.call('history', GROUP, CLUB, 0, 20, 0);
+      const older = await bo.call('history', GROUP, CLUB, newest.list[0].time, 20, 0);
+      assert.deepEqual([contents(older), contents(newest), older.hasMore], [numbers.slice(5, 25), numbers.slice(25), true]);
+      const newer = await bo.call('history', GROUP, CLUB, newest.list[9].time, 20, 1);
+      assert.deepEqual([contents(newer), newer.hasMore], [numbers.slice(35), false]);
+    });
+
+    it('lists, pins, silences and removes conversations, also on a second device', async () => {
+      await until('the list is complete', async () => (await listed(bo, CY))?.text === 'after the reload' && (await listed(bo, CLUB))?.text === 'n44');
+      const other = client(node);
+      await other.connect(await token(BO));
+      try {
+        await bo.call('pin', GROUP, CLUB, true);
+        await bo.call('silence', GROUP, CLUB, true);
+        assert.deepEqual(pick(await other.conversation(GROUP, CLUB), 'pinned', 'dnd'), [true, true]);
+        await other.setConversation(GROUP, CLUB, { pinned: false });
+        await other.setConversation(PRIVATE, CY, { pinned: true });
+        await until('bo has the settings', async () => (await listed(bo, CY)).isTop && !(await listed(bo, CLUB)).isTop);
+        assert.equal((await listed(bo, CLUB)).notificationStatus, 1);
+        if (sdk.major === 5 && sdk.minor >= 7) {
+          await bo.call('setLevel', GROUP, CLUB, 5);
+          await other.setConversation(GROUP, CLUB, { pinned: true });
+          await until('bo has the pin', async () => (await listed(bo, CLUB)).isTop);
+          assert.equal(await bo.call('level', GROUP, CLUB), 5);
+        }
+
+        await bo.call('syncRead', await bo.receives('after the reload'));
+        await until('the other device has no unread message', async () => (await other.conversation(PRIVATE, CY)).unread === 0);
+        await other.send(text('from the other device', CY));
+        assert.deepEqual(pick(await bo.receives('from the other device'), 'from', 'target', 'messageDirection'), [BO, CY, 1]);
+        await bo.call('remove', PRIVATE, ANN);
+        assert.equal(await listed(bo, ANN), undefined);
+        assert.ok(!(await other.conversations()).conversations.some(({ target }) => target === ANN));
+      } finally {
+        await other.disconnect();
+      }
+    });
+
+    it('chats in a room', async () => {
+      await ann.call('join', HALL, 10);
+      for (const content of ['one', 'two', 'three']) await say(ann, ROOM, HALL, content);
+      await bo.call('join', HALL, 2);
+      await bo.receives('three');
+      await cy.joinRoom(HALL);
+      await cy.send({ ...text('four', HALL), kind: ROOM });
+      await Promise.all([ann.receives('four'), bo.receives('four')]);
+      const inRoom = async (app) => (await app.seen()).filter(({ kind }) => kind === ROOM).map(({ content }) => content.content);
+      assert.deepEqual([await inRoom(ann), await inRoom(bo)], [['four'], ['two', 'three', 'four']]);
+      assert.deepEqual(await ann.call('members', HALL), [ANN, BO, CY]);
+      assert.deepEqual(contents(await bo.call('roomHistory', HALL)), ['one', 'two', 'three', 'four']);
+    });
+
+    it('shares attributes in a room', async () => {
+      const has = (app, entries) => until(`the attributes are ${JSON.stringify(entries)}`, async () => JSON.stringify(await app.call('entries', HALL)) === JSON.stringify(entries));
+      await ann.call('setEntry', HALL, { key: 'host', value: 'ann', isSendNotification: true, notificationExtra: 'new' });
+      await has(bo, { host: 'ann' });
+      await bo.receives('RC:chrmKVNotiMsg');
+      assert.equal((await bo.try('setEntry', HALL, { key: 'host', value: 'bo' })).code, 23424);
+      await bo.call('setEntry', HALL, { key: 'host', value: 'bo' }, true);
+      await has(ann, { host: 'bo' });
+      await cy.setRoomAttribute(HALL, 'song', 'a');
+      await bo.call('removeEntry', HALL, 'host');
+      await has(ann, { song: 'a' });
+      if (sdk.major === 2 || sdk.version < '4.6') return;
+      assert.equal((await ann.try('setEntries', HALL, [{ key: 'seat', value: '1' }, { key: 'song', value: 'b' }])).code, 23428);
+      await has(bo, { song: 'a', seat: '1' });
+    });
+
+    it("reports refusals with the vendor's codes", async () => {
+      const code = async (kind, target) => (await ann.try('send', kind, target, 'RC:TxtMsg', { content: 'no' })).code;
+      await api('user/blacklist/add', { userId: BO, blackUserId: ANN });
+      await api('group/user/gag/add', { userId: ANN, groupId: CLUB, minute: '5' });
+      await api('chatroom/user/gag/add', { userId: ANN, chatroomId: HALL, minute: '5' });
+      assert.deepEqual([await code(PRIVATE, BO), await code(GROUP, CLUB), await code(GROUP, 'other'), await code(ROOM, HALL)], [405, 22408, 22406, 23408]);
+      await ann.call('quit', HALL);
+      assert.equal(await code(ROOM, HALL), 23406);
+      assert.equal((await ann.try('createTag')).code, 20606);
+      // 2.9.2 throws instead of reporting a refused join.
+      if (sdk.version < '4.6') return;
+      await api('chatroom/user/block/add', { userId: ANN, chatroomId: HALL, minute: '5' });
+      assert.equal((await ann.try('join', HALL, 1)).code, 23409);
+    });
+
+    it('ends with a ban', async () => {
+      const banned = await token(ANN);
+      await api('user/block', { userId: ANN, minute: '5' });
+      await until('ann learns of the ban', async () => (await ann.seen('states')).includes(sdk.major === 5 ? 31011 : 9));
+      await ann.load();
+      assert.equal((await ann.try('connect', banned)).code, sdk.major === 2 ? 30002 : 31009);
+    });
+  });
+}
