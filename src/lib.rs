@@ -13,6 +13,7 @@ pub mod cli;
 pub mod config;
 pub mod connections;
 pub mod edge;
+pub mod follow;
 pub mod guide;
 pub mod hub;
 pub mod logging;

@@ -106,6 +106,8 @@ metrics! {
         "hongyan_api_requests_total", "Requests to the server API, by method.";
     api_errors: Family<Counter> = Family::new("code"),
         "hongyan_api_errors_total", "Requests to the server API that have failed, by error code.";
+    reader_gaps: Counter = Counter::new(),
+        "hongyan_reader_gaps_total", "How often retention has deleted messages whose webhook events or notifications were not sent (retention.unsent).";
     hub_queue_length: Gauge = Gauge::new(),
         "hongyan_hub_queue_length", "Inputs that wait for the state machine.";
     hub_batch_inputs: Histogram = Histogram::counts(SIZES),

@@ -176,12 +176,21 @@ pub struct ReplicationConfig {
 }
 
 /// `[retention]`: deletion of old data.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct RetentionConfig {
     /// Time until a message is deleted, in days. 0..=36,500, 0: never.
     #[serde(with = "formats::days")]
     pub messages: Duration,
+    /// How much longer a message is kept while its webhook event or notification has not been sent, in days. 0..=36,500.
+    #[serde(with = "formats::days")]
+    pub unsent: Duration,
+}
+
+impl Default for RetentionConfig {
+    fn default() -> Self {
+        Self { messages: Duration::ZERO, unsent: Duration::from_secs(3 * 86_400) }
+    }
 }
 
 /// `[groups]`: groups, discussions and chatrooms.

@@ -6,11 +6,13 @@ use super::{
     calls::Calls,
     clock::SteadyClock,
     now,
+    observers::Observers,
     peers::{Arrived, Peers},
     reads::Reads,
     records::Watchers,
 };
 use crate::{
+    follow::Readers,
     log::{Item, Vector},
     metrics::Metrics,
     read::{self, Entry, GroupLimits, Position, View},
@@ -80,6 +82,7 @@ pub(super) struct Driver {
     replica: Replica,
     clock: SteadyClock,
     pub reads: Reads,
+    pub observers: Arc<Observers>,
     pub watchers: Watchers,
     appender: Appender,
     /// When the current write began.
@@ -126,7 +129,7 @@ impl Driver {
         let appender = Appender::start(store.clone(), metrics.clone());
         let appender = appender
             .map_err(|error| StoreError::Failed(format!("cannot start the store thread: {error}")))?;
-        let begin = now();
+        let (begin, node) = (now(), options.replica.node);
         let mut replica = Replica::new(options.replica, &state, begin);
         if options.authoritative {
             replica.authorize();
@@ -136,6 +139,7 @@ impl Driver {
         Ok(Self {
             reads: Reads::new(store, position.clone()),
             watchers: Watchers::default(),
+            observers: Arc::new(Observers::new(node, Readers::new(begin, replica.position()))),
             position,
             unavailable: Arc::default(),
             ready: Arc::new(AtomicBool::new(replica.is_ready())),
@@ -214,6 +218,7 @@ impl Driver {
             for effect in turn.effects {
                 self.carry_out(effect, &mut last);
             }
+            self.observers.room_events(turn.room_events);
             self.flush();
             self.calls.finish();
             full = self.peers.flush();
@@ -265,7 +270,8 @@ impl Driver {
     fn publish(&self) {
         let position = self.replica.position();
         if self.position.read().seq != position.seq {
-            *self.position.write() = position;
+            *self.position.write() = position.clone();
+            self.observers.readers.appended(position);
         }
         if !self.ready.load(Ordering::Relaxed) && self.replica.is_ready() {
             self.ready.store(true, Ordering::Relaxed);
@@ -298,6 +304,7 @@ impl Driver {
                 // An error means that the caller no longer waits.
                 let _ = reply.send(self.status());
             }
+            Job::Inspect(ask) => ask(&self.replica),
             Job::Stop => return true,
         }
         false

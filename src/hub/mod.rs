@@ -9,6 +9,7 @@ mod calls;
 mod clock;
 mod driver;
 mod groups;
+mod observers;
 mod peers;
 mod reads;
 mod records;
@@ -111,6 +112,8 @@ pub(crate) enum Job {
     Peers(Vec<PeerEvent>, oneshot::Sender<()>),
     /// Asks for the state of the node.
     Status(oneshot::Sender<HubStatus>),
+    /// Asks the state machine something else.
+    Inspect(observers::Inspect),
     /// Stop when all accepted items are on disk.
     Stop,
 }
@@ -128,6 +131,7 @@ const RETRY: Duration = Duration::from_secs(1);
 struct Inner {
     queue: mpsc::Sender<Job>,
     reads: reads::Reads,
+    observers: Arc<observers::Observers>,
     watchers: records::Watchers,
     next_session: AtomicU64,
     /// Time in the last result of [`Hub::new_id`], in milliseconds since 1970.
@@ -203,6 +207,7 @@ impl Hub {
         let (queue, jobs) = mpsc::channel(options.queue);
         let driver = driver::Driver::new(store.clone(), options, metrics.clone(), queue.clone()).await?;
         let (reads, ready, watchers) = (driver.reads.clone(), driver.ready.clone(), driver.watchers.clone());
+        let observers = driver.observers.clone();
         let (sender, end) = oneshot::channel();
         tracker.spawn(async move {
             // An error means that the node no longer waits for the driver.
@@ -211,7 +216,8 @@ impl Hub {
         let next_session = AtomicU64::new(1);
         let closed = AtomicBool::new(false);
         let last_id = AtomicU64::new(0);
-        let inner = Inner { queue, reads, watchers, next_session, last_id, metrics, ready, closed };
+        let inner =
+            Inner { queue, reads, observers, watchers, next_session, last_id, metrics, ready, closed };
         Ok((Self { inner: Arc::new(inner), quota: None }, end))
     }
 

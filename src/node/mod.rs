@@ -211,7 +211,7 @@ impl Node {
         {
             helpers.spawn(guide::run(hub.clone(), app));
         }
-        helpers.spawn(retention::run(hub.clone(), config.retention.messages));
+        helpers.spawn(retention::run(hub.clone(), config.retention.messages, config.retention.unsent));
         helpers.spawn(reload_apps(config.clone(), reloaded.subscribe(), edge.clone(), background.clone()));
         if let Some(tls) = tls {
             helpers.spawn(tls.watch(reloaded.subscribe()));
@@ -276,6 +276,7 @@ impl Node {
                 "drain timed out with open sessions. Their clients connect to other nodes"
             );
         }
+        hub.readers().finish(&hub, deadline).await;
         if mesh.is_some() {
             lifecycle::replicate(&hub, deadline).await;
         }

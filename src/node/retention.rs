@@ -3,6 +3,7 @@
 //! Each step writes only if the log has grown or something is due, so an idle node writes nothing.
 
 use crate::{
+    follow,
     hub::Hub,
     model::Timestamp,
     store::{Result, Store, compact, expire},
@@ -20,26 +21,31 @@ const BATCH: usize = 200;
 const SEARCHED: usize = 2_000;
 const PAUSE: Duration = Duration::from_millis(20);
 
-/// Runs at regular intervals. `age`: after which time messages are deleted. Zero: never.
-pub(super) async fn run(hub: Hub, age: Duration) {
+/// Runs at regular intervals. `age`: after which time messages are deleted. Zero: never. `unsent`: how much longer they are kept for
+/// webhooks and push.
+pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
     let expires = !age.is_zero();
     let (interval, superseded) = if expires {
         (INTERVAL.min(age / RUNS).max(PAUSE), SUPERSEDED.min(age))
     } else {
         (INTERVAL, SUPERSEDED)
     };
-    let mut is_busy = false;
+    let (mut is_busy, mut needed) = (false, Timestamp::MAX);
     loop {
         tokio::time::sleep(if is_busy { PAUSE } else { interval }).await;
         let now = hub.now();
+        if expires && !is_busy {
+            needed = follow::needed_since(&hub, before(now, age + unsent)).await;
+        }
+        let expired = before(now, age).min(needed);
         // The steps take turns, so that a long one does not delay the others.
         let step = hub.read(move |view| {
             let store = view.store;
             write_checkpoint(store, now, interval)?;
             let mut more = false;
             if expires {
-                more |= store.trim(before(now, age), BATCH)?;
-                more |= expire(store, before(now, age), BATCH)?;
+                more |= store.trim(expired, BATCH)?;
+                more |= expire(store, expired, BATCH)?;
             }
             Ok(more | compact(store, before(now, superseded), SEARCHED)?)
         });

@@ -10,6 +10,7 @@
 //! | [`store`] | the storage interface, and a store in memory |
 //! | [`read`] | history, unread counts, conversation lists, and what a returning device lacks |
 //! | [`discussion`] | what members can change in a discussion |
+//! | [`follow`] | durable readers of the log, for webhooks and push |
 //! | [`replica`] | the state machine of a node |
 //!
 //! This crate does no I/O and uses neither a clock nor random numbers. The simulator in `sim` runs whole clusters of it and
@@ -17,6 +18,7 @@
 
 pub mod access;
 pub mod discussion;
+pub mod follow;
 pub mod hash;
 pub mod log;
 pub mod model;

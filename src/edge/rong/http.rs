@@ -81,7 +81,7 @@ async fn ping(State(edge): State<Arc<Edge>>) -> StatusCode {
 #[allow(clippy::too_many_arguments, reason = "each is an extractor")]
 async fn connect_or_send(
     State(edge): State<Arc<Edge>>,
-    ClientAddress(address): ClientAddress,
+    crate::public::Caller { address, base }: crate::public::Caller,
     method: Method,
     uri: Uri,
     headers: HeaderMap,
@@ -89,7 +89,7 @@ async fn connect_or_send(
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
     body: Bytes,
 ) -> Response {
-    if let Some(refusal) = refuse_origin(&edge, &headers) {
+    if let Some(refusal) = refuse_origin(&edge, &headers, &base) {
         return refusal;
     }
     if method == Method::POST {

@@ -43,4 +43,10 @@ pub enum Fault {
     LostFacts,
     /// Keeps the cached permission to send after a mute.
     KeepPermission,
+    /// A reader advances its position before the consumer has finished.
+    EagerPosition,
+    /// No reader takes over the items of a lost node.
+    NoSuccessor,
+    /// Deletes items that a reader has not handled.
+    ImpatientRetention,
 }

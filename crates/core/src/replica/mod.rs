@@ -33,6 +33,7 @@ mod query;
 mod recent;
 mod replication;
 mod requests;
+mod room_events;
 mod rooms;
 mod sending;
 mod sessions;
@@ -46,7 +47,9 @@ pub use api::*;
 pub use backlog::Backlog;
 pub use cluster::LEVEL;
 pub use fault::Fault;
+pub(crate) use presence::select;
 pub use query::{Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
+pub use room_events::{RoomEvent, RoomEventKind};
 
 use crate::{
     log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, Recall, Vector},
@@ -123,6 +126,8 @@ pub struct Turn {
     pub steady: Timestamp,
     /// What has to be done, in order.
     pub effects: Vec<Effect>,
+    /// What has happened in chatrooms.
+    pub room_events: Vec<RoomEvent>,
     /// Sessions that have ended. [`Replica::finish`] removes them.
     ended: Vec<SessionId>,
 }
@@ -245,6 +250,7 @@ impl Replica {
         for session in std::mem::take(&mut turn.ended) {
             self.close(turn, session);
         }
+        turn.room_events.extend(std::mem::take(&mut self.rooms.events));
         if self.refused.is_none() {
             self.writer.advance(turn, self.replication.met());
         }
@@ -485,6 +491,9 @@ impl Replica {
             for (room, user, left, lost) in self.leavers.drain(..LEAVERS.min(self.leavers.len())) {
                 // One node does this instead of a lost one.
                 if !lost || self.online.owner(UserId::in_app(room.key.app(), &user)) == self.options.node {
+                    if lost {
+                        self.rooms.report(&room, Some(&user), RoomEventKind::Absent);
+                    }
                     turn.push(Effect::Read(Query::OwnAttributes { room, user, left }));
                 }
             }
@@ -514,6 +523,7 @@ impl Replica {
             if self.online.owner(UserId(id.0)) == self.options.node
                 && (is_due || self.rooms.members(id, 0, false).0 == 0)
             {
+                self.rooms.report(&room, None, RoomEventKind::Expired);
                 self.set(turn, FactKey::Group(GroupSetting::Created, room), Timestamp::ZERO);
             }
         }

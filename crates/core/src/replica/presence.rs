@@ -36,7 +36,7 @@ const MAX_USERS: usize = crate::small_in_tests(1_000_000, 100);
 const ANSWER_EVERY: u64 = 1_000_000;
 
 /// Selects one of `nodes` for some work by rendezvous hashing. If another node is lost, the selection stays the same.
-pub(super) fn select(work: u64, nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {
+pub(crate) fn select(work: u64, nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {
     nodes.max_by_key(|node| {
         let mixed = (work ^ u64::from(node.0).wrapping_mul(0x9e37_79b9_7f4a_7c15))
             .wrapping_mul(0xd6e8_feb8_6659_fd93);

@@ -8,13 +8,14 @@
 //! must not overtake it. Each message therefore names its predecessor, and is refused unless that was the last one served.
 
 use super::{
-    Answer, Caller, Effect, Frame, MessageState, Query, Refused, Replica, Request, SessionId, Turn, rooms,
+    Answer, Caller, Effect, Frame, MessageState, Query, Refused, Replica, Request, RoomEventKind, SessionId,
+    Turn, rooms,
     sessions::Lookup,
     user::{MAX_GROUPS, User},
 };
 use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
-    log::{Body, Fact, GroupKey, Membership, ReadMark, Recall},
+    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Membership, ReadMark, Recall},
     model::{Kind, UserId, UserKey},
     store::Result as StoreResult,
 };
@@ -259,7 +260,14 @@ impl Replica {
             Request::Set { key, value, replaces } => {
                 self.require_level(turn, key.level(), &[])?;
                 let fact = Fact { at: self.clock.tick(turn.now).max(replaces.plus(1)), value: value.clone() };
-                return Ok(self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done));
+                let attempt = self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done);
+                if let (Attempt::Answered, FactKey::Group(GroupSetting::Created, room)) = (&attempt, key)
+                    && (value.is_some() || replaces.0 > 0)
+                {
+                    let kind = if value.is_some() { RoomEventKind::Created } else { RoomEventKind::Closed };
+                    self.rooms.report(room, None, kind);
+                }
+                return Ok(attempt);
             }
             Request::Member { kind, group, joined } => {
                 let at = self.clock.tick(turn.now);

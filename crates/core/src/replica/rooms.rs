@@ -7,7 +7,7 @@
 //! Messages of rooms are stored and replicated like others, but devices do not catch up on them: a device that enters a room
 //! gets the newest ones.
 
-use super::{Effect, Presence, Problem, RoomChange, RoomEnd, SessionId, Turn};
+use super::{Effect, Presence, Problem, RoomChange, RoomEnd, RoomEvent, RoomEventKind, SessionId, Turn};
 use crate::{
     access::Reader,
     hash::{Map, map},
@@ -90,6 +90,8 @@ pub(super) struct Rooms {
     /// Who left and when: some of the user's attributes may have to be removed.
     left: Vec<(GroupKey, Arc<str>, Timestamp)>,
     classes: Map<UserKey, Priority>,
+    /// The events of this turn.
+    pub events: Vec<RoomEvent>,
 }
 
 impl Rooms {
@@ -104,6 +106,15 @@ impl Rooms {
             changed: BTreeSet::new(),
             left: Vec::new(),
             classes: map(),
+            events: Vec::new(),
+        }
+    }
+
+    /// Records an event. Joins and leaves do not count if the user is a member through another session.
+    pub fn report(&mut self, room: &GroupKey, user: Option<&str>, kind: RoomEventKind) {
+        if kind == RoomEventKind::Banned || user.is_none_or(|user| !self.is_member(room.conversation(), user))
+        {
+            self.events.push(RoomEvent { room: room.clone(), user: user.map(Arc::from), kind });
         }
     }
 
@@ -120,6 +131,7 @@ impl Rooms {
             return false;
         }
         entered.rooms.push(room);
+        self.report(key, Some(&user), RoomEventKind::Joined);
         let of = self.all.entry(room).or_insert_with(|| Room {
             key: key.clone(),
             here: BTreeMap::new(),
@@ -141,7 +153,7 @@ impl Rooms {
         entered.rooms.retain(|of| *of != room);
         let user = entered.user.clone();
         if self.is_last(room, id, &user) {
-            self.remove(room, &user, at);
+            self.remove(room, &user, at, Some(RoomEventKind::Left));
         }
     }
 
@@ -162,11 +174,15 @@ impl Rooms {
         member.sessions.is_empty()
     }
 
-    fn remove(&mut self, room: ConversationId, user: &str, at: Timestamp) {
+    fn remove(&mut self, room: ConversationId, user: &str, at: Timestamp, why: Option<RoomEventKind>) {
         let Some(of) = self.all.get_mut(&room) else { return };
         if of.here.remove(user).is_some() {
-            self.changed.insert((of.key.clone(), user.into()));
-            self.left.push((of.key.clone(), user.into(), at));
+            let key = of.key.clone();
+            if let Some(why) = why {
+                self.report(&key, Some(user), why);
+            }
+            self.changed.insert((key.clone(), user.into()));
+            self.left.push((key, user.into(), at));
         }
         self.drop_if_empty(room);
     }
@@ -186,7 +202,7 @@ impl Rooms {
             }
             let member = self.all.get(&room).and_then(|of| of.here.get(&user));
             if member.is_some_and(|member| member.sessions.is_empty() && !member.stays) {
-                self.remove(room, &user, at);
+                self.remove(room, &user, at, Some(RoomEventKind::Absent));
             }
         }
         std::mem::take(&mut self.left)
@@ -346,7 +362,7 @@ impl Rooms {
             }
         }
         turn.push(Effect::RoomEnded(sessions, room.named().target, why));
-        self.remove(id, user, turn.now);
+        self.remove(id, user, turn.now, (why == RoomEnd::Banned).then_some(RoomEventKind::Banned));
     }
 
     // Other nodes.

@@ -1,0 +1,198 @@
+//! Durable readers of the log, for webhooks and push notifications.
+//!
+//! Each node reads the items that it has authored, in all its epochs, and hands them to a consumer. Its *position* is a version vector that
+//! covers the handled items. Positions are facts, so they survive the loss of a disk. If an author is gone for 30 s, a successor continues
+//! from the author's position.
+//!
+//! Invariants: a position covers an item only after the item was handled, or if it is older than the reader. The items of a series are handed
+//! out in order. Storing a position is no progress, so an idle reader writes nothing.
+
+mod positions;
+mod scan;
+mod schedule;
+mod takeover;
+
+pub use positions::{Positions, Progress, Unsaved, Waiting, position_key, progress, waiting};
+pub use scan::{Page, Scan};
+pub use schedule::{Attempt, Ended, Schedule};
+pub use takeover::successor;
+
+use crate::{
+    log::{Item, ItemId, Vector},
+    model::{NodeId, Timestamp},
+    replica::Fault,
+    store::Seq,
+};
+use std::{collections::VecDeque, sync::Arc};
+use takeover::Takeover;
+
+/// Shortest time between two writes of a position, in microseconds.
+const SAVE_EVERY: u64 = 2_000_000;
+/// The same until the first position of a reader is stored.
+const FIRST_SAVE_EVERY: u64 = 250_000;
+
+/// Where a new reader begins.
+#[derive(Clone, Debug, Default)]
+pub struct Begin {
+    /// The end of the log when the reader was switched on.
+    pub vector: Arc<Vector>,
+    /// When the process started. Items with lower numbers are older, even if the node has got them back from others since.
+    pub started: Timestamp,
+}
+
+/// Identifies a batch, see [`Follower::finish`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct BatchId(u64);
+
+/// A batch that the consumer has not finished.
+#[derive(Debug)]
+struct Open {
+    id: BatchId,
+    /// When its first item was accepted.
+    oldest: Timestamp,
+    /// The position once this batch and the earlier ones are finished.
+    upto: Vector,
+}
+
+/// The state of a reader on one node.
+#[derive(Debug)]
+pub struct Follower {
+    node: NodeId,
+    /// Items are handed out at this age, in microseconds.
+    delay: u64,
+    /// Covers the items that were handed out, or that others have handled.
+    handed: Vector,
+    /// Covers the items that were handled.
+    position: Vector,
+    /// Where the next scan continues. `None`: it has to search.
+    after: Option<Seq>,
+    open: VecDeque<Open>,
+    batches: u64,
+    takeover: Takeover,
+    /// The first position of a new reader, until it is stored.
+    first: Option<Vector>,
+    /// Whether there is progress that is not stored.
+    is_dirty: bool,
+    next_save: Timestamp,
+    fault: Option<Fault>,
+}
+
+impl Follower {
+    /// Continues from the stored positions. If this node has none, the reader is new and starts at `begin`.
+    ///
+    /// Read `positions` after the node has become ready. `delay` is in microseconds.
+    #[must_use]
+    pub fn new(node: NodeId, delay: u64, positions: &Positions, begin: &Begin) -> Self {
+        let first = (!positions.running.contains(&node)).then(|| {
+            let mut first = Vector::new();
+            for id in positions.end.items().filter(|id| id.series.node == node && !id.series.facts) {
+                let old = begin.vector.get(id.series).max(begin.started.0.saturating_sub(1));
+                first.add(ItemId { number: id.number.min(old), ..id });
+            }
+            first
+        });
+        let mut position = first.clone().unwrap_or_default();
+        position.merge(&positions.handled);
+        Self {
+            node,
+            delay,
+            handed: position.clone(),
+            position,
+            after: None,
+            open: VecDeque::new(),
+            batches: 0,
+            takeover: Takeover::default(),
+            is_dirty: first.is_some(),
+            first,
+            next_save: Timestamp::ZERO,
+            fault: None,
+        }
+    }
+
+    /// Plants a fault, for the simulator.
+    #[cfg(test)]
+    pub(crate) const fn plant(&mut self, fault: Option<Fault>) {
+        self.fault = fault;
+    }
+
+    /// Notes which nodes are linked and where the log ends. Call it about once a second. Returns whether an author is gone and may have left
+    /// work: the caller then reads the positions and calls [`Self::take_over`].
+    pub fn observe(&mut self, steady: Timestamp, linked: &[NodeId], end: &Vector) -> bool {
+        self.takeover.observe(steady, self.node, linked, end, &self.handed)
+            && self.fault != Some(Fault::NoSuccessor)
+    }
+
+    /// Adopts the unhandled items of those absent authors whose successor this node is.
+    pub fn take_over(&mut self, positions: &Positions) {
+        self.handed.merge(&positions.handled);
+        self.position.merge(&positions.handled);
+        if self.takeover.adopt(self.node, positions) {
+            self.after = None;
+        }
+    }
+
+    /// The next read. Pass its result to [`Self::take`] before any call of [`Self::take_over`].
+    #[must_use]
+    pub fn scan(&self, now: Timestamp) -> Scan {
+        let (adopted, handed) = (self.takeover.adopted().clone(), self.handed.clone());
+        Scan { node: self.node, adopted, handed, after: self.after, now, delay: self.delay }
+    }
+
+    /// Takes the result of a scan. Returns a batch for the consumer, if there are new items.
+    pub fn take(&mut self, page: Page) -> Option<(BatchId, Vec<Arc<Item>>)> {
+        self.after = Some(page.upto);
+        if self.handed.includes(&page.covered) {
+            return None;
+        }
+        self.handed.merge(&page.covered);
+        let (id, oldest) = (BatchId(self.batches), page.items.first().map(|item| item.at()));
+        self.batches += 1;
+        self.open.push_back(Open { id, oldest: oldest.unwrap_or_default(), upto: self.handed.clone() });
+        if oldest.is_none() || self.fault == Some(Fault::EagerPosition) {
+            self.finish(id);
+        }
+        oldest.map(|_| (id, page.items))
+    }
+
+    /// The consumer has handled a batch. Batches can finish in any order.
+    pub fn finish(&mut self, id: BatchId) {
+        let Some(at) = self.open.iter().position(|open| open.id == id) else { return };
+        let Some(finished) = self.open.remove(at) else { return };
+        if let Some(earlier) = at.checked_sub(1) {
+            self.open[earlier].upto = finished.upto;
+        } else {
+            self.position.merge(&finished.upto);
+            self.is_dirty = true;
+        }
+    }
+
+    /// When the first item of the oldest unfinished batch became due.
+    #[must_use]
+    pub fn waiting_since(&self) -> Option<Timestamp> {
+        self.open.front().map(|open| open.oldest.plus(self.delay))
+    }
+
+    /// What has to be stored, if there was progress.
+    #[must_use]
+    pub fn unsaved(&self) -> Option<Unsaved> {
+        let unsaved =
+            || Unsaved { node: self.node, position: self.position.clone(), first: self.first.clone() };
+        self.is_dirty.then(unsaved)
+    }
+
+    /// The same, but at most every two seconds. After a failed write, a later call returns the position again.
+    pub fn due(&mut self, steady: Timestamp) -> Option<Unsaved> {
+        if steady < self.next_save {
+            return None;
+        }
+        let unsaved = self.unsaved()?;
+        self.next_save = steady.plus(if self.first.is_some() { FIRST_SAVE_EVERY } else { SAVE_EVERY });
+        Some(unsaved)
+    }
+
+    /// This position is on disk.
+    pub fn saved(&mut self, position: &Vector) {
+        self.first = None;
+        self.is_dirty &= *position != self.position;
+    }
+}

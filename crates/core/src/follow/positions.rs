@@ -1,0 +1,202 @@
+//! The stored positions of readers.
+//!
+//! Each node writes a record of its own for each reader, so no write replaces that of another node. An item is handled if any of them covers
+//! it. A node without a record does not run the reader: nobody waits for its items or takes them over.
+
+use super::scan;
+use crate::{
+    log::{Body, Fact, FactKey, FactValue, ItemId, Table, Vector},
+    model::{NodeId, Timestamp, UserKey},
+    read::View,
+    store::{Result, Seq},
+};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// The position of a node. The owner is the node, the name that of the reader.
+const POSITIONS: Table = Table(10);
+/// Its first position.
+const FIRST_POSITIONS: Table = Table(11);
+/// Records that are listed at a time.
+const RECORDS: usize = crate::small_in_tests(256, 2);
+/// Reads in which an unhandled item has to be found. It is in the first few, unless it was deleted.
+const MAX_READS: usize = 64;
+
+fn key(table: Table, node: NodeId, name: &str) -> FactKey {
+    let cluster = UserKey::of_cluster();
+    let owner = cluster.sibling(&node.to_string()).unwrap_or(cluster);
+    FactKey::Record(table, owner, name.into())
+}
+
+/// The key of a node's position. Removing the fact says that the node no longer runs the reader.
+#[must_use]
+pub fn position_key(node: NodeId, name: &str) -> FactKey {
+    key(POSITIONS, node, name)
+}
+
+fn vector(fact: Option<Fact>) -> Option<Vector> {
+    match fact?.value? {
+        FactValue::Vector(vector) if vector.is_valid() => Some(vector),
+        _ => None,
+    }
+}
+
+/// What all nodes have stored about one reader.
+#[derive(Clone, Debug, Default)]
+pub struct Positions {
+    /// Covers the handled items.
+    pub handled: Vector,
+    /// The nodes that run the reader.
+    pub running: BTreeSet<NodeId>,
+    /// The end of the log.
+    pub(super) end: Arc<Vector>,
+}
+
+impl Positions {
+    /// Reads the positions of the reader `name`.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, name: &str) -> Result<Self> {
+        let nodes: BTreeSet<_> = view.end.vector.nodes().collect();
+        let keys: Vec<_> = nodes.iter().map(|node| position_key(*node, name)).collect();
+        let mut positions = Self { end: view.end.vector.clone(), ..Self::default() };
+        for (node, fact) in nodes.into_iter().zip(view.store.facts_of(&keys)?) {
+            if let Some(position) = vector(fact) {
+                positions.handled.merge(&position);
+                positions.running.insert(node);
+            }
+        }
+        Ok(positions)
+    }
+}
+
+/// A position that has to be stored.
+#[derive(Clone, Debug)]
+pub struct Unsaved {
+    pub(super) node: NodeId,
+    /// The position.
+    pub position: Vector,
+    pub(super) first: Option<Vector>,
+}
+
+impl Unsaved {
+    /// The facts to set for the reader `name`.
+    #[must_use]
+    pub fn facts(&self, name: &str) -> Vec<(FactKey, Option<FactValue>)> {
+        let first = self.first.iter().map(|first| (FIRST_POSITIONS, first));
+        let fact = |(table, vector): (Table, &Vector)| {
+            (key(table, self.node, name), Some(FactValue::Vector(vector.clone())))
+        };
+        first.chain([(POSITIONS, &self.position)]).map(fact).collect()
+    }
+}
+
+/// What a reader has done with an item.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Progress {
+    /// The item is older than the reader, or its author does not run the reader.
+    NotRead,
+    /// No stored position covers the item.
+    Waiting,
+    /// The item was handled.
+    Handled,
+}
+
+/// What the reader `name` has done with an item.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn progress(view: View<'_>, name: &str, item: ItemId) -> Result<Progress> {
+    let (positions, author) = (Positions::read(view, name)?, item.series.node);
+    let first = vector(view.store.fact(&key(FIRST_POSITIONS, author, name))?);
+    Ok(if !positions.running.contains(&author) || first.is_some_and(|first| first.covers(item)) {
+        Progress::NotRead
+    } else if positions.handled.covers(item) {
+        Progress::Handled
+    } else {
+        Progress::Waiting
+    })
+}
+
+/// A reader that has not handled all items.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Waiting {
+    /// Its name.
+    pub name: Arc<str>,
+    /// When the oldest of these items was accepted. Retention has to keep the items from this time on.
+    pub since: Timestamp,
+}
+
+/// The readers of all nodes for which the log has unhandled items.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn waiting(view: View<'_>) -> Result<Vec<Waiting>> {
+    let mut found = Vec::new();
+    for name in names(view)? {
+        let Positions { mut handled, running, .. } = Positions::read(view, &name)?;
+        handled.merge(&view.store.checkpoint(view.store.state()?.trimmed)?.vector);
+        let mut oldest = Vec::new();
+        for last in view.end.vector.items() {
+            if !last.series.facts && running.contains(&last.series.node) && !handled.covers(last) {
+                oldest.extend(next_after(view, ItemId { number: handled.get(last.series), ..last })?);
+            }
+        }
+        found.extend(oldest.into_iter().min().map(|since| Waiting { name, since }));
+    }
+    Ok(found)
+}
+
+/// The names of the readers that any node runs.
+fn names(view: View<'_>) -> Result<BTreeSet<Arc<str>>> {
+    let mut after = FactKey::Record(POSITIONS, UserKey::before_all(""), "".into());
+    let mut names = BTreeSet::new();
+    loop {
+        let page = view.store.facts(&after, RECORDS)?;
+        let is_last = page.len() < RECORDS;
+        for (key, fact) in page {
+            let FactKey::Record(POSITIONS, _, name) = &key else { return Ok(names) };
+            names.extend(fact.value.map(|_| name.clone()));
+            after = key;
+        }
+        if is_last {
+            return Ok(names);
+        }
+    }
+}
+
+/// When the item that follows `id` in its series was accepted. Deleted items do not count.
+fn next_after(view: View<'_>, id: ItemId) -> Result<Option<Timestamp>> {
+    let mut after = view.last_checkpoint(|checkpoint| checkpoint.vector.get(id.series) <= id.number)?.seq;
+    for _ in 0..MAX_READS {
+        let (items, is_last) = scan::read(view, after)?;
+        for (seq, item) in items {
+            if item.id.series == id.series
+                && item.id.number > id.number
+                && !matches!(item.body, Body::Unreadable)
+            {
+                return Ok(Some(item.at().min(stored_by(view, seq)?)));
+            }
+            after = seq;
+        }
+        if is_last {
+            break;
+        }
+    }
+    Ok(None)
+}
+
+/// The time of the first checkpoint that contains the item at `seq`. It is earlier than the item's if the author's clock was ahead.
+fn stored_by(view: View<'_>, seq: Seq) -> Result<Timestamp> {
+    let (mut found, mut low, mut high) = (Timestamp::MAX, seq, view.end.seq);
+    while low <= high {
+        let middle = low + (high - low) / 2;
+        let checkpoint = view.store.checkpoint(middle)?;
+        if checkpoint.seq >= seq {
+            (found, high) = (checkpoint.at, checkpoint.seq - 1);
+        } else {
+            low = middle + 1;
+        }
+    }
+    Ok(found)
+}

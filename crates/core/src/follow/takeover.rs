@@ -1,0 +1,94 @@
+//! Decides which node handles the items of an author that is gone.
+//!
+//! An author is gone if it has no link to this node and none of its items has arrived for 30 s. It may still run behind a partition. Its
+//! last items are then handled twice.
+
+use super::Positions;
+use crate::{
+    log::Vector,
+    model::{NodeId, Timestamp},
+    replica::select,
+};
+use std::collections::BTreeMap;
+
+/// After this time, an absent author is gone, in microseconds.
+const GONE_AFTER: u64 = 30_000_000;
+/// How often the positions are read while an author that is gone has unhandled items, in microseconds.
+const CHECK_EVERY: u64 = 10_000_000;
+
+/// The one of `nodes` that does the work of the absent node `of`.
+pub fn successor(of: NodeId, nodes: impl Iterator<Item = NodeId>) -> Option<NodeId> {
+    select(of.0.into(), nodes.filter(|node| *node != of))
+}
+
+#[derive(Debug)]
+struct Absent {
+    since: Timestamp,
+    /// The sum of its item numbers. It changes when an item arrives.
+    numbers: u64,
+    is_gone: bool,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct Takeover {
+    linked: Vec<NodeId>,
+    absent: BTreeMap<NodeId, Absent>,
+    /// The items that the authors that are gone had written.
+    left: Vector,
+    /// Those for which this node is the successor.
+    adopted: Vector,
+    next_check: Timestamp,
+}
+
+impl Takeover {
+    /// Covers the items of other authors that this node handles.
+    pub const fn adopted(&self) -> &Vector {
+        &self.adopted
+    }
+
+    /// Returns whether the positions have to be read.
+    pub fn observe(
+        &mut self,
+        steady: Timestamp,
+        node: NodeId,
+        linked: &[NodeId],
+        end: &Vector,
+        handed: &Vector,
+    ) -> bool {
+        let mut sums: BTreeMap<NodeId, u64> = BTreeMap::new();
+        for id in end.items().filter(|id| id.series.node != node && !linked.contains(&id.series.node)) {
+            let sum = sums.entry(id.series.node).or_default();
+            *sum = sum.wrapping_add(id.number);
+        }
+        self.absent.retain(|author, absent| sums.get(author) == Some(&absent.numbers));
+        for (author, numbers) in sums {
+            let absent =
+                self.absent.entry(author).or_insert(Absent { since: steady, numbers, is_gone: false });
+            absent.is_gone = steady.since(absent.since) >= GONE_AFTER;
+        }
+        let is_gone = |author: NodeId| self.absent.get(&author).is_some_and(|absent| absent.is_gone);
+        self.adopted.retain(|id| is_gone(id.series.node));
+        let mut left = Vector::new();
+        end.items().filter(|id| !id.series.facts && is_gone(id.series.node)).for_each(|id| left.add(id));
+        let is_due = !handed.includes(&left) && (left != self.left || steady >= self.next_check);
+        if is_due {
+            self.next_check = steady.plus(CHECK_EVERY);
+        }
+        (self.left, self.linked) = (left, linked.to_vec());
+        is_due
+    }
+
+    /// Selects the successors. Returns whether this node has adopted more items.
+    pub fn adopt(&mut self, node: NodeId, positions: &Positions) -> bool {
+        let runs = |of: &NodeId| positions.running.contains(of);
+        let is_mine = |author: NodeId| {
+            let able = self.linked.iter().copied().filter(runs).chain([node]);
+            runs(&author) && successor(author, able) == Some(node)
+        };
+        let mut adopted = self.left.clone();
+        adopted.retain(|id| is_mine(id.series.node));
+        let has_grown = !self.adopted.includes(&adopted);
+        self.adopted = adopted;
+        has_grown
+    }
+}

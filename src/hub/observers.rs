@@ -1,0 +1,72 @@
+//! What the state machine tells the features beside chat: new items, events of chatrooms, owners and links.
+
+use super::{Hub, Job};
+use crate::{
+    follow::Readers,
+    model::{NodeId, UserId},
+    replica::{Replica, RoomEvent},
+};
+use std::sync::OnceLock;
+use tokio::sync::oneshot;
+
+/// A question to the state machine. It runs in the driver, so it has to be quick.
+pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
+
+/// Shared by the driver and the handles.
+pub(super) struct Observers {
+    node: NodeId,
+    pub readers: Readers,
+    rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
+}
+
+impl Observers {
+    pub const fn new(node: NodeId, readers: Readers) -> Self {
+        Self { node, readers, rooms: OnceLock::new() }
+    }
+
+    pub fn room_events(&self, events: Vec<RoomEvent>) {
+        if let Some(listener) = self.rooms.get() {
+            events.into_iter().for_each(listener);
+        }
+    }
+}
+
+impl Hub {
+    /// The id of this node.
+    #[must_use]
+    pub fn node(&self) -> NodeId {
+        self.inner.observers.node
+    }
+
+    /// The readers of the log on this node.
+    #[must_use]
+    pub fn readers(&self) -> &Readers {
+        &self.inner.observers.readers
+    }
+
+    /// The owner of each user, in the same order. `None` if the driver has ended. Ask for at most a few thousand at a time.
+    pub async fn owners(&self, users: Vec<UserId>) -> Option<Vec<NodeId>> {
+        self.inspect(move |replica| users.into_iter().map(|user| replica.owner(user)).collect()).await
+    }
+
+    /// The linked nodes. `None` if the driver has ended.
+    pub async fn linked(&self) -> Option<Vec<NodeId>> {
+        self.inspect(|replica| replica.peers().map(|(peer, _)| peer).collect()).await
+    }
+
+    /// Sets the listener for the events of chatrooms, unless there is one. The driver calls it, so it must not block.
+    pub fn on_room_event(&self, listener: impl Fn(RoomEvent) + Send + Sync + 'static) {
+        self.inner.observers.rooms.get_or_init(|| Box::new(listener));
+    }
+
+    async fn inspect<T: Send + 'static>(
+        &self,
+        ask: impl FnOnce(&Replica) -> T + Send + 'static,
+    ) -> Option<T> {
+        let (sender, answer) = oneshot::channel();
+        // An error means that the caller no longer waits.
+        let job = Job::Inspect(Box::new(move |replica| drop(sender.send(ask(replica)))));
+        self.inner.queue.send(job).await.ok()?;
+        answer.await.ok()
+    }
+}
