@@ -6,4 +6,4 @@ import { rongIMLib } from './join.js';
 const file = (/** @type {string} */ name) => new URL(`../${name}`, import.meta.url);
 
 writeFileSync(file('RongIMLib.js'), rongIMLib());
-for (const name of ['RongIMLib', 'RongEmoji']) copyFileSync(file(`${name}.js`), file(`${name}.cjs`));
+for (const name of ['RongIMLib', 'RongEmoji', 'RongIMVoice']) copyFileSync(file(`${name}.js`), file(`${name}.cjs`));
