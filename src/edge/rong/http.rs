@@ -10,7 +10,7 @@ use crate::{
     edge::{
         Edge,
         errors::{ClientError, Code},
-        http::{ClientAddress, cors, limited, refuse_origin},
+        http::{cors, limited, refuse_origin},
         polling::{PollRequest, request},
     },
 };

@@ -142,7 +142,7 @@ pub async fn start(
         status: is_status.then_some(true),
         mentioned: up.session_id & MENTIONED != 0,
         content,
-        push: has_push.then(|| Box::new(Push { text: up.push_text, data: up.app_data })),
+        push: has_push.then(|| Box::new(Push { text: up.push_text, data: up.app_data, ..Push::default() })),
         only,
         again: false,
         follows: None,
