@@ -194,6 +194,7 @@ async fn chat(hub: &Hub, guide: &UserKey) -> anyhow::Result<()> {
     let (sender, mut events) = mpsc::channel(QUEUE);
     let session = hub.next_session();
     let open = Open {
+        amendments: false,
         session,
         user: guide.clone(),
         device: GUIDE.into(),

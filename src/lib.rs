@@ -4,6 +4,7 @@
 //! store. This crate connects them to clients, back ends and other nodes.
 
 pub mod admin;
+pub mod amendments;
 pub mod api;
 pub mod apps;
 pub mod attributes;
@@ -22,6 +23,7 @@ pub mod metrics;
 pub mod node;
 pub mod public;
 pub mod services;
+pub mod streams;
 
 pub use hongyan_core::{access, discussion, log, model, read, replica, store, token};
 pub use hongyan_support::listen;

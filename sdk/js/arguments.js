@@ -17,6 +17,8 @@ const ARGUMENTS = {
   to: [(value) => isList(value) && value.length > 0, 'a list of user ids, such as ["bo"]'],
   cid: [isText, "the `cid` of one of the user's own messages"],
   id: [isText, "the `id` of one of the user's own messages"],
+  message: [(value) => isText(value?.id) && isText(value.target) && Number.isInteger(value.kind), 'a message with `kind`, `target` and `id`'],
+  emoji: [isText, 'a string, such as "👍"'],
   name: [isText, 'a string'],
   users: [isList, 'a list of user ids, such as ["bo"]'],
   text: [isText, 'part of the name or the id of a user'],

@@ -106,6 +106,11 @@ export class Driver {
     return this.session.user === null ? 0 : this.session.clock.offset - this.#drift();
   }
 
+  /** A message id that is later than those of all messages that this client has seen. */
+  newId() {
+    return this.session.clock.nextId(this.#now(), Math.random);
+  }
+
   /** The time of the session, ms. Setting the system's clock does not change it. */
   #now() {
     return Math.max(this.#reached, Math.round(this.#origin + performance.now()));

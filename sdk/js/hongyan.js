@@ -5,17 +5,21 @@
  * implements the client side of the protocol (docs/protocol.md); driver.js connects it to the browser.
  */
 
+import { applyAmendment } from './amendments.js';
 import { check } from './arguments.js';
 import { Driver } from './driver.js';
 import { HongyanError } from './errors.js';
 import { DISCUSSION, toConversation, toMessage } from './message.js';
 import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, userPage } from './paging.js';
-import { smallestUlid, ulidTime } from './ulid.js';
+import { StreamWriter } from './streams.js';
+import { smallestUlid, ulid, ulidTime } from './ulid.js';
 
-export { HongyanError, smallestUlid, ulidTime };
+export { applyAmendment, HongyanError, smallestUlid, ulidTime };
 
 /** @typedef {import('./message.js').Message} Message */
 /** @typedef {import('./message.js').Conversation} Conversation */
+/** @typedef {import('./amendments.js').Amendment} Amendment */
+/** @typedef {{kind: number, target: string, id: string}} MessageRef a `Message`, or these fields of it */
 /** @typedef {import('./driver.js').Welcome} Welcome */
 /** @typedef {{key: string, value: string, by: string, at: number}} Attribute of a chatroom. `by`: the user who has set it; `at`: ms */
 
@@ -166,6 +170,68 @@ export class Hongyan extends EventTarget {
   async recall({ kind, target, cid }, { extra } = {}) {
     check({ cid });
     await this.#request({ t: 'recall', kind, target, cid, extra });
+  }
+
+  /**
+   * Replaces the content of one of the user's messages. Like the following methods, it results in the event `amended` on all devices, this one included.
+   *
+   * @param {MessageRef} message
+   * @param {any} content
+   * @returns {Promise<void>}
+   */
+  async edit(message, content) {
+    check({ content });
+    await this.#amend('edit', message, { content: JSON.parse(JSON.stringify(content)) });
+  }
+
+  /** @param {MessageRef} message @param {string} emoji @param {boolean} [on] false removes the reaction @returns {Promise<void>} */
+  async react(message, emoji, on = true) {
+    check({ emoji });
+    await this.#amend('react', message, { emoji, on: Boolean(on) });
+  }
+
+  /** @param {MessageRef} message @param {Record<string, string | null>} expansion the keys that change; null removes one @returns {Promise<void>} */
+  async setExpansion(message, expansion) {
+    await this.#amend('expand', message, { expansion: { ...expansion } });
+  }
+
+  /** Deletes a message on all devices of this user. Others keep it. @param {MessageRef} message @returns {Promise<void>} */
+  async deleteForMe(message) {
+    await this.#amend('hide', message);
+  }
+
+  /**
+   * Deletes the history of a conversation on all devices of this user. Others keep it.
+   *
+   * @param {{kind: number, target: string}} conversation
+   * @param {string | number} [upto] the id of the newest message to delete, or its time in ms; default: all messages
+   * @returns {Promise<void>}
+   */
+  async clearHistory({ kind, target }, upto) {
+    check({ kind, target });
+    const now = this.#driver.newId();
+    const id = typeof upto === 'number' ? ulid(Math.min(upto, ulidTime(now)), () => 0.999) : upto;
+    await this.#request({ t: 'clear', kind, target, id: id ?? now });
+  }
+
+  /**
+   * Begins a message whose text readers see grow, such as the answer of a language model. Call `append` for each part, then `finish`.
+   *
+   * @param {{kind: number, target: string, type?: string, content?: object, to?: string[], mentioned?: boolean, push?: {text?: string, data?: string}}} message
+   *   as in `send`. `type`: default `RC:TxtMsg`; the text becomes the field `content` of `content`
+   * @returns {StreamWriter}
+   */
+  stream({ kind, target, type = 'RC:TxtMsg', content = {}, to, mentioned, push }) {
+    check({ kind, target, type, content });
+    const id = this.#driver.newId();
+    const head = JSON.parse(JSON.stringify({ id, kind, target, type, content, to, mentioned, push }));
+    return new StreamWriter(head, this.#request, (message) => this.send(message));
+  }
+
+  /** @param {string} t @param {MessageRef} message @param {object} [fields] */
+  #amend(t, message, fields) {
+    check({ message });
+    return this.#request({ t, kind: message.kind, target: message.target, id: message.id, ...fields });
   }
 
   // ── History, conversations and users ────────────────────────────────────────

@@ -8,9 +8,11 @@
  * Pure: time is an argument; events and settled sends go to the listener.
  */
 
+import { Amendments } from './amendments.js';
 import { applyDelta } from './cursor.js';
 import { toMessage } from './message.js';
 import { ReceivedIds } from './received-ids.js';
+import { Pieces } from './streams.js';
 
 /**
  * @typedef {object} Listener implemented by the session
@@ -48,6 +50,10 @@ export class Inbox {
   #acked = 0;
   /** @type {Set<string>} */
   #online = new Set();
+  #amendments = new Amendments();
+  #pieces = new Pieces();
+  /** @type {Set<string>} streamed messages of which the page has only a part */
+  #interrupted = new Set();
 
   /**
    * @param {import('./outbox.js').Outbox} outbox
@@ -69,6 +75,9 @@ export class Inbox {
     this.receivedIds.clear();
     this.watched = null;
     this.#online.clear();
+    this.#amendments.clear();
+    this.#pieces.clear();
+    this.#interrupted.clear();
   }
 
   /** Adds the stored state of an earlier page. @param {string | null} cursor @param {any[]} receivedIds see `ReceivedIds.restore` */
@@ -93,6 +102,8 @@ export class Inbox {
     const { t, ...detail } = frame;
     if (t === 'gap' || (t === 'msg' && !frame.m.status)) this.uncovered = true;
     if (t === 'msg') this.message(frame.m);
+    else if (t === 'amend') this.#amended(detail);
+    else if (t === 'piece') this.#piece(detail);
     else if (t === 'presence') this.#presence(frame.user, frame.online === true);
     else if (EVENTS.has(t)) this.#listener.event(t, detail);
   }
@@ -146,12 +157,36 @@ export class Inbox {
    * @param {ReceivedIds} [receivedIds] those of the chatroom, if it has its own
    */
   message(m, receivedIds = this.receivedIds) {
-    const message = toMessage(m, this.#user);
-    if (message.status) return this.#listener.event('message', message);
-    const own = message.mine && message.cid ? this.#outbox.arrived(message.cid) : null;
-    const isNew = receivedIds.add(message.id);
-    if (own?.send) this.#listener.settleSend(own.send, message);
-    else if (isNew) this.#listener.event(own ? 'sent' : 'message', message);
+    const original = toMessage(m, this.#user);
+    if (original.status) return this.#listener.event('message', original);
+    const message = this.#amendments.apply(original);
+    const own = original.mine && original.cid ? this.#outbox.arrived(original.cid) : null;
+    const isNew = receivedIds.add(original.id);
+    this.#streamEnded(original, isNew);
+    if (own?.send) this.#listener.settleSend(own.send, message ?? original);
+    else if (isNew && message) this.#listener.event(own ? 'sent' : 'message', message);
+  }
+
+  /** @param {import('./amendments.js').Amendment} amendment */
+  #amended(amendment) {
+    const news = this.#amendments.add(amendment);
+    if (news) this.#listener.event('amended', news);
+  }
+
+  /** @param {any} piece */
+  #piece(piece) {
+    const m = this.receivedIds.has(piece.id) ? null : this.#pieces.add(piece);
+    if (m) this.#listener.event('stream', toMessage(m, this.#user));
+  }
+
+  /** @param {import('./message.js').Message} message @param {boolean} isNew */
+  #streamEnded({ kind, target, id, from, at, content }, isNew) {
+    this.#pieces.end(id);
+    if (content?.interrupted === true) {
+      if (isNew) this.#interrupted.add(id);
+    } else if (this.#interrupted.delete(id)) {
+      this.#listener.event('amended', { what: 'complete', kind, target, id, by: from, at, content });
+    }
   }
 
   /** @param {string} user @param {boolean} online */

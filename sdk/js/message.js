@@ -26,6 +26,10 @@ export const CHATROOM = 4;
  * @property {string[]} [to_users] the receivers, if they are not all members of the group
  * @property {{text?: string, data?: string}} [push]
  * @property {boolean} [recalled]
+ * @property {number} [edited] when `content` was last edited, microseconds
+ * @property {{emoji: string, users: string[]}[]} [reactions] in the order of the first reaction with each emoji
+ * @property {Record<string, string>} [expansion] keys that applications have attached
+ * @property {number} [amended] time of the latest edit, reaction or expansion that the server has included, microseconds
  * @property {boolean} [preview] the long strings of `content` are shortened; only in the `last` of a conversation
  * @property {boolean} [dup] the server had already stored this message
  * @property {boolean} [dropped] the chatroom was at its rate limit, and nobody receives this message

@@ -7,6 +7,7 @@
 //! Every response has the same envelope, errors included. Invalid requests never result in a status of 500 or above. After a 200
 //! response, the changes are on disk. Secrets, tokens and contents are never logged.
 
+mod amendments;
 pub mod auth;
 mod bans;
 mod batch;
@@ -38,6 +39,7 @@ mod room_options;
 mod rooms;
 mod routes;
 mod settings;
+mod streams;
 pub mod time;
 mod users;
 

@@ -53,6 +53,12 @@ pub(super) const CALLS: &[(&str, &[Call])] = calls! {
             SendGroupStatus, SendSystem;
         recall: Recall;
     }
+    "Changes of messages" {
+        amendments: EditPrivate, EditGroup, SetExpansion, RemoveExpansion, Expansion, Clear;
+    }
+    "Streamed messages" {
+        streams: Open, Append, Finish;
+    }
 };
 
 /// Finds the call of a path, and the format that its extension requests. Repeated slashes count as one. Paths are case-sensitive.

@@ -148,6 +148,7 @@ impl From<&Refused> for ClientError {
             Refused::Invalid(_) => Code::BadFrame,
             Refused::Busy(_) => Code::Busy,
             Refused::OutOfOrder => Code::OutOfOrder,
+            Refused::NoMessage => Code::NotFound,
             Refused::Outdated(_) => Code::NotSupported,
             _ => Code::Internal,
         };

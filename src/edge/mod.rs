@@ -7,7 +7,7 @@
 //! | `codec` | encodings of frames |
 //! | `protocol`, `errors` | frames and errors, independent of the encoding |
 //! | `open`, `session`, `outbox` | sessions |
-//! | `requests`, `reads`, `groups`, `rooms`, `rate` | process the frames of clients |
+//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `rate` | process the frames of clients |
 //! | `registry`, `idle`, `drain` | all sessions: limits, timeouts, shutdown |
 //! | `rong` | RongCloud's own web SDKs |
 //! | `nodes`, `peers` | the other nodes |
@@ -15,6 +15,7 @@
 //!
 //! If a client violates the protocol, its session ends. Others are not affected. All queues are bounded.
 
+mod amending;
 mod assets;
 pub mod codec;
 mod drain;

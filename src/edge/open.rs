@@ -54,7 +54,7 @@ pub async fn open_with(
         Some(window) if (1..=1_024).contains(&window) => window,
         Some(_) => return Err(ClientError::field("window", "must be 1 to 1024")),
     };
-    let Hello { token, device, cursor, delivered, cursor_deltas, parts, .. } = hello;
+    let Hello { token, device, cursor, delivered, cursor_deltas, parts, amendments, streams, .. } = hello;
     let apps = edge.apps.now();
     let claims =
         token::verify(&token, edge.hub.now(), |app| apps.secret(app)).map_err(|error| match error {
@@ -72,6 +72,8 @@ pub async fn open_with(
         delivered,
         cursor_deltas,
         parts,
+        amendments,
+        streams,
     };
     let window = if tap.is_some() { Open::HELD } else { window };
     let session = Session::with_tap(edge, client, tap);
@@ -90,7 +92,8 @@ pub async fn open_with(
         // The token has become invalid before `Edge::replace_apps` could find the session.
         return Err(ClientError::new(Code::Busy, "the apps have changed; connect again"));
     }
-    let open = Open { session: session.id, user, device, token_issued: claims.issued, cursor, window };
+    let open =
+        Open { session: session.id, user, device, token_issued: claims.issued, cursor, window, amendments };
     let opened = edge.hub.open(open, session.clone()).await;
     guard.disarm();
     if opened.is_err() {

@@ -4,13 +4,13 @@
 
 use super::{errors::ClientError, nodes::Node};
 use crate::{
-    log::{ConversationSetting, Item, Vector},
+    log::{Amend, ConversationSetting, Item, Vector},
     model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
     read::{
         Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
         Unread, UsersPage,
     },
-    replica::{Answer, RoomEnd},
+    replica::{Answer, Piece, RoomEnd},
 };
 use std::sync::Arc;
 
@@ -31,6 +31,10 @@ pub struct Hello {
     pub cursor_deltas: bool,
     /// Whether a WebSocket sends large messages in parts.
     pub parts: bool,
+    /// Whether the client gets amendments.
+    pub amendments: bool,
+    /// Whether it gets the pieces of streamed messages.
+    pub streams: bool,
 }
 
 /// A later frame of a client.
@@ -82,6 +86,19 @@ pub enum ClientRequest {
         cid: MessageId,
         /// An explanation.
         extra: Arc<str>,
+    },
+    /// Change a message. Without an id, [`Amend::Clear`] applies to all messages so far.
+    Amend(Conversation, Option<MessageId>, Amend),
+    /// Append text to a streamed message.
+    Piece {
+        /// The message without its text.
+        message: NewMessage,
+        /// Counts the pieces from 1.
+        seq: u32,
+        /// The text.
+        text: Arc<str>,
+        /// Whether it replaces the text so far.
+        whole: bool,
     },
     /// Receive `Presence` for these users.
     Watch(Vec<Arc<str>>),
@@ -256,6 +273,8 @@ pub enum ServerFrame<'a> {
     Live,
     /// A message that is not stored.
     Status(&'a Message),
+    /// A piece of a streamed message.
+    Piece(&'a Piece),
     /// A device of the conversation's other user has received this message.
     Delivered(&'a Conversation, MessageId),
     /// A watched user has come online or gone offline.

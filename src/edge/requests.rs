@@ -4,6 +4,7 @@
 //! these tasks per session is limited.
 
 use super::{
+    amending,
     errors::{ClientError, Code},
     groups,
     protocol::{ClientFrame, ClientRequest, Decoded, InvalidFrame, NewMessage, Response, ServerFrame},
@@ -14,7 +15,7 @@ use super::{
 };
 use crate::{
     discussion::Change,
-    log::RecallMarks,
+    log::{Amend, RecallMarks},
     model::{Conversation, Flags, Kind, MessageId, UserKey, class_flags},
     read::Direction,
     replica::{Caller, Input, Outgoing, Request},
@@ -116,6 +117,7 @@ fn cost(frame: &Decoded) -> Cost {
         }
         Of::SetAttribute { .. }
         | Of::Recall { .. }
+        | Of::Amend(..)
         | Of::SetGroup { .. }
         | Of::Setting { .. }
         | Of::EnterRoom { .. }
@@ -173,6 +175,17 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
                 extra,
                 marks: RecallMarks::default(),
             }
+        }
+        ClientRequest::Amend(conversation, id, change) => {
+            match amending::amend(session, supported(conversation)?, id, change)? {
+                Request::Amend { conversation, id, change: Amend::Edit(content) } => {
+                    return start(session, r, amending::edit(session.clone(), r, conversation, id, content));
+                }
+                request => request,
+            }
+        }
+        ClientRequest::Piece { message, seq, text, whole } => {
+            amending::piece(session, outgoing(session, message)?, seq, text, whole)?
         }
         ClientRequest::Watch(ids) => {
             let users = users(session, "users", &ids, MAX_WATCH)?;

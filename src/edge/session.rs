@@ -19,7 +19,7 @@ use crate::{
     log::{Body, ConversationSetting, Item, Recall, Vector},
     model::{Conversation, DeviceId, Message, MessageId, UserKey},
     read::{Attribute, Entry, GroupLimits},
-    replica::{Answer, Kick, Refused, RoomEnd, SessionId, Welcome},
+    replica::{Answer, Kick, Piece, Refused, RoomEnd, SessionId, Welcome},
 };
 use futures_util::task::AtomicWaker;
 use parking_lot::Mutex;
@@ -109,6 +109,10 @@ pub struct Client {
     pub cursor_deltas: bool,
     /// Whether a WebSocket sends large messages in parts.
     pub parts: bool,
+    /// Whether it has asked for amendments.
+    pub amendments: bool,
+    /// Whether it has asked for the pieces of streamed messages.
+    pub streams: bool,
 }
 
 struct State {
@@ -437,6 +441,12 @@ impl Port for Session {
         self.queue_unless_busy(&ServerFrame::Status(message));
     }
 
+    fn piece(&self, piece: &Piece) {
+        if self.client.streams {
+            self.queue_unless_busy(&ServerFrame::Piece(piece));
+        }
+    }
+
     fn delivered(&self, conversation: &Conversation, id: MessageId) {
         if self.client.delivered {
             self.queue_unless_busy(&ServerFrame::Delivered(conversation, id));
@@ -448,6 +458,9 @@ impl Port for Session {
     }
 
     fn room_item(&self, item: &Item, encoded: &Encoded) {
+        if item.amendment().is_some() && !self.client.amendments {
+            return;
+        }
         let mut state = self.state.lock();
         if state.outbox.bytes() <= self.edge.config.limits.outbox {
             state.missed.clear();

@@ -451,6 +451,9 @@ impl Driver {
                 self.metrics.status_messages.inc();
                 self.tell(session, |port| port.status(&message));
             }
+            Effect::Piece(sessions, piece) => {
+                self.tell_all(sessions, piece.text.len(), move |port| port.piece(&piece));
+            }
             Effect::Delivered(session, conversation, id) => {
                 self.tell(session, |port| port.delivered(&conversation, id));
             }

@@ -65,6 +65,8 @@ pub trait Port: Send + Sync + 'static {
     fn live(&self);
     /// Sends a message that is not stored, such as a typing indicator.
     fn status(&self, message: &Message);
+    /// Sends a piece of a streamed message. Dropped if the client does not read.
+    fn piece(&self, _piece: &crate::replica::Piece) {}
     /// A device of the receiver has received this message of the session's user.
     fn delivered(&self, conversation: &Conversation, id: MessageId);
     /// A watched user is now online or offline.

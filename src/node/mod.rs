@@ -211,6 +211,7 @@ impl Node {
         {
             helpers.spawn(guide::run(hub.clone(), app));
         }
+        helpers.spawn(crate::streams::run(hub.clone()));
         helpers.spawn(retention::run(hub.clone(), config.retention.messages, config.retention.unsent));
         helpers.spawn(reload_apps(config.clone(), reloaded.subscribe(), edge.clone(), background.clone()));
         if let Some(tls) = tls {
@@ -275,6 +276,10 @@ impl Node {
                 sessions = connected,
                 "drain timed out with open sessions. Their clients connect to other nodes"
             );
+        }
+        if mesh.is_none() {
+            // No other node could continue them.
+            crate::streams::end_abandoned(&hub, true).await;
         }
         hub.readers().finish(&hub, deadline).await;
         if mesh.is_some() {

@@ -104,18 +104,28 @@ impl<'a> Reader<'a> {
         self.user
     }
 
+    /// The user's id.
+    #[must_use]
+    pub const fn id(&self) -> UserId {
+        self.id
+    }
+
     /// The user's access to the group.
     #[must_use]
     pub const fn group(&self) -> Option<&'a Access> {
         self.group
     }
 
-    /// Whether the user sees this message or recall.
+    /// Whether the user sees this message, amendment or recall.
     #[must_use]
     pub fn sees(&self, item: &Item) -> bool {
         match &item.body {
             Body::Message(message) => self.sees_message(message),
             Body::Recall(recall) => self.is_in_time(recall.at) && item.is_for(self.user),
+            Body::Amendment(of) if of.change.is_personal() => of.by == *self.user,
+            Body::Amendment(of) => {
+                self.is_in_time(of.sent) && self.is_in_time(of.at) && item.is_for(self.user)
+            }
             Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
         }
     }

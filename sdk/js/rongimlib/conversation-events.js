@@ -40,7 +40,7 @@ export function listChanged() {
   }, RELOAD_DELAY);
 }
 
-for (const name of ['message', 'sent', 'read', 'recall', 'setting', 'live']) {
+for (const name of ['message', 'sent', 'read', 'recall', 'amended', 'setting', 'live']) {
   connection.on(name, ({ kind, status, stored }) => {
     if (kind !== ConversationType.CHATROOM && !status && stored !== false) listChanged();
   });

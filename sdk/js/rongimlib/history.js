@@ -90,4 +90,35 @@ export const historyMethods = {
   getRemoteHistoryMessages(conversationType, targetId, timestamp, count, callbacks, config) {
     historyMethods.getHistoryMessages(conversationType, targetId, timestamp, count, callbacks, config?.objectname, config?.order);
   },
+
+  /**
+   * Deletes messages for this user. Others keep them.
+   *
+   * @param {number} conversationType
+   * @param {string} targetId
+   * @param {{messageUId?: string, msgId?: string}[]} messages from the history; older pages name the id `msgId`
+   * @param {Callbacks} callbacks
+   */
+  deleteRemoteMessages(conversationType, targetId, messages, callbacks) {
+    const { kind, target } = toAddress(conversationType, targetId);
+    connection.run(callbacks, async (engine) => {
+      for (const { messageUId, msgId } of [messages].flat()) await engine.deleteForMe({ kind, target, id: messageUId ?? msgId });
+      return [true];
+    }, kind);
+  },
+
+  /**
+   * Deletes the history for this user. Others keep it.
+   *
+   * @param {{conversationType: number, targetId: string, timestamp?: number}} conversation `timestamp`: `sentTime` of the newest message to
+   *   delete; default: all messages
+   * @param {Callbacks} callbacks
+   */
+  clearRemoteHistoryMessages({ conversationType, targetId, timestamp }, callbacks) {
+    const { kind, target } = toAddress(conversationType, targetId);
+    connection.run(callbacks, async (engine) => {
+      await engine.clearHistory({ kind, target }, toTime(timestamp) || undefined);
+      return [true];
+    }, kind);
+  },
 };

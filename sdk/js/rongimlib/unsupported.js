@@ -5,8 +5,8 @@ import { ErrorCode } from './error-codes.js';
 
 /** Code for `onError`, methods. @type {[number, string[]][]} */
 const UNSUPPORTED = [
-  [ErrorCode.MSG_DEL_ERROR, ['deleteMessages', 'clearMessages', 'deleteRemoteMessages']],
-  [ErrorCode.CLEAR_HIS_ERROR, ['clearRemoteHistoryMessages', 'clearHistoryMessages']],
+  [ErrorCode.MSG_DEL_ERROR, ['deleteMessages', 'clearMessages']],
+  [ErrorCode.CLEAR_HIS_ERROR, ['clearHistoryMessages']],
   [ErrorCode.QNTKN_GET_ERROR, ['getFileToken', 'getFileUrl']],
   [ErrorCode.VOIP_NOT_AVALIABLE, ['startCall', 'joinCall', 'hungupCall', 'changeMediaType', 'getAgoraDynamicKey']],
   [ErrorCode.NOT_SUPPORT, [

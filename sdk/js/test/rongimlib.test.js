@@ -31,7 +31,7 @@ test('the blacklist can be changed and queried', async () => {
 
 test('unsupported calls end with onError', async () => {
   const page = await connected('ann');
-  assert.deepEqual(await ask(page, 'deleteRemoteMessages', 1, 'bo', [], '$cb'), { error: [33009] });
+  assert.deepEqual(await ask(page, 'deleteMessages', 1, 'bo', [], '$cb'), { error: [33009] });
   assert.deepEqual(await ask(page, 'getFileToken', 1, '$cb'), { error: [41002] });
   assert.deepEqual(await ask(page, 'setUserStatus', 1, '$cb'), { error: [39002] });
   page.run('RongIMClient.getInstance().removeTag("t")');

@@ -168,8 +168,15 @@ impl TestApi {
     pub async fn connect(&self, id: &str, token_issued: Timestamp) -> Result<Device, Kick> {
         let session = self.hub.next_session();
         let (events, mut received) = mpsc::unbounded_channel();
-        let open =
-            Open { session, user: user(id), device: "phone".into(), token_issued, cursor: None, window: 100 };
+        let open = Open {
+            amendments: false,
+            session,
+            user: user(id),
+            device: "phone".into(),
+            token_issued,
+            cursor: None,
+            window: 100,
+        };
         self.hub.open(open, Arc::new(EventPort(Mutex::new(events)))).await.unwrap();
         loop {
             match received.recv().await.unwrap() {

@@ -3,9 +3,9 @@
 //! An item is encoded as its id, its body, and optional fields. Decoders ignore bytes after the fields that they know, so a field can be
 //! appended without a new feature level.
 
-use super::{Fact, FactKey, ItemId, MAX_RECORD_NAME, Membership, Vector};
+use super::{Amend, Amended, Amendment, Fact, FactKey, ItemId, MAX_RECORD_NAME, Membership, Vector};
 use crate::model::{
-    Conversation, ConversationId, Kind, Message, MessageId, PushOptions, Timestamp, UserId, UserKey,
+    Content, Conversation, ConversationId, Kind, Message, MessageId, PushOptions, Timestamp, UserId, UserKey,
     check_id, is_directed_at,
 };
 use bytes::Bytes;
@@ -30,6 +30,8 @@ pub enum Body {
     Fact(FactKey, Fact),
     /// A user joined or left a group.
     Membership(Membership),
+    /// A message was changed.
+    Amendment(Box<Amendment>),
     /// The item is invalid, or this version does not know it. It is stored and passed on, but has no effect.
     #[serde(skip)]
     Unreadable,
@@ -100,7 +102,7 @@ pub struct Concerned {
     pub other: Option<UserId>,
     /// The conversation. Zero for facts other than memberships.
     pub conversation: ConversationId,
-    /// The message that was sent, recalled or read last. Zero for other items.
+    /// The message that was sent, amended, recalled or read last. Zero for other items.
     pub message: MessageId,
 }
 
@@ -115,7 +117,7 @@ impl Concerned {
     }
 }
 
-/// An item of the log. Never changes, except that a recall erases the content of a message.
+/// An item of the log. Never changes, except that a recall erases the content of a message and of its amendments.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Item {
     /// Its id.
@@ -124,6 +126,7 @@ pub struct Item {
     pub body: Body,
     concerned: Concerned,
     bytes: Bytes,
+    amended: Option<Arc<Amended>>,
 }
 
 /// Why bytes are not an item.
@@ -147,7 +150,7 @@ impl Item {
         if bytes.len() > MAX_ITEM {
             return Err(BadItem::TooLarge(bytes.len()));
         }
-        Ok(Arc::new(Self { id, concerned: concerned(&body), body, bytes }))
+        Ok(Arc::new(Self { id, concerned: concerned(&body), body, bytes, amended: None }))
     }
 
     /// Decodes what [`Self::bytes`] returned, perhaps on another node. If only the id is valid, the body is [`Body::Unreadable`]:
@@ -161,7 +164,7 @@ impl Item {
         }
         let (id, rest): (ItemId, &[u8]) = postcard::take_from_bytes(&bytes)?;
         let body = decode(rest).filter(|body| is_valid(id, body)).unwrap_or(Body::Unreadable);
-        Ok(Arc::new(Self { id, concerned: concerned(&body), body, bytes }))
+        Ok(Arc::new(Self { id, concerned: concerned(&body), body, bytes, amended: None }))
     }
 
     /// The encoded item.
@@ -185,15 +188,67 @@ impl Item {
         }
     }
 
-    /// Whether `user` can see the message that this is or recalls, if it is directed at some members of a group.
+    /// The amendment, if it is one.
+    #[must_use]
+    pub fn amendment(&self) -> Option<&Amendment> {
+        match &self.body {
+            Body::Amendment(amendment) => Some(amendment),
+            _ => None,
+        }
+    }
+
+    /// The amendments of its message. Only the results of reads for a user have them; the log has the original message.
+    #[must_use]
+    pub fn amended(&self) -> Option<&Amended> {
+        self.amended.as_deref()
+    }
+
+    /// The message as its users see it after these amendments.
+    #[must_use]
+    pub fn with_amendments(&self, amended: Amended) -> Arc<Self> {
+        let content = amended.edit.as_ref().map(|(content, _)| content.clone());
+        Arc::new(Self { amended: Some(Arc::new(amended)), ..self.showing(content) })
+    }
+
+    /// The message with another content, for a preview.
+    #[must_use]
+    pub fn with_content(&self, content: Content) -> Arc<Self> {
+        Arc::new(self.showing(Some(content)))
+    }
+
+    fn showing(&self, content: Option<Content>) -> Self {
+        let mut item = self.clone();
+        if let (Body::Message(message), Some(content)) = (&mut item.body, content) {
+            (message.content, message.push) = (content, None);
+            // Encoding these types into memory cannot fail.
+            item.bytes = encode(self.id, &item.body).unwrap_or_default();
+        }
+        item
+    }
+
+    /// The message whose recall erases the content of this item.
+    #[must_use]
+    pub fn erased_by(&self) -> Option<RecallKey> {
+        let Concerned { message, conversation, .. } = self.concerned;
+        match &self.body {
+            Body::Message(_) => Some(self.concerned.recall_key()),
+            Body::Amendment(of) if !of.change.is_personal() => {
+                Some((message, conversation, UserId::in_app(of.by.app(), &of.sender)))
+            }
+            _ => None,
+        }
+    }
+
+    /// Whether `user` can see the message that this is, amends or recalls, if it is directed at some members of a group.
     #[must_use]
     pub fn is_for(&self, user: &UserKey) -> bool {
         let (only, from) = match &self.body {
-            Body::Message(message) => (&message.only, &message.from),
-            Body::Recall(recall) => (&recall.only, &recall.from),
+            Body::Message(message) => (&message.only, message.from.id()),
+            Body::Recall(recall) => (&recall.only, recall.from.id()),
+            Body::Amendment(amendment) => (&amendment.only, &*amendment.sender),
             _ => return true,
         };
-        only.is_empty() || from == user || is_directed_at(only, user.id())
+        only.is_empty() || from == user.id() || is_directed_at(only, user.id())
     }
 
     /// When its author accepted it.
@@ -205,6 +260,7 @@ impl Item {
             Body::Recall(recall) => recall.at,
             Body::Fact(_, fact) => fact.at,
             Body::Membership(change) => change.at,
+            Body::Amendment(amendment) => amendment.at,
             Body::Unreadable => Timestamp::ZERO,
         }
     }
@@ -213,8 +269,10 @@ impl Item {
     #[must_use]
     pub fn erased(&self) -> Arc<Self> {
         let mut body = self.body.clone();
-        if let Body::Message(message) = &mut body {
-            message.erase();
+        match &mut body {
+            Body::Message(message) => message.erase(),
+            Body::Amendment(amendment) => amendment.change = Amend::Erased,
+            _ => {}
         }
         // Encoding these types into memory cannot fail.
         let bytes = encode(self.id, &body).unwrap_or_default();
@@ -235,6 +293,7 @@ fn is_valid(id: ItemId, body: &Body) -> bool {
         }
         Body::Fact(key, _) => key.other(),
         Body::Membership(change) => Some(&change.group),
+        Body::Amendment(amendment) => Some(&amendment.conversation.target),
         Body::Unreadable => None,
     };
     let is_valid = |mark: &ReadMark| mark.upto.is_valid();
@@ -315,6 +374,13 @@ fn concerned(body: &Body) -> Concerned {
             user: UserId::of(&change.user),
             conversation: change.conversation(),
             ..Concerned::default()
+        },
+        Body::Amendment(of) => Concerned {
+            user: UserId::of(&of.by),
+            other: between(&of.by, of.conversation.kind, &of.conversation.target)
+                .filter(|_| !of.change.is_personal()),
+            conversation: of.conversation.id(&of.by),
+            message: of.id,
         },
         Body::Unreadable => Concerned::default(),
     }

@@ -213,6 +213,12 @@ impl MessageId {
         Self((time.millis() as u128) << 80)
     }
 
+    /// The last id of this time.
+    #[must_use]
+    pub const fn last_at(time: Timestamp) -> Self {
+        Self(Self::at(time).0 | TAIL)
+    }
+
     /// The id with another time.
     #[must_use]
     pub const fn with_time(self, time: Timestamp) -> Self {

@@ -84,6 +84,9 @@ pub struct Message {
     pub only: Arc<[Arc<str>]>,
 }
 
+/// The content of an [interrupted](Message::is_interrupted) message begins with this.
+pub const INTERRUPTED: &str = r#"{"interrupted":true,"#;
+
 /// What a content says about mentions.
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -111,6 +114,12 @@ impl Message {
                 is(&info["type"], "1")
                     || info["userIdList"].as_array().is_some_and(|ids| ids.iter().any(|id| is(id, user)))
             })
+    }
+
+    /// Whether it was streamed, and a node has ended it because its writer had stopped. A complete copy replaces it.
+    #[must_use]
+    pub fn is_interrupted(&self) -> bool {
+        self.content.json().starts_with(INTERRUPTED.as_bytes())
     }
 
     /// The id of its conversation.

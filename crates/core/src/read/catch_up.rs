@@ -9,17 +9,22 @@
 
 use super::{
     Joined, Memberships, Position, View,
+    amendments::Amendments,
     rows::{StoredAfter, copies, oldest_after},
     summaries::Summaries,
 };
 use crate::{
     access::Reader,
     hash::{Map, map, set},
-    log::{Item, Vector},
-    model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
+    log::{GroupKey, Item, Vector},
+    model::{Conversation, ConversationId, Flags, Message, MessageId, Timestamp, UserId, UserKey},
     store::{Checkpoint, Result, Row, Seq, What},
 };
-use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
+use std::{
+    cmp::Reverse,
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 /// A device without a cursor gets the unread messages of this period, in microseconds: seven days.
 const NEW_DEVICE: u64 = 7 * 86_400 * 1_000_000;
@@ -274,7 +279,11 @@ impl CatchUp {
             && let Some(page) = rows.next()?
         {
             if rows.overflows {
-                // Not all recalls are known, so the device may lack that of any recalled message.
+                // Not all amendments are known, so the device may lack that of any amended message.
+                let amended =
+                    view.store.messages(group.id.amendments(), reader.ids(), false, view.end.seq, 1)?;
+                amended.into_iter().for_each(|(id, _)| omit(id));
+                // The same holds for recalls.
                 let recalled =
                     page.iter().filter(|(_, row)| row.flags.has(Flags::RECALLED) && reader.may_see(row));
                 for (id, row) in recalled {
@@ -295,9 +304,16 @@ impl CatchUp {
             }
         }
         rows.remaining().into_iter().for_each(&mut omit);
-        let mut recalled = set();
+        let (mut recalled, mut amendments) = (set(), 0);
         for row in rows.recalls {
-            if view.sees(reader, &row)? && recalled.insert(row.message) {
+            if row.what == What::Amendment && amendments >= room {
+                omit(row.message);
+            } else if row.what == What::Amendment {
+                if view.sees(reader, &row)? {
+                    amendments += 1;
+                    self.groups.push(row);
+                }
+            } else if view.sees(reader, &row)? && recalled.insert(row.message) {
                 if recalled.len() <= room {
                     self.groups.push(row);
                 } else {
@@ -308,6 +324,40 @@ impl CatchUp {
         let missed = count.saturating_sub(room).min(counted);
         self.gaps.extend(since.map(|since| Gap { conversation: group.conversation.clone(), missed, since }));
         Ok(())
+    }
+
+    /// Prepares [`Self::amended`] for these items.
+    fn amendments(
+        &self,
+        view: View<'_>,
+        items: &[Option<Arc<Item>>],
+    ) -> Result<BTreeMap<ConversationId, Amendments>> {
+        let messages = items.iter().flatten().filter(|item| item.message().is_some());
+        let ids: BTreeSet<_> = messages.map(|item| item.concerned().conversation).collect();
+        let ids: Vec<_> = ids.into_iter().collect();
+        let all = Amendments::of_all(view, &ids, Reader::new(&self.user, None), false)?;
+        Ok(ids.into_iter().zip(all).filter(|(_, amendments)| !amendments.is_empty()).collect())
+    }
+
+    /// A message with its amendments, for devices that do not get them as entries. `None` if the user has deleted it.
+    fn amended(
+        &self,
+        view: View<'_>,
+        all: &mut BTreeMap<ConversationId, Amendments>,
+        item: Arc<Item>,
+    ) -> Result<Option<Arc<Item>>> {
+        let (Some(message), Some(amendments)) = (item.message(), all.get_mut(&item.concerned().conversation))
+        else {
+            return Ok(Some(item));
+        };
+        if amendments.hides(view, item.concerned().message)? {
+            return Ok(None);
+        }
+        let group = self.user.sibling(&message.to).ok().filter(|_| !message.kind.is_between_two());
+        let access = group
+            .map(|key| super::access(view, &GroupKey::new(message.kind, key), self.user.id()))
+            .transpose()?;
+        Ok(Some(amendments.apply(view, Reader::new(&self.user, access.as_ref()), item)?.0))
     }
 
     /// Reads the next page of at most `limit` entries. It ends after the entry that makes the total size exceed `bytes`.
@@ -336,7 +386,7 @@ impl CatchUp {
                 groups.chain(inbox.into_iter().map(|row| (row, false))).collect();
             rows.retain(|(row, group)| *group || lacks.row(row));
             rows.sort_by_key(|(row, _)| row.seq);
-            let mut items = Vec::new().into_iter();
+            let (mut items, mut amendments) = (Vec::new().into_iter(), BTreeMap::new());
             for at in 0..rows.len() {
                 if page.entries.len() >= limit.max(1) || total > bytes {
                     self.after = rows[at].0.seq - 1;
@@ -348,6 +398,7 @@ impl CatchUp {
                 if items.len() == 0 {
                     let seqs: Vec<_> = rows[at..].iter().take(ITEMS).map(|(row, _)| row.seq).collect();
                     items = view.store.items(&seqs)?.into_iter();
+                    amendments = self.amendments(view, items.as_slice())?;
                 }
                 let Some(item) = items.next().flatten() else { continue };
                 self.cursor.add(item.id);
@@ -355,8 +406,10 @@ impl CatchUp {
                 {
                     continue;
                 }
+                let Some(item) = self.amended(view, &mut amendments, item)? else { continue };
                 // A message that was sent again through another node is in the log twice.
-                if item.message().is_none() || ids.insert(item.concerned().message) {
+                let copy = |message: &Message| (item.concerned().message, message.is_interrupted());
+                if item.message().is_none_or(|message| ids.insert(copy(message))) {
                     total += item.bytes().len();
                     page.entries.push(Entry::Item(item));
                 }

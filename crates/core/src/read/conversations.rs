@@ -5,6 +5,7 @@
 
 use super::{
     Direction, MAX_UNREAD, Settings, Unread, View, access,
+    amendments::Amendments,
     history::{self, Newest, is_shown},
     memberships, settings,
     summaries::Summaries,
@@ -12,8 +13,8 @@ use super::{
 };
 use crate::{
     access::{Access, Reader},
-    log::{Body, GroupKey, Item, Vector},
-    model::{Conversation, ConversationId, Flags, Message, MessageId, UserKey},
+    log::{GroupKey, Item, Vector},
+    model::{Conversation, ConversationId, Flags, MessageId, UserKey},
     store::{Result, Summary},
 };
 use std::{cmp::Reverse, collections::BinaryHeap, sync::Arc};
@@ -55,8 +56,7 @@ impl Listed {
             && let Some(message) = item.message()
             && let Some(content) = message.content.preview()
         {
-            let short = Body::Message(Message { content, push: None, ..message.clone() });
-            (self.last, self.preview) = (Item::new(item.id, short).ok(), true);
+            (self.last, self.preview) = (Some(item.with_content(content)), true);
         }
     }
 }
@@ -221,19 +221,29 @@ impl<'a> Lister<'a> {
         unread(self.view, of.id, Reader::new(self.user, of.access.as_ref()), &of.summary.read)
     }
 
+    /// The newest message, with its amendments.
+    fn last(&self, of: &Candidate) -> Result<Option<Arc<Item>>> {
+        let (view, reader) = (self.view, Reader::new(self.user, of.access.as_ref()));
+        let last = match of.summary.newest {
+            Some(newest) => view.store.items(&[newest.seq])?.pop().flatten(),
+            None if of.last.is_none() => return Ok(None),
+            None => of.last.clone(),
+        };
+        let mut amendments = Amendments::of(view, of.id, reader, true)?;
+        let is_complete = |item: &Arc<Item>| item.message().is_some_and(|of| !of.is_interrupted());
+        if let Some(item) = last.filter(is_complete)
+            && !amendments.hides(view, item.concerned().message)?
+        {
+            return Ok(Some(amendments.apply(view, reader, item)?.0));
+        }
+        // Its item may have been deleted, but not a duplicate that was stored later.
+        let until = Direction::Before(MessageId(of.newest.0.saturating_add(1)));
+        Ok(history::history(view, of.id, reader, until, 1, 0)?.messages.pop())
+    }
+
     fn list(&self, of: Candidate, settings: &Settings) -> Result<Listed> {
         let unread = self.unread(&of)?;
-        let mut last = of.last;
-        if let Some(newest) = of.summary.newest {
-            last = self.view.store.items(&[newest.seq])?.pop().flatten();
-            if last.is_none() {
-                // Its item may have been deleted, but not a duplicate that was stored later.
-                let until = Direction::Before(MessageId(newest.message.0.saturating_add(1)));
-                last = history::history(self.view, of.id, Reader::new(self.user, None), until, 1, 0)?
-                    .messages
-                    .pop();
-            }
-        }
+        let last = self.last(&of)?;
         let Summary { conversation, receipt, .. } = of.summary;
         Ok(Listed {
             last,

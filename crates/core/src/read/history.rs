@@ -1,13 +1,10 @@
 //! Pages of a conversation's history.
 
-use super::{
-    View,
-    rows::{Rows, copies},
-};
+use super::{View, amendments::Amendments, rows::Rows};
 use crate::{
     access::{MAX_ID_AHEAD, Reader},
     log::Item,
-    model::{ConversationId, Flags, MessageId},
+    model::{ConversationId, Flags, Message, MessageId},
     store::{Result, Row},
 };
 use std::sync::Arc;
@@ -37,7 +34,7 @@ pub struct HistoryPage {
     pub next: Option<MessageId>,
 }
 
-/// Reads a page of at most `limit` messages. It ends after the message that makes the total size exceed `bytes`.
+/// Reads a page of at most `limit` messages, with their amendments. It ends after the message that makes the total size exceed `bytes`.
 ///
 /// # Errors
 /// If the store cannot be read.
@@ -49,7 +46,20 @@ pub fn history(
     limit: usize,
     bytes: usize,
 ) -> Result<HistoryPage> {
+    let amendments = Amendments::of(view, conversation, reader, matches!(direction, Direction::Before(_)))?;
+    read_page(view, conversation, reader, direction, (limit, bytes), amendments)
+}
+
+fn read_page(
+    view: View<'_>,
+    conversation: ConversationId,
+    reader: Reader<'_>,
+    direction: Direction,
+    (limit, bytes): (usize, usize),
+    mut amendments: Amendments,
+) -> Result<HistoryPage> {
     let (first, last) = reader.ids().into_inner();
+    let first = first.max(amendments.cleared.unwrap_or_default());
     let (ids, reverse) = match direction {
         Direction::Before(id) if id.0 == 0 => return Ok(HistoryPage::default()),
         Direction::Before(id) => (first..=last.min(MessageId(id.0 - 1)), true),
@@ -60,16 +70,22 @@ pub fn history(
     let (mut page, mut total, mut count) = (HistoryPage::default(), 0, 0);
     'pages: while let Some(found) = rows.next()? {
         count += found.len();
-        // Every node shows the duplicate with the lowest item number.
-        let shown = copies(&found)
-            .filter_map(|copies| copies.filter(|row| is_shown(reader, row)).min_by_key(|row| row.item));
-        let items = view.store.items(&shown.map(|row| row.seq).collect::<Vec<_>>())?;
-        for item in items.into_iter().flatten().filter(|item| reader.sees(item)) {
+        let shown = found.iter().filter(|(_, row)| is_shown(reader, row)).map(|(_, row)| row.seq);
+        let items = view.store.items(&shown.collect::<Vec<_>>())?;
+        let items: Vec<_> = items.into_iter().flatten().filter(|item| reader.sees(item)).collect();
+        // Every node shows the complete duplicate with the lowest item number.
+        let rank = |item: &&Arc<Item>| (item.message().is_some_and(Message::is_interrupted), item.id);
+        let copies = items.chunk_by(|a, b| a.concerned().message == b.concerned().message);
+        for item in copies.filter_map(|copies| copies.iter().min_by_key(rank).cloned()) {
+            if amendments.hides(view, item.concerned().message)? {
+                continue;
+            }
             if page.messages.len() == limit || total > bytes {
                 page.next = page.messages.last().map(|item| item.concerned().message);
                 break 'pages;
             }
-            total += item.bytes().len();
+            let (item, size) = amendments.apply(view, reader, item)?;
+            total += size;
             page.messages.push(item);
         }
         if count >= MAX_ROWS {
@@ -97,13 +113,14 @@ pub(super) enum Newest {
     Before(MessageId),
 }
 
-/// Finds the newest message in the reader's history.
+/// Finds the newest message in the reader's history, without regard to amendments.
 pub(super) fn newest(view: View<'_>, conversation: ConversationId, reader: Reader<'_>) -> Result<Newest> {
     let begin =
         reader.group().map(|access| MessageId::at(access.begin().minus(MAX_ID_AHEAD))).unwrap_or_default();
     let mut before = MessageId::MAX;
     for pages in 1..=MAX_EMPTY_PAGES {
-        let mut page = history(view, conversation, reader, Direction::Before(before), 1, 0)?;
+        let mut page =
+            read_page(view, conversation, reader, Direction::Before(before), (1, 0), Amendments::none())?;
         if let Some(item) = page.messages.pop() {
             return Ok(Newest::Message(item));
         }

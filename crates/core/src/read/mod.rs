@@ -1,5 +1,6 @@
 //! Reads on behalf of users. They run on any thread, in parallel with the state machine.
 
+mod amendments;
 mod catch_up;
 mod conversations;
 mod directory;
@@ -16,6 +17,7 @@ mod rows;
 mod summaries;
 mod unread;
 
+pub use amendments::{amendments, expansion};
 pub use catch_up::{CatchUp, Entry, Gap, GroupLimits, NotResumed, Page};
 pub use conversations::{
     ListPage, ListRequest, Listed, Order, all_unread, conversation, conversation_page, conversations,

@@ -88,7 +88,7 @@ pub(super) struct StoredAfter<'a> {
     /// Below this id, only the messages in `late` are of interest.
     stop: MessageId,
     late: BTreeSet<MessageId>,
-    /// The wanted recalls.
+    /// The wanted recalls and amendments.
     pub recalls: Vec<Row>,
     /// Whether there were too many second rows. `recalls` is incomplete then, and the scan includes all messages.
     pub overflows: bool,
@@ -113,7 +113,7 @@ impl<'a> StoredAfter<'a> {
         {
             count += page.len();
             for (_, row) in page.into_iter().filter(|(_, row)| row.seq > start.seq && wanted(row)) {
-                if row.what == What::Recall {
+                if row.what != What::Late {
                     recalls.push(row);
                 } else if row.message < stop {
                     late.insert(row.message);

@@ -92,7 +92,9 @@ fn update(
     all: &mut Map<ConversationId, Summary>,
     row: &Row,
 ) -> Result<()> {
-    if row.what == What::Recall || row.what == What::Message && !is_shown(reader, row) {
+    if matches!(row.what, What::Recall | What::Amendment)
+        || row.what == What::Message && !is_shown(reader, row)
+    {
         return Ok(());
     }
     let user = reader.user();

@@ -2,6 +2,7 @@
 
 use super::{
     View,
+    amendments::Amendments,
     rows::{Rows, StoredAfter, copies},
 };
 use crate::{
@@ -43,7 +44,15 @@ pub fn unread(
     reader: Reader<'_>,
     read: &Vector,
 ) -> Result<Unread> {
-    let mut counter = Counter { view, reader, read, unread: Unread::default(), mentions: Vec::new() };
+    let mut counter = Counter {
+        view,
+        conversation,
+        amendments: None,
+        reader,
+        read,
+        unread: Unread::default(),
+        mentions: Vec::new(),
+    };
     // A short conversation needs only this read.
     let mut rows = Rows::new(view, conversation, reader.ids(), true);
     let first = rows.next()?.unwrap_or_default();
@@ -87,6 +96,9 @@ fn is_unread(reader: Reader<'_>, read: &Vector, row: &Row) -> bool {
 
 struct Counter<'a> {
     view: View<'a>,
+    conversation: ConversationId,
+    /// Read when the first unread message is found.
+    amendments: Option<Amendments>,
     reader: Reader<'a>,
     read: &'a Vector,
     unread: Unread,
@@ -107,6 +119,7 @@ impl Counter<'_> {
                 && all
                 && self.unread.count < MAX_UNREAD
                 && self.view.sees(self.reader, row)?
+                && !self.is_hidden(row.message)?
             {
                 self.unread.count += 1;
                 self.unread.first = Some(row.message);
@@ -114,6 +127,14 @@ impl Counter<'_> {
             }
         }
         Ok(())
+    }
+
+    fn is_hidden(&mut self, id: MessageId) -> Result<bool> {
+        let amendments = match &mut self.amendments {
+            Some(amendments) => amendments,
+            none => none.insert(Amendments::of(self.view, self.conversation, self.reader, true)?),
+        };
+        amendments.hides(self.view, id)
     }
 
     fn finish(self) -> Result<Unread> {

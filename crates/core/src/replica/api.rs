@@ -1,7 +1,9 @@
 //! Inputs and effects of the state machine, and the frames between nodes.
 
 use crate::{
-    log::{ConversationSetting, FactKey, FactValue, GroupKey, Item, ItemId, RecallMarks, Series, Vector},
+    log::{
+        Amend, ConversationSetting, FactKey, FactValue, GroupKey, Item, ItemId, RecallMarks, Series, Vector,
+    },
     model::{
         Content, Conversation, DeviceId, Flags, Kind, Message, MessageId, NodeId, Push, Timestamp, UserId,
         UserKey,
@@ -13,7 +15,10 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 
-use super::query::{Found, Query};
+use super::{
+    query::{Found, Query},
+    streaming::{NewPiece, Piece},
+};
 
 /// A session of a device on this node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -43,6 +48,8 @@ pub struct Open {
     pub cursor: Option<Vector>,
     /// Entries that may be sent before the device has acknowledged the first of them.
     pub window: u32,
+    /// Whether it gets amendments as entries.
+    pub amendments: bool,
 }
 
 impl Open {
@@ -119,6 +126,8 @@ pub enum Effect {
     Entry(SessionId, Entry),
     /// Send a message that is not stored.
     Status(SessionId, Arc<Message>),
+    /// Send a piece of a streamed message to these sessions. It is not an entry.
+    Piece(Vec<SessionId>, Piece),
     /// A message that the session's user has sent was delivered to the other user of this conversation.
     Delivered(SessionId, Conversation, MessageId),
     /// A watched user is now online (`true`) or offline (`false`).
@@ -223,6 +232,21 @@ pub enum Request {
         /// How clients show it.
         marks: RecallMarks,
     },
+    /// Change a message.
+    Amend {
+        /// Its conversation.
+        conversation: Conversation,
+        /// Its id.
+        id: MessageId,
+        /// The change.
+        change: Amend,
+    },
+    /// Append text to a streamed message.
+    Piece(Box<NewPiece>),
+    /// The text so far of one of the user's streams. [`Answer::Done`]: its writer has just finished it. [`Refused::OutOfOrder`]: it is not known here.
+    Streamed(MessageId),
+    /// The streams that this node has to end, because their writers have gone. `true`: all streams.
+    Abandoned(bool),
     /// Set or remove a fact.
     Set {
         /// The key.
@@ -301,6 +325,8 @@ pub enum Answer {
         /// The time.
         at: Timestamp,
     },
+    /// Open streams with their whole texts.
+    Streams(Vec<Piece>),
     /// Ids of the users who are online, or in the chatroom.
     Online(Vec<Arc<str>>),
     /// Members of a chatroom.
@@ -383,6 +409,9 @@ pub enum Refused {
         "node {0} runs an older version or is not linked. Upgrade or start it, or run `hongyan forget {0}` if it is gone"
     )]
     Outdated(NodeId),
+    /// The message does not exist, was recalled, or is not for this user.
+    #[error("there is no such message")]
+    NoMessage,
     /// The store failed.
     #[error("the server cannot read its store")]
     Failed,
@@ -475,6 +504,10 @@ pub enum Frame {
     Stop,
     /// What the sender has written to the store that both nodes share, see [`Appended::commit`]. A `Have` follows on the same lane.
     Commit(Bytes),
+    /// A piece of a streamed message. Needs feature level 2.
+    Piece(Piece),
+    /// Asks for the whole text of a streamed message. Needs feature level 2.
+    WantText(MessageId),
 }
 
 /// The state of a node's disk.
@@ -511,9 +544,12 @@ impl Frame {
             | Self::Commit(_) => Lane::Control,
             Self::Log { source: Source::Own, .. } => Lane::Chat,
             Self::Log { source: Source::Others, .. } => Lane::Bulk,
-            Self::Status(_) | Self::Delivered { .. } | Self::Session { .. } | Self::EnterRoom(..) => {
-                Lane::Ephemeral
-            }
+            Self::Status(_)
+            | Self::Delivered { .. }
+            | Self::Session { .. }
+            | Self::EnterRoom(..)
+            | Self::Piece(_)
+            | Self::WantText(_) => Lane::Ephemeral,
         }
     }
 }

@@ -17,7 +17,7 @@ use std::{collections::BTreeMap, time::Duration};
 /// | level | adds |
 /// | --- | --- |
 /// | 1 | facts for levels, forgotten nodes, dismissed groups and invitations |
-/// | 2 | records, amendments of messages, and calls between nodes |
+/// | 2 | records, amendments, streamed messages, and calls between nodes |
 pub const LEVEL: u32 = 2;
 
 #[derive(Debug, Default)]
@@ -50,6 +50,11 @@ impl Cluster {
     pub fn announced(&mut self, turn: &mut Turn, peer: NodeId, level: u32) {
         self.supported.insert(peer, level);
         self.refuse_outdated(turn);
+    }
+
+    /// Whether a linked node has announced this level.
+    pub fn supports(&self, peer: NodeId, level: u32) -> bool {
+        self.supported.get(&peer).is_some_and(|of| *of >= level)
     }
 
     pub fn link_down(&mut self, peer: NodeId) {

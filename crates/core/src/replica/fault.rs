@@ -49,4 +49,6 @@ pub enum Fault {
     NoSuccessor,
     /// Deletes items that a reader has not handled.
     ImpatientRetention,
+    /// Sends an amendment to members who do not see its message.
+    AmendmentToAll,
 }

@@ -20,6 +20,7 @@
 //! | `backlog` | what other nodes lack, for operators |
 
 mod acknowledgements;
+mod amending;
 mod api;
 mod backlog;
 mod checks;
@@ -38,11 +39,13 @@ mod rooms;
 mod sending;
 mod sessions;
 mod stream;
+mod streaming;
 #[cfg(test)]
 mod tests;
 mod user;
 mod writer;
 
+pub use amending::{Target, target};
 pub use api::*;
 pub use backlog::Backlog;
 pub use cluster::LEVEL;
@@ -50,6 +53,7 @@ pub use fault::Fault;
 pub(crate) use presence::select;
 pub use query::{Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};
+pub use streaming::{NewPiece, Piece};
 
 use crate::{
     log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, Recall, Vector},
@@ -161,6 +165,7 @@ pub struct Replica {
     replication: Replication,
     online: Online,
     rooms: Rooms,
+    streams: streaming::Streams,
     cluster: Cluster,
     unconfirmed: Unconfirmed,
     samples: Samples,
@@ -196,6 +201,7 @@ impl Replica {
             replication: Replication::new((node, store), founders, state, now, fault),
             online: Online::new(node),
             rooms: Rooms::new(node, room_rate),
+            streams: streaming::Streams::default(),
             cluster: Cluster::default(),
             unconfirmed: Unconfirmed::new(state.latest),
             samples: Samples::default(),
@@ -251,6 +257,7 @@ impl Replica {
             self.close(turn, session);
         }
         turn.room_events.extend(std::mem::take(&mut self.rooms.events));
+        self.show_streams(turn);
         if self.refused.is_none() {
             self.writer.advance(turn, self.replication.met());
         }
@@ -381,7 +388,8 @@ impl Replica {
                 self.skewed += 1;
             }
             let sender = match self.acknowledgements.stored(turn, item, &self.replication) {
-                Some(Caller::Session(session, _)) => Some(session),
+                // The session that has made an amendment gets it like all others, with its time.
+                Some(Caller::Session(session, _)) if item.amendment().is_none() => Some(session),
                 _ => None,
             };
             self.sessions.push(turn, item, sender, &self.rooms);
@@ -391,6 +399,10 @@ impl Replica {
                 | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
                     self.rooms.deliver(turn, item, sender);
                 }
+                Body::Amendment(of) if of.is_for_group() && of.conversation.kind == Kind::Chatroom => {
+                    self.rooms.deliver(turn, item, None);
+                }
+                Body::Message(_) | Body::Recall(_) => self.streams.stored(turn.steady, item),
                 Body::Unreadable if crate::store::index::is_placeholder(item) => {}
                 Body::Unreadable => turn.push(Effect::Report(Problem::Unreadable(item.id))),
                 _ => {}
@@ -461,6 +473,8 @@ impl Replica {
             Frame::PresenceLost(node) => self.online.lost(turn.steady, from, node),
             Frame::Stop => self.replication.on_stop(from),
             Frame::Commit(commit) => turn.push(Effect::Cache(commit)),
+            Frame::Piece(piece) => self.heard_piece(turn, from, piece),
+            Frame::WantText(id) => self.text_wanted(turn, from, id),
         }
     }
 
@@ -476,6 +490,7 @@ impl Replica {
                 self.writer.retry(turn);
             }
             self.read_again(turn);
+            self.streams.tick(turn.steady);
             self.unconfirmed.read(turn);
             self.check_cluster(turn);
             self.samples.add(turn.now, &self.writer.stored);

@@ -1,9 +1,9 @@
 //! Reads that the state machine needs before it can decide. They run on other threads.
 
-use super::{Caller, NotResumed, SessionId, Source};
+use super::{Caller, NotResumed, SessionId, Source, Target};
 use crate::{
     log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
-    model::{ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
+    model::{Conversation, ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
     read::{self, Attribute, CatchUp, GroupLimits, Memberships, Page, View},
     store::{Result, Seq, StoreError, Stored},
 };
@@ -52,6 +52,19 @@ pub enum Query {
         kind: Kind,
         /// The receiver.
         to: Arc<str>,
+        /// The message.
+        id: MessageId,
+        /// The time.
+        now: Timestamp,
+    },
+    /// The same before a message is amended, with [`MessageState::target`].
+    Amend {
+        /// Who asks.
+        caller: Caller,
+        /// The user who amends it.
+        by: UserKey,
+        /// The conversation.
+        conversation: Conversation,
         /// The message.
         id: MessageId,
         /// The time.
@@ -179,6 +192,10 @@ pub struct MessageState {
     pub recalled: bool,
     /// If it is not empty, only these members of the group can see the message.
     pub only: Arc<[Arc<str>]>,
+    /// All its copies are [interrupted](crate::model::Message::is_interrupted).
+    pub interrupted: bool,
+    /// The message that is to be amended, if the user sees it.
+    pub target: Option<Box<Target>>,
 }
 
 /// Chatrooms that may have to be closed.
@@ -207,7 +224,7 @@ impl Query {
     pub const fn caller(&self) -> Option<Caller> {
         match self {
             Self::Open { session, .. } | Self::Page { session, .. } => Some(Caller::Session(*session, 0)),
-            Self::Message { caller, .. } => Some(*caller),
+            Self::Message { caller, .. } | Self::Amend { caller, .. } => Some(*caller),
             Self::Stream { .. } | Self::OwnAttributes { .. } | Self::Rooms { .. } | Self::Facts(_) => None,
         }
     }
@@ -218,7 +235,7 @@ impl Query {
         match self {
             Self::Open { session, .. } => Found::Open(*session, Err(error)),
             Self::Page { session, .. } => Found::Page(*session, Err(error)),
-            Self::Message { caller, .. } => Found::Message(*caller, Err(error)),
+            Self::Message { caller, .. } | Self::Amend { caller, .. } => Found::Message(*caller, Err(error)),
             Self::Stream { to, source, number, .. } => {
                 Found::Stream { to: *to, source: *source, number: *number, items: Err(error) }
             }
@@ -240,6 +257,16 @@ impl Query {
             }
             Self::Message { caller, from, kind, to, id, now } => {
                 Found::Message(caller, message(view, &from, kind, &to, id, now))
+            }
+            Self::Amend { caller, by, conversation, id, now } => {
+                let state =
+                    message(view, &by, conversation.kind, &conversation.target, id, now).and_then(|state| {
+                        Ok(MessageState {
+                            target: super::target(view, caller, &by, &conversation, id)?.map(Box::new),
+                            ..state
+                        })
+                    });
+                Found::Message(caller, state)
             }
             Self::Stream { to, source, number, after } => {
                 Found::Stream { to, source, number, items: stream(view, after) }
@@ -320,14 +347,12 @@ fn message(
     rows.retain(|(_, row)| row.sender == UserId::of(from).short());
     let accepted = rows.first().map(|(_, row)| (row.item, row.at));
     let recalled = rows.iter().any(|(_, row)| row.flags.has(Flags::RECALLED));
-    let mut only = Arc::default();
-    if let Some((_, row)) = rows.first().filter(|(_, row)| row.flags.has(Flags::DIRECTED))
-        && let Some(item) = view.store.items(&[row.seq])?.pop().flatten()
-        && let Some(message) = item.message()
-    {
-        only = message.only.clone();
-    }
-    Ok(MessageState { blocked, muted, stopped, accepted, recalled, only })
+    let seqs: Vec<_> = rows.iter().map(|(_, row)| row.seq).collect();
+    let items = if seqs.is_empty() { Vec::new() } else { view.store.items(&seqs)? };
+    let copies = || items.iter().flatten().filter_map(|item| item.message());
+    let only = copies().next().map(|message| message.only.clone()).unwrap_or_default();
+    let interrupted = copies().next().is_some() && copies().all(crate::model::Message::is_interrupted);
+    Ok(MessageState { blocked, muted, stopped, accepted, recalled, only, interrupted, target: None })
 }
 
 /// Chatrooms without messages for an hour, and those whose time is over.

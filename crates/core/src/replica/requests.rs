@@ -59,6 +59,17 @@ pub(super) enum Attempt {
     Busy,
 }
 
+impl Request {
+    /// The message that it sends or streams.
+    fn message(&self) -> Option<&super::Outgoing> {
+        match self {
+            Self::Send(out) => Some(out),
+            Self::Piece(piece) => piece.message.as_ref(),
+            _ => None,
+        }
+    }
+}
+
 impl Replica {
     pub(super) fn request(&mut self, turn: &mut Turn, caller: Caller, user: UserKey, request: Request) {
         // Checked when the message arrives, because it may have to wait until the store can be read.
@@ -201,7 +212,8 @@ impl Replica {
                 };
                 let is_allowed = !state.blocked && !state.muted && !state.stopped;
                 let asked = std::mem::replace(&mut session.lookup, Lookup::Done(state));
-                if let Some((of, Request::Send(out))) = session.requests.front()
+                if let Some((of, request)) = session.requests.front()
+                    && let Some(out) = request.message()
                     && *of == r
                     && is_allowed
                     && let Some(user) = self.sessions.users.get_mut(&session.user)
@@ -245,6 +257,12 @@ impl Replica {
                     Recall { from, kind: *kind, to, id: *id, extra, only, at: turn.now, marks: *marks };
                 return self.recall(turn, caller, recall, state);
             }
+            Request::Amend { conversation, id, change } => {
+                return self.amend(turn, caller, user, (conversation, *id, change), state);
+            }
+            Request::Piece(piece) => return self.write_piece(turn, caller, user, piece, state),
+            Request::Streamed(id) => self.streams.get(user, *id)?,
+            Request::Abandoned(all) => Answer::Streams(self.streams.abandoned(turn.steady, *all)),
             Request::Read { conversation, upto, newest, removed } => {
                 // The client can send any cursor. Nodes that do not exist would only take space.
                 let mut upto = upto.clone();

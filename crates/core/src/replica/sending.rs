@@ -6,13 +6,13 @@ use super::{
 };
 use crate::{
     log::{Body, Recall},
-    model::{ConversationId, Flags, Kind, Message, MessageId, UserId, UserKey, check_id},
+    model::{ConversationId, Flags, INTERRUPTED, Kind, Message, MessageId, UserId, UserKey, check_id},
 };
 use std::sync::Arc;
 
 impl Replica {
     /// Why the user cannot write to a conversation. Without `state`, blocks and mutes are not considered.
-    fn refusal(
+    pub(super) fn refusal(
         &self,
         caller: Caller,
         from: &UserKey,
@@ -64,7 +64,9 @@ impl Replica {
                 return Ok(Attempt::Retry);
             }
             let Some(state) = &state else { return look() };
-            if let Some((item, at)) = state.accepted {
+            // The writer's complete text replaces what a node has made of an abandoned stream.
+            let is_replaced = state.interrupted && !out.content.json().starts_with(INTERRUPTED.as_bytes());
+            if let Some((item, at)) = state.accepted.filter(|_| !is_replaced) {
                 let answer = Answer::Sent { id, at, duplicate: true };
                 self.acknowledgements.wait_stored(turn, item, caller, answer, &self.replication);
                 return Ok(Attempt::Answered);
@@ -79,18 +81,7 @@ impl Replica {
         if checks && state.is_none() {
             return look();
         }
-        let message = Message {
-            cid: out.cid,
-            kind: out.kind,
-            from: user.clone(),
-            to: out.to.clone(),
-            at: self.clock.tick(turn.now),
-            class: out.class.clone(),
-            content: out.content.clone(),
-            flags: out.flags.with(Flags::DIRECTED, !out.only.is_empty()),
-            push: out.push.clone(),
-            only: out.only.clone(),
-        };
+        let message = self.message(turn, user, out);
         let is_discarded = out.kind == Kind::Chatroom
             && matches!(caller, Caller::Session(..))
             && (state.is_some_and(|state| state.stopped)
@@ -111,6 +102,22 @@ impl Replica {
         }
         turn.push(Effect::Reply(caller, Ok(answer)));
         Ok(Attempt::Answered)
+    }
+
+    /// The message that this node accepts now.
+    pub(super) fn message(&mut self, turn: &Turn, user: &UserKey, out: &Outgoing) -> Message {
+        Message {
+            cid: out.cid,
+            kind: out.kind,
+            from: user.clone(),
+            to: out.to.clone(),
+            at: self.clock.tick(turn.now),
+            class: out.class.clone(),
+            content: out.content.clone(),
+            flags: out.flags.with(Flags::DIRECTED, !out.only.is_empty()),
+            push: out.push.clone(),
+            only: out.only.clone(),
+        }
     }
 
     /// Recalls a message. It may not have arrived on this node yet.

@@ -65,6 +65,7 @@ pub(super) struct Session {
     unacked_bytes: usize,
     /// 0 while the session is held, see [`Open::HELD`].
     window: usize,
+    amendments: bool,
     /// Whether a new cursor is due.
     touched: bool,
     /// Requests that are not answered yet, in order. The first one may wait for a check.
@@ -133,6 +134,7 @@ impl Sessions {
             unacked: VecDeque::new(),
             unacked_bytes: 0,
             window: if open.window == Open::HELD { 0 } else { open.window.max(1) as usize },
+            amendments: open.amendments,
             touched: false,
             requests: VecDeque::new(),
             lookup: Lookup::None,
@@ -325,6 +327,7 @@ impl Sessions {
             Body::Message(_) | Body::Recall(_) if about.other.is_none() => {
                 self.members(about.conversation).collect()
             }
+            Body::Amendment(of) if of.is_for_group() => self.members(about.conversation).collect(),
             _ => {
                 std::iter::once(about.user).chain(about.other.filter(|other| *other != about.user)).collect()
             }
@@ -336,7 +339,10 @@ impl Sessions {
             }
             for id in &of.sessions {
                 let Some(session) = self.all.get_mut(id) else { continue };
-                if !matches!(session.stream, Stream::Live) || session.known.covers(item.id) {
+                if !matches!(session.stream, Stream::Live)
+                    || session.known.covers(item.id)
+                    || !session.amendments && item.amendment().is_some()
+                {
                     continue;
                 }
                 if !std::mem::replace(&mut session.touched, true) {
@@ -452,11 +458,18 @@ impl Session {
         matches!(self.stream, Stream::Ended)
     }
 
+    fn wants(&self, entry: &Entry) -> bool {
+        self.amendments || !matches!(entry, Entry::Item(item) if item.amendment().is_some())
+    }
+
     fn is_full(&self, bytes: usize) -> bool {
         self.unacked.len() >= self.window || self.unacked_bytes >= bytes
     }
 
     fn send(&mut self, turn: &mut Turn, id: SessionId, entry: Entry) {
+        if !self.wants(&entry) {
+            return;
+        }
         self.sent += 1;
         let (bytes, message) = match &entry {
             Entry::Item(item) => {

@@ -122,6 +122,7 @@ impl Node {
 
     fn open_for(&self, name: &str, session: SessionId) -> Input {
         Input::Open(Open {
+            amendments: true,
             session,
             user: user(name),
             device: name.into(),

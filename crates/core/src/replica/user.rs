@@ -162,7 +162,11 @@ impl User {
             Body::Message(_) | Body::Recall(_) => {
                 takes_part && Reader::with_id(&self.key, id, None).sees(item)
             }
-            Body::Read(_) => takes_part,
+            Body::Amendment(of) if of.is_for_group() => {
+                let reader = self.in_group(id, about.conversation);
+                reader.is_some_and(|reader| reader.sees(item) || fault == Some(Fault::AmendmentToAll))
+            }
+            Body::Read(_) | Body::Amendment(_) => takes_part,
             Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
         }
     }

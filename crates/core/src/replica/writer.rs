@@ -334,7 +334,7 @@ impl Writer {
             self.progress = Progress::Recorded;
         }
         for item in new.items.iter().filter(|item| item.id.series.node == self.node) {
-            if !matches!(item.body, Body::Read(_)) {
+            if !matches!(item.body, Body::Read(_) | Body::Amendment(_)) {
                 self.pending.remove(&item.concerned().message);
             }
         }

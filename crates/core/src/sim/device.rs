@@ -40,6 +40,8 @@ pub struct Device {
     pub requests: u64,
     /// Messages that the user can see on this device, or in the history after a gap.
     pub shown: Set<MessageId>,
+    /// The amendments that it has received.
+    pub amendments: Set<ItemId>,
     /// Groups with a gap: the history has to be read from this id on.
     pub gaps: Vec<(Conversation, MessageId)>,
     /// The highest number that was received of each series.
@@ -64,6 +66,7 @@ impl Device {
             outbox: Vec::new(),
             requests: 0,
             shown: set(),
+            amendments: set(),
             gaps: Vec::new(),
             highest: map(),
             partial: Vec::new(),
@@ -71,6 +74,11 @@ impl Device {
             entered: BTreeSet::new(),
             since: None,
         }
+    }
+
+    /// Whether it asks for amendments. Some devices have an older client.
+    pub fn gets_amendments(&self) -> bool {
+        !self.name.ends_with('\'')
     }
 
     pub fn disconnected(&mut self) {
@@ -142,6 +150,12 @@ impl Device {
         *highest = number;
         if !item.is_for(&self.user) {
             return Err(format!("{} gets a message that is directed at others", self.name));
+        }
+        if item.amendment().is_some() {
+            if !self.gets_amendments() {
+                return Err(format!("{} gets an amendment without having asked", self.name));
+            }
+            self.amendments.insert(item.id);
         }
         if let Body::Message(_) = &item.body {
             self.shown.insert(item.concerned().message);

@@ -27,6 +27,7 @@ impl World {
                 token_issued: self.now,
                 cursor: self.rng.chance(800).then(|| self.invented()),
                 window: self.rng.below(3) as u32,
+                amendments: true,
             }),
             3 => Input::Close(session),
             4 => Input::Ack(session, self.rng.next()),

@@ -8,6 +8,7 @@
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
 
+mod amendments;
 mod device;
 mod mallory;
 mod moderation;
@@ -117,7 +118,7 @@ fn planted_faults_are_found() {
 
 #[test]
 fn planted_faults_of_moderation_are_found() {
-    let faults = [Fault::StatusToAll, Fault::LostFacts, Fault::KeepPermission];
+    let faults = [Fault::StatusToAll, Fault::LostFacts, Fault::KeepPermission, Fault::AmendmentToAll];
     let is_found = |fault| (0..10_000).any(|seed| run_moderated(seed, Some(fault)).is_err());
     let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
     assert!(missed.is_empty(), "{missed:?}");

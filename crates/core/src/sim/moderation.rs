@@ -1,4 +1,4 @@
-//! What happens only in moderated runs: bans, mutes, dismissed groups, status messages, and a node that refills long afterwards.
+//! What happens only in moderated runs: bans, mutes, dismissed groups, status messages, amendments, and a node that refills long afterwards.
 //!
 //! Any node takes a change, so facts with the same key conflict across partitions.
 
@@ -25,6 +25,9 @@ impl World {
     }
 
     pub fn moderate(&mut self, device: usize) {
+        if self.rng.chance(600) {
+            self.amend(device);
+        }
         let ready: Vec<_> = (0..self.nodes.len()).filter(|node| self.nodes[*node].is_ready()).collect();
         let Some(&node) = self.rng.pick(&ready) else { return };
         let user = self.users[self.rng.below(self.users.len())].clone();

@@ -168,6 +168,7 @@ impl Node {
             | Effect::Setting(..)
             | Effect::Live(_)
             | Effect::Status(..)
+            | Effect::Piece(..)
             | Effect::Delivered(..)
             | Effect::Presence(..) => {}
         }

@@ -35,6 +35,7 @@ impl World {
             token_issued: self.now,
             cursor: device.cursor.clone(),
             window: [2, 5, 100][self.rng.below(3)],
+            amendments: device.gets_amendments(),
         };
         self.nodes[node].sessions.insert(session, VecDeque::new());
         self.feed(node, [Input::Open(open)]);

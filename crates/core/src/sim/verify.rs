@@ -1,6 +1,9 @@
 //! Checks the invariants of `ARCHITECTURE.md` after all failures are repaired.
 
-use super::world::{Failure, Joined, World, messages};
+use super::{
+    amendments,
+    world::{Failure, Joined, World, messages},
+};
 use crate::{
     access::Reader,
     hash::{Map, Set, map, set},
@@ -20,6 +23,7 @@ use std::{
 /// Everything in the log of one node, without any index.
 struct Log {
     items: Vec<Stored>,
+    amendments: Vec<Stored>,
     recalled: Set<RecallKey>,
     reads: Map<(UserKey, Conversation), Vector>,
     members: BTreeMap<(UserKey, Arc<str>), Changes>,
@@ -29,6 +33,7 @@ struct Log {
 impl Log {
     fn of(items: Vec<Stored>) -> Self {
         let mut log = Self {
+            amendments: items.iter().filter(|(_, item)| item.amendment().is_some()).cloned().collect(),
             items,
             recalled: set(),
             reads: map(),
@@ -63,13 +68,23 @@ impl Log {
         match message.kind {
             Kind::Private => message.from == *user || *message.to == *user.id(),
             Kind::Chatroom => false,
-            _ => self.members.get(&(user.clone(), message.to.clone())).is_some_and(|of| {
-                let is_in_new_group =
-                    |since: &Timestamp| of.is_member() || of.iter().any(|(at, _)| at > *since);
-                let begin = self.dismissed.get(&message.to).copied().filter(is_in_new_group);
-                of.was_member(message.at) && Some(message.at) >= begin && item.is_for(user)
-            }),
+            _ => self.is_member(user, &message.to, message.at) && item.is_for(user),
         }
+    }
+
+    /// Whether the user sees what was written to a group at this time.
+    fn is_member(&self, user: &UserKey, group: &Arc<str>, at: Timestamp) -> bool {
+        self.members.get(&(user.clone(), group.clone())).is_some_and(|of| {
+            let is_in_new_group = |since: &Timestamp| of.is_member() || of.iter().any(|(at, _)| at > *since);
+            of.was_member(at) && Some(at) >= self.dismissed.get(group).copied().filter(is_in_new_group)
+        })
+    }
+
+    /// The same as [`Self::messages`], without those that the user has deleted.
+    fn shown(&self, user: &UserKey, of: &Conversation) -> BTreeMap<MessageId, Vec<&Arc<Item>>> {
+        let mut found = self.messages(user, of);
+        found.retain(|_, copies| !amendments::is_hidden(&self.amendments, user, copies[0]));
+        found
     }
 
     /// The messages of a conversation that the user sees, with all their duplicates.
@@ -94,7 +109,7 @@ impl Log {
                     && item.message().is_some_and(|message| message.from != *user)
             })
         };
-        self.messages(user, of).into_iter().filter(is_unread).count()
+        self.shown(user, of).into_iter().filter(is_unread).count()
     }
 }
 
@@ -131,7 +146,7 @@ pub fn verify(world: &World) -> Result<(), Failure> {
             }
             // Marks and recalls may be deleted, so the rest of the log does not tell the right counts.
             for of in listed.into_iter().filter(|_| !world.retention) {
-                let newest = log.messages(user, &of.conversation).into_iter().next_back().map(|(id, _)| id);
+                let newest = log.shown(user, &of.conversation).into_iter().next_back().map(|(id, _)| id);
                 if of.last.as_ref().map(|item| item.concerned().message) != newest {
                     return Err(format!("node {}: the list of {user:?} has a wrong message", node.id));
                 }
@@ -195,12 +210,17 @@ fn conversation(
     loop {
         let page = history(view, id, reader, Direction::Before(before), 3, usize::MAX);
         let page = page.map_err(|error| error.to_string())?;
+        for item in page.messages.iter().filter(|_| !world.retention) {
+            let is_recalled = log.recalled.contains(&item.concerned().recall_key());
+            let sees = |at| of.kind == Kind::Private || log.is_member(user, &of.target, at);
+            amendments::check(&log.amendments, item, is_recalled, sees)?;
+        }
         let ids = page.messages.iter().map(|item| item.concerned().message);
         shown.splice(0..0, ids);
         let Some(next) = page.next else { break };
         before = next;
     }
-    let expected: Vec<_> = log.messages(user, of).into_keys().collect();
+    let expected: Vec<_> = log.shown(user, of).into_keys().collect();
     if shown != expected {
         return Err(format!("the history has {shown:?} instead of {expected:?}"));
     }
@@ -238,6 +258,7 @@ fn rooms(world: &World) -> Result<(), Failure> {
 /// Every device has all messages of its user.
 fn devices(world: &World) -> Result<(), Failure> {
     let log = Log::of(world.nodes[0].store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap_or_default());
+    amendments::check_devices(world, &log.amendments)?;
     for device in &world.devices {
         for (_, item) in &log.items {
             let (id, Some(message)) = (item.concerned().message, item.message()) else { continue };
@@ -246,6 +267,10 @@ fn devices(world: &World) -> Result<(), Failure> {
                 || world.is_old(id)
                 || !log.sees(&device.user, item)
                 || log.recalled.contains(&key)
+                || world
+                    .numbers
+                    .values()
+                    .any(|of| amendments::is_hidden(&[(0, of.clone())], &device.user, item))
             {
                 continue;
             }

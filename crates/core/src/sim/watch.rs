@@ -4,7 +4,7 @@
 
 use super::world::{Joined, World};
 use crate::{
-    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting},
+    log::{Amendment, Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting},
     model::{Kind, Timestamp, UserKey},
     read::Entry,
     replica::{Answer, Caller, Effect, Kick, SessionId},
@@ -49,6 +49,7 @@ impl World {
                         change.joined,
                     ));
                 }
+                Body::Amendment(_) => drop(self.amended.entry(item.id).or_insert(self.now)),
                 Body::Recall(_) => {
                     self.recalled.insert(item.concerned().recall_key());
                 }
@@ -116,6 +117,12 @@ impl World {
                 require(from.id() != "mallory", "a user who was never a member writes to a group")?;
                 // Every node has the facts that the author had (rule 2).
                 let known = self.known.get(&item.id).ok_or("an item has no author")?;
+                let sees_message =
+                    |of: &Amendment| self.may_be_member(user, group, of.sent, known) && item.is_for(user);
+                require(
+                    item.amendment().is_none_or(sees_message),
+                    "a user gets the amendment of a message for others",
+                )?;
                 require(
                     self.may_be_member(user, group, item.at(), known),
                     "a user gets an item of a group without being a member",
@@ -185,10 +192,11 @@ impl World {
     }
 }
 
-/// The sender and the group of a message or recall.
+/// The sender and the group of a message, amendment or recall.
 fn in_group(item: &Item) -> Option<(&UserKey, &str)> {
     match &item.body {
         Body::Message(message) if message.kind == Kind::Group => Some((&message.from, &message.to)),
+        Body::Amendment(of) if of.is_for_group() => Some((&of.by, &of.conversation.target)),
         Body::Recall(recall) if recall.kind == Kind::Group => Some((&recall.from, &recall.to)),
         _ => None,
     }

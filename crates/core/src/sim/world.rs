@@ -73,6 +73,8 @@ pub struct World {
     pub known: Map<ItemId, BTreeSet<Joined>>,
     /// The latest dismissal of each group, even if it was lost with a disk.
     pub dismissed: BTreeMap<Arc<str>, Timestamp>,
+    /// When each amendment was accepted.
+    pub amended: BTreeMap<ItemId, Timestamp>,
     /// Unanswered messages of muted users, by session and request.
     pub mutes: Map<(SessionId, u64), Mute>,
 }
@@ -118,6 +120,7 @@ impl World {
             moderated: false,
             known: map(),
             dismissed: BTreeMap::new(),
+            amended: BTreeMap::new(),
             mutes: map(),
         };
         // Some nodes of a third of the clusters share a store.

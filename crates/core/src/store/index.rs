@@ -8,9 +8,10 @@ use crate::{
 };
 use std::sync::Arc;
 
+mod amendments;
 mod kinds;
 
-pub use kinds::{is_kept, is_placeholder, is_recent_kind, is_superseded};
+pub use kinds::{is_kept, is_placeholder, is_recent_kind, is_superseded, placeholder};
 
 /// What the index needs to know of earlier batches.
 #[expect(clippy::missing_errors_doc, reason = "every method fails if the disk or the database does")]
@@ -174,7 +175,7 @@ impl Indexer {
         let about = item.concerned();
         let second = about.message.with_time(checkpoint.at);
         let mut changes = vec![Change::LogDeleted(seq)];
-        match item.body {
+        match &item.body {
             Body::Message(_) => {
                 changes.push(Change::HistoryDeleted(about.conversation, about.message, seq));
                 if self.is_late(about.message, checkpoint) {
@@ -182,6 +183,7 @@ impl Indexer {
                 }
             }
             Body::Recall(_) => changes.push(Change::SecondRowDeleted(about.conversation, second, seq)),
+            Body::Amendment(amendment) => changes.extend(amendments::deletion(seq, amendment, about, second)),
             Body::Read(_) => {}
             Body::Fact(..) | Body::Membership(_) => return changes,
             Body::Unreadable => {
@@ -238,10 +240,10 @@ impl<'a> Planner<'a> {
         }
     }
 
-    /// Whether an item is a message that arrives after its recall.
+    /// Whether an item is a message or an amendment that arrives after the recall.
     fn is_recalled(&self, item: &Item) -> Result<bool> {
-        let key = item.concerned().recall_key();
-        Ok(item.message().is_some() && (self.recalled.contains(&key) || self.tables.is_recalled(&key)?))
+        item.erased_by()
+            .map_or(Ok(false), |key| Ok(self.recalled.contains(&key) || self.tables.is_recalled(&key)?))
     }
 
     /// Adds the changes for an item. The last one writes the item itself.
@@ -283,6 +285,7 @@ impl<'a> Planner<'a> {
             }
             Body::Recall(recall) => {
                 self.erase(about)?;
+                self.erase_amendments(about)?;
                 self.recalled.insert(about.recall_key());
                 self.changes.push(Change::Recalled(about.recall_key()));
                 row.what = What::Recall;
@@ -309,6 +312,7 @@ impl<'a> Planner<'a> {
             Body::Membership(change) => {
                 self.changes.push(Change::Membership(change.clone()));
             }
+            Body::Amendment(amendment) => self.amendment(amendment, about, second, row),
             Body::Unreadable if is_placeholder(item) => {}
             Body::Unreadable => self.changes.push(Change::Note(Note::unreadable(seq), Some(seq))),
         }
@@ -358,7 +362,7 @@ impl<'a> Planner<'a> {
     fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
         let mut rows = self.tables.rows(conversation, id)?;
         rows.extend(self.messages.iter().filter_map(|messages| messages.get(&id)).flatten().cloned());
-        rows.retain(|row| row.what == What::Message && row.message == id);
+        rows.retain(|row| row.what == What::Message && row.message == id && row.conversation == conversation);
         Ok(rows)
     }
 

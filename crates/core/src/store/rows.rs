@@ -42,6 +42,8 @@ pub enum What {
     Read,
     /// The other user has read the conversation.
     Receipt,
+    /// It amends a message. In `history`, this row is sorted by the time of storage, too.
+    Amendment,
 }
 
 /// A conversation in a user's list. All summaries of a user are up to date up to one `seq`, which is stored with them.

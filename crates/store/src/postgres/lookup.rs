@@ -89,8 +89,7 @@ pub(super) async fn look_up<'a>(
         }
     }
     // Messages that are newer than the newest recall cannot have been recalled.
-    let messages = items.iter().filter(|item| item.message().is_some());
-    let messages = messages.map(|item| item.concerned().recall_key()).filter(|key| key.0 <= newest_recall);
+    let messages = items.iter().filter_map(|item| item.erased_by()).filter(|key| key.0 <= newest_recall);
     let messages: Vec<_> = messages.map(|key| codec::recall_key(&key).to_vec()).collect();
     if !messages.is_empty() {
         let found =

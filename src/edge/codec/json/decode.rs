@@ -7,7 +7,7 @@ use crate::{
         errors::{ClientError, Code},
         protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage},
     },
-    log::Vector,
+    log::{Amend, Vector},
     model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, check_id},
 };
 use bytes::Bytes;
@@ -16,7 +16,7 @@ use serde::{
     de::{Error as _, MapAccess, SeqAccess, Visitor, value::MapAccessDeserializer},
 };
 use serde_json::value::RawValue;
-use std::{borrow::Cow, fmt, sync::Arc};
+use std::{borrow::Cow, collections::BTreeMap, fmt, sync::Arc};
 
 /// Maximum number of frames in a message.
 pub const MAX_FRAMES: usize = 1_024;
@@ -39,6 +39,13 @@ struct RawFrame<'a> {
     delivered: bool,
     cursor_deltas: bool,
     parts: bool,
+    amendments: bool,
+    streams: bool,
+    emoji: Option<Arc<str>>,
+    on: Option<bool>,
+    expansion: Option<BTreeMap<Arc<str>, Option<Arc<str>>>>,
+    seq: Option<u32>,
+    whole: bool,
     preview: bool,
     #[serde(borrow)]
     id: Cow<'a, str>,
@@ -173,6 +180,8 @@ pub(super) fn hello(message: &Bytes) -> Result<Hello, ClientError> {
         delivered: frame.delivered,
         cursor_deltas: frame.cursor_deltas,
         parts: frame.parts,
+        amendments: frame.amendments,
+        streams: frame.streams,
     })
 }
 
@@ -211,6 +220,13 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
             conversation: conversation(&frame)?,
             cid: id("cid", &frame.cid)?.ok_or_else(|| missing("cid"))?,
             extra: (*frame.extra).into(),
+        },
+        "edit" | "react" | "expand" | "hide" | "clear" => amend(frame, max_content)?,
+        "piece" => ClientRequest::Piece {
+            seq: frame.seq.ok_or_else(|| missing("seq"))?,
+            text: (*frame.text).into(),
+            whole: frame.whole,
+            message: new_message(frame, max_content)?,
         },
         "watch" => ClientRequest::Watch(frame.users.ok_or_else(|| missing("users"))?),
         "block" => ClientRequest::Block((*frame.user).into()),
@@ -290,15 +306,7 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
 
 fn new_message(frame: RawFrame<'_>, max_content: usize) -> Result<NewMessage, ClientError> {
     let conversation = conversation(&frame)?;
-    let text = frame.content.ok_or_else(|| missing("content"))?.get();
-    // A slice would keep the whole receive buffer in memory as long as the content is cached.
-    let bytes = Bytes::copy_from_slice(text.as_bytes());
-    let content = Content::from_json(bytes, max_content).map_err(|error| match error {
-        ContentError::TooLarge { .. } => ClientError::new(Code::TooLarge, error.to_string()),
-        ContentError::WrongType | ContentError::TooDeep | ContentError::HalfPair => {
-            ClientError::new(Code::BadFrame, error.to_string())
-        }
-    })?;
+    let content = content(&frame, max_content)?;
     Ok(NewMessage {
         cid: id("id", &frame.id)?.ok_or_else(|| missing("id"))?,
         conversation,
@@ -315,6 +323,32 @@ fn new_message(frame: RawFrame<'_>, max_content: usize) -> Result<NewMessage, Cl
         again: frame.again,
         follows: frame.follows,
     })
+}
+
+fn content(frame: &RawFrame<'_>, max_content: usize) -> Result<Content, ClientError> {
+    let text = frame.content.ok_or_else(|| missing("content"))?.get();
+    // A slice would keep the whole receive buffer in memory as long as the content is cached.
+    let bytes = Bytes::copy_from_slice(text.as_bytes());
+    Content::from_json(bytes, max_content).map_err(|error| match error {
+        ContentError::TooLarge { .. } => ClientError::new(Code::TooLarge, error.to_string()),
+        ContentError::WrongType | ContentError::TooDeep | ContentError::HalfPair => {
+            ClientError::new(Code::BadFrame, error.to_string())
+        }
+    })
+}
+
+fn amend(frame: RawFrame<'_>, max_content: usize) -> Result<ClientRequest, ClientError> {
+    let (conversation, id) = (conversation(&frame)?, id("id", &frame.id)?);
+    let change = match &*frame.t {
+        "edit" => Amend::Edit(content(&frame, max_content)?),
+        "react" => Amend::Reaction(frame.emoji.ok_or_else(|| missing("emoji"))?, frame.on.unwrap_or(true)),
+        "expand" => {
+            Amend::Expansion(frame.expansion.ok_or_else(|| missing("expansion"))?.into_iter().collect())
+        }
+        "hide" => Amend::Hide,
+        _ => Amend::Clear,
+    };
+    Ok(ClientRequest::Amend(conversation, id, change))
 }
 
 fn conversation(frame: &RawFrame<'_>) -> Result<Conversation, ClientError> {

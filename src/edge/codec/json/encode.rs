@@ -1,6 +1,9 @@
 //! Encodes frames for clients.
 
-use super::object::{Object, list};
+use super::{
+    amendments,
+    object::{Object, list},
+};
 use crate::{
     edge::{
         errors::ClientError,
@@ -30,6 +33,14 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             let mut object = Object::frame(out, "msg");
             let id = MessageId::of(&of.from, of.cid);
             message(object.key("m"), of, id, user).end();
+            object.end();
+        }
+        ServerFrame::Piece(piece) => {
+            let mut object = Object::frame(out, "piece");
+            object.id("id", piece.id).number("seq", piece.seq.into()).text("text", &piece.text);
+            if let Some(head) = &piece.head {
+                message(object.key("m"), head, piece.id, user).end();
+            }
             object.end();
         }
         ServerFrame::Delivered(conversation, id) => {
@@ -131,7 +142,7 @@ pub(super) fn nodes(out: &mut Vec<u8>, nodes: &[Node]) {
 /// The fields of a response.
 fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
     match response {
-        Response::Answer(Answer::Done) => {}
+        Response::Answer(Answer::Done | Answer::Streams(_)) => {}
         Response::Answer(Answer::Sent { id, at, duplicate }) => {
             object.id("id", *id).number("at", at.0);
             if *duplicate {
@@ -256,7 +267,11 @@ pub(super) fn error(out: &mut Vec<u8>, r: Option<u64>, error: &ClientError) {
 fn item_message(out: &mut Vec<u8>, item: &Item, viewer: &UserKey) {
     match item.message() {
         // The item already contains the id, so it is not computed again.
-        Some(message) => self::message(out, message, item.concerned().message, viewer).end(),
+        Some(message) => {
+            let mut object = self::message(out, message, item.concerned().message, viewer);
+            amendments::fields(&mut object, item.amended());
+            object.end();
+        }
         None => out.extend_from_slice(b"null"),
     }
 }
@@ -350,6 +365,7 @@ fn item_frame(out: &mut Vec<u8>, viewer: &UserKey, item: &Item) {
             object.flag("admin", recall.marks.admin).flag("delete", recall.marks.delete);
             object.end();
         }
+        Body::Amendment(amendment) => amendments::frame(out, viewer, amendment),
         // Facts are never sent as entries.
         Body::Fact(..) | Body::Membership(_) | Body::Unreadable => Object::frame(out, "none").end(),
     }
@@ -359,9 +375,11 @@ fn item_frame(out: &mut Vec<u8>, viewer: &UserKey, item: &Item) {
 fn conversation(out: &mut Vec<u8>, viewer: &UserKey, listed: &Listed) {
     let mut object = Object::begin(out);
     object.conversation(&listed.conversation).number("unread", listed.unread as u64);
-    match listed.last.as_ref().and_then(|item| Some((item.message()?, item.concerned().message))) {
-        Some((last, id)) => {
-            message(object.key("last"), last, id, viewer).flag("preview", listed.preview).end();
+    match listed.last.as_ref().and_then(|item| Some((item.message()?, item))) {
+        Some((last, item)) => {
+            let mut last = message(object.key("last"), last, item.concerned().message, viewer);
+            amendments::fields(&mut last, item.amended());
+            last.flag("preview", listed.preview).end();
         }
         None => object.key("last").extend_from_slice(b"null"),
     }

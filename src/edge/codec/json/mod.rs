@@ -1,5 +1,6 @@
 //! The native encoding (`docs/protocol.md`): frames are JSON objects, messages are arrays of frames.
 
+mod amendments;
 mod decode;
 mod encode;
 mod object;

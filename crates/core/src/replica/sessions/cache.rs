@@ -51,7 +51,7 @@ impl Sessions {
                 }
                 self.groups_changed(turn, about.user, is_right);
             }
-            Body::Fact(..) | Body::Message(_) | Body::Recall(_) | Body::Unreadable => {}
+            Body::Fact(..) | Body::Message(_) | Body::Recall(_) | Body::Amendment(_) | Body::Unreadable => {}
         }
     }
 

@@ -25,12 +25,14 @@ pub fn is_recent_kind(item: &Item) -> bool {
     match &item.body {
         Body::Message(_) | Body::Read(_) | Body::Recall(_) | Body::Membership(_) => false,
         Body::Fact(key, _) => key.level() > 0,
+        Body::Amendment(_) => true,
         Body::Unreadable => !is_placeholder(item),
     }
 }
 
 /// The [placeholder](is_placeholder) for the item with this id.
-pub(super) fn placeholder(id: ItemId) -> Option<Arc<Item>> {
+#[must_use]
+pub fn placeholder(id: ItemId) -> Option<Arc<Item>> {
     Item::decode(postcard::to_extend(&(id, PLACEHOLDER), Vec::<u8>::new()).ok()?.into()).ok()
 }
 

@@ -1,0 +1,157 @@
+//! Amendments: edits, reactions, expansions, and messages that a user has deleted for themselves.
+//!
+//! Each changes one *slot* of a message: its content, one user's reaction with one emoji, or one key of its expansion. The latest amendment
+//! of a slot is valid, in whatever order they arrive. A recall beats all of them.
+
+use super::Item;
+use crate::model::{Content, Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, sync::Arc};
+
+/// A change of a message.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Amendment {
+    /// Who has made it.
+    pub by: UserKey,
+    /// The conversation, as this user names it.
+    pub conversation: Conversation,
+    /// The message.
+    pub id: MessageId,
+    /// The id of its sender. Empty if the change is [personal](Amend::is_personal).
+    pub sender: Arc<str>,
+    /// When it was accepted. Only users who see the message see the amendment.
+    pub sent: Timestamp,
+    /// Its [`only`](crate::model::Message::only).
+    pub only: Arc<[Arc<str>]>,
+    /// When a node accepted the amendment.
+    pub at: Timestamp,
+    /// What changes.
+    pub change: Amend,
+}
+
+/// Keys of an expansion with their new values. `None` removes a key.
+pub type Keys = Vec<(Arc<str>, Option<Arc<str>>)>;
+
+/// What an amendment changes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Amend {
+    /// Replaces the content.
+    Edit(Content),
+    /// Adds (`true`) or removes a reaction.
+    Reaction(Arc<str>, bool),
+    /// Sets or removes keys that applications attach to the message.
+    Expansion(Keys),
+    /// The user no longer sees the message.
+    Hide,
+    /// The user no longer sees the message and older ones.
+    Clear,
+    /// The message was recalled, and this change was erased with its content.
+    Erased,
+}
+
+impl Amend {
+    /// Whether it concerns only the user who has made it.
+    #[must_use]
+    pub const fn is_personal(&self) -> bool {
+        matches!(self, Self::Hide | Self::Clear)
+    }
+}
+
+impl Amendment {
+    /// Whether it goes to the members of a group or chatroom, and not to inboxes.
+    #[must_use]
+    pub const fn is_for_group(&self) -> bool {
+        !self.change.is_personal() && !self.conversation.kind.is_between_two()
+    }
+
+    /// The conversation, as `user` names it.
+    #[must_use]
+    pub fn conversation_of(&self, user: &UserKey) -> Conversation {
+        match self.conversation.kind {
+            Kind::Private if *user != self.by => {
+                Conversation { kind: Kind::Private, target: self.by.id().into() }
+            }
+            _ => self.conversation.clone(),
+        }
+    }
+}
+
+/// Amendments have rows in `history` under ids of their own, so they do not use up the pages of a conversation. The constants are part of the format.
+impl ConversationId {
+    /// Holds the amendments that all users see.
+    #[must_use]
+    pub const fn amendments(self) -> Self {
+        Self(self.0 ^ 1)
+    }
+
+    /// Holds the messages that a user has hidden.
+    #[must_use]
+    pub const fn hidden(self, user: UserId) -> Self {
+        Self(self.0 ^ user.0 ^ 2)
+    }
+
+    /// Holds the ids up to which a user has cleared the history.
+    #[must_use]
+    pub const fn cleared(self, user: UserId) -> Self {
+        Self(self.0 ^ user.0 ^ 3)
+    }
+
+    /// Holds the expansions of all messages of an app, for callers who know only a message's id.
+    #[must_use]
+    pub fn expansions(app: &str) -> Self {
+        Self(Self::of(Kind::CustomerService, app, "", "").0 ^ 4)
+    }
+}
+
+/// The result of a message's amendments.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Amended {
+    /// The time of the latest amendment.
+    pub at: Timestamp,
+    /// The content of the latest edit, and its time.
+    pub edit: Option<(Content, Timestamp)>,
+    /// Each emoji and the users who have reacted with it, in the order of the reactions.
+    pub reactions: Vec<(Arc<str>, Vec<Arc<str>>)>,
+    /// The keys of the expansion, their values, and when they were set.
+    pub expansion: BTreeMap<Arc<str>, (Arc<str>, Timestamp)>,
+}
+
+impl Amended {
+    /// Applies the amendments among these items, which can have any order. `None` if there are none.
+    #[must_use]
+    pub fn of(items: &[Arc<Item>]) -> Option<Self> {
+        let mut all: Vec<_> = items.iter().filter_map(|item| Some((item.amendment()?, item.id))).collect();
+        all.sort_by_key(|(amendment, id)| (amendment.at, *id));
+        let mut this = Self { at: all.last()?.0.at, ..Self::default() };
+        // For each user and emoji, the position of the amendment that has added the reaction.
+        let mut reactions = BTreeMap::new();
+        for (place, (Amendment { by, at, change, .. }, _)) in all.into_iter().enumerate() {
+            match change {
+                Amend::Edit(content) => this.edit = Some((content.clone(), *at)),
+                Amend::Reaction(emoji, true) => drop(reactions.entry((emoji, by.id())).or_insert(place)),
+                Amend::Reaction(emoji, false) => drop(reactions.remove(&(emoji, by.id()))),
+                Amend::Expansion(keys) => this.expand(keys, *at),
+                Amend::Hide | Amend::Clear | Amend::Erased => {}
+            }
+        }
+        let mut reactions: Vec<_> = reactions.into_iter().collect();
+        reactions.sort_unstable_by_key(|(_, place)| *place);
+        for ((emoji, user), _) in reactions {
+            match this.reactions.iter_mut().find(|(known, _)| known == emoji) {
+                Some((_, users)) => users.push(user.into()),
+                None => this.reactions.push((emoji.clone(), vec![user.into()])),
+            }
+        }
+        Some(this)
+    }
+
+    /// Sets and removes keys of the expansion.
+    pub fn expand(&mut self, keys: &Keys, at: Timestamp) {
+        for (key, value) in keys {
+            match value {
+                Some(value) => self.expansion.insert(key.clone(), (value.clone(), at)),
+                None => self.expansion.remove(key),
+            };
+        }
+    }
+}

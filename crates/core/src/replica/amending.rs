@@ -1,0 +1,179 @@
+//! Decides whether a user may amend a message.
+//!
+//! Users change only messages that they see, and only where they may write. Only the sender edits. Deleting for oneself is always allowed.
+
+use super::{Answer, Caller, MessageState, Query, Refused, Replica, Turn, requests::Attempt};
+use crate::{
+    access::{MAX_ID_AHEAD, Reader},
+    log::{Amend, Amended, Amendment, Body, GroupKey, Item},
+    model::{Conversation, Flags, Kind, MessageId, UserId, UserKey},
+    read::{self, View},
+    store::Result as StoreResult,
+};
+use std::sync::Arc;
+
+/// Maximum number of amendments of one message. Its sender can always make [`MAX_OWN`].
+const MAX_ALL: usize = 5_000;
+/// Maximum number of those that one user makes through clients.
+const MAX_OWN: usize = 200;
+/// Maximum size of all amendments of one message, in bytes. Readers of the message load them.
+const MAX_BYTES: usize = 8 << 20;
+/// Maximum number of different emoji on one message.
+const MAX_EMOJI: usize = 100;
+/// Maximum number of keys in the expansion of one message.
+const MAX_KEYS: usize = 300;
+
+/// A message that is to be amended.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Target {
+    /// Its class.
+    pub class: Arc<str>,
+    /// An amendment of it, without the change and its time.
+    template: Amendment,
+    /// The number of its amendments, that of the user's, and their size in bytes.
+    counts: (usize, usize, usize),
+    amended: Amended,
+}
+
+/// Finds the message that `by` wants to amend. The server API also finds messages that this user does not see.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn target(
+    view: View<'_>,
+    caller: Caller,
+    by: &UserKey,
+    conversation: &Conversation,
+    id: MessageId,
+) -> StoreResult<Option<Target>> {
+    let (key, kind) = (conversation.id(by), conversation.kind);
+    let group =
+        by.sibling(&conversation.target).ok().filter(|_| matches!(kind, Kind::Group | Kind::Discussion));
+    let access = group.map(|group| read::access(view, &GroupKey::new(kind, group), by.id())).transpose()?;
+    let reader = Reader::new(by, access.as_ref());
+    let rows = view.store.messages(key, id..=id, false, view.end.seq, 16)?;
+    let items = view.store.items(&rows.iter().map(|(_, row)| row.seq).collect::<Vec<_>>())?;
+    let is_seen = |item: &Arc<Item>| matches!(caller, Caller::Api(_)) || reader.sees(item);
+    let item = items.into_iter().flatten().filter(is_seen).min_by_key(|item| item.id);
+    let message = item.as_deref().and_then(Item::message).filter(|of| !of.flags.has(Flags::RECALLED));
+    let Some(message) = message else { return Ok(None) };
+    let all = read::amendments(view, key, id)?;
+    let own = all.iter().filter(|item| item.concerned().user == UserId::of(by)).count();
+    Ok(Some(Target {
+        class: message.class.clone(),
+        template: Amendment {
+            sender: message.from.id().into(),
+            sent: message.at,
+            only: message.only.clone(),
+            ..personal(by, conversation, id)
+        },
+        counts: (all.len(), own, all.iter().map(|item| item.bytes().len()).sum()),
+        amended: Amended::of(&all).unwrap_or_default(),
+    }))
+}
+
+fn personal(by: &UserKey, conversation: &Conversation, id: MessageId) -> Amendment {
+    let never = crate::model::Timestamp::ZERO;
+    let (by, conversation) = (by.clone(), conversation.clone());
+    Amendment {
+        by,
+        conversation,
+        id,
+        sender: "".into(),
+        sent: never,
+        only: Arc::default(),
+        at: never,
+        change: Amend::Hide,
+    }
+}
+
+impl Target {
+    /// The id of its sender.
+    #[must_use]
+    pub fn sender(&self) -> &str {
+        &self.template.sender
+    }
+
+    /// Checks that the change is allowed and within the limits.
+    fn allows(&mut self, caller: Caller, change: &Amend) -> Result<(), Refused> {
+        let ((all, own, bytes), is_sender) = (self.counts, *self.template.sender == *self.template.by.id());
+        let full = |what, max| Err(Refused::Full { what, max });
+        if own >= MAX_OWN && matches!(caller, Caller::Session(..)) {
+            return full("changes of a message by one user", MAX_OWN);
+        }
+        if all >= MAX_ALL && (!is_sender || own >= MAX_OWN) {
+            return full("changes of a message", MAX_ALL);
+        }
+        if bytes >= MAX_BYTES {
+            return full("bytes in the changes of a message", MAX_BYTES);
+        }
+        let known = &self.amended.reactions;
+        match change {
+            Amend::Edit(_) if !is_sender => Err(Refused::NotAllowed("only its sender can edit a message")),
+            Amend::Reaction(emoji, true)
+                if known.len() >= MAX_EMOJI && known.iter().all(|(of, _)| of != emoji) =>
+            {
+                full("different reactions to a message", MAX_EMOJI)
+            }
+            Amend::Expansion(keys) => {
+                let before = self.amended.expansion.len();
+                self.amended.expand(keys, self.amended.at);
+                if self.amended.expansion.len() > MAX_KEYS.max(before) {
+                    full("keys in an expansion", MAX_KEYS)
+                } else {
+                    Ok(())
+                }
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+impl Replica {
+    pub(super) fn amend(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        by: &UserKey,
+        (conversation, id, change): (&Conversation, MessageId, &Amend),
+        state: Option<MessageState>,
+    ) -> Result<Attempt, Refused> {
+        self.require_level(turn, 2, &[])?;
+        let (template, latest) = if change.is_personal() {
+            // Otherwise, messages that are not written yet would be hidden.
+            if id.time().since(turn.now) > MAX_ID_AHEAD {
+                return Err(Refused::BadTime { now: turn.now });
+            }
+            (personal(by, conversation, id), None)
+        } else {
+            if conversation.kind == Kind::System {
+                return Err(Refused::NotAllowed("system messages cannot be changed"));
+            }
+            if self.writer.is_pending(id) {
+                return Ok(Attempt::Retry);
+            }
+            let Some(mut state) = state else {
+                let (by, conversation) = (by.clone(), conversation.clone());
+                return Ok(Attempt::NeedsLookup(Query::Amend {
+                    caller,
+                    by,
+                    conversation,
+                    id,
+                    now: turn.now,
+                }));
+            };
+            if matches!(caller, Caller::Session(..)) {
+                state.muted |= state.stopped;
+                self.refusal(caller, by, conversation.kind, &conversation.target, Some(&state))
+                    .map_or(Ok(()), Err)?;
+            }
+            let mut target = state.target.ok_or(Refused::NoMessage)?;
+            target.allows(caller, change)?;
+            (target.template, Some(target.amended.at))
+        };
+        // Later than the amendments that the user has seen, even if their node's clock is wrong.
+        let at = self.clock.tick(turn.now).max(latest.unwrap_or_default().plus(1));
+        let amendment = Amendment { at, change: change.clone(), ..template };
+        Ok(self.accept(turn, caller, Body::Amendment(Box::new(amendment)), Answer::Done))
+    }
+}

@@ -1,0 +1,68 @@
+//! The rows of amendments.
+//!
+//! | row | for |
+//! | --- | --- |
+//! | in `history`, by message, under an id derived from the conversation's | readers of the history |
+//! | a second row of the group, or a row in each inbox | devices that catch up |
+
+use super::{Change, Planner};
+use crate::{
+    log::{Amend, Amendment, Concerned},
+    model::{ConversationId, Flags, MessageId},
+    store::{Result, Row, Seq, What},
+};
+
+/// The ids under which an amendment has a row by message.
+fn homes(amendment: &Amendment, about: &Concerned) -> impl Iterator<Item = ConversationId> {
+    let home = match amendment.change {
+        Amend::Hide => about.conversation.hidden(about.user),
+        Amend::Clear => about.conversation.cleared(about.user),
+        _ => about.conversation.amendments(),
+    };
+    let is_expansion = matches!(amendment.change, Amend::Expansion(_) | Amend::Erased);
+    std::iter::once(home).chain(is_expansion.then(|| ConversationId::expansions(amendment.by.app())))
+}
+
+/// Deletes the rows of an amendment in `history`.
+pub(super) fn deletion(seq: Seq, amendment: &Amendment, about: &Concerned, second: MessageId) -> Vec<Change> {
+    let rows = homes(amendment, about).map(|home| Change::HistoryDeleted(home, about.message, seq));
+    rows.chain(amendment.is_for_group().then_some(Change::SecondRowDeleted(about.conversation, second, seq)))
+        .collect()
+}
+
+impl Planner<'_> {
+    pub(super) fn amendment(
+        &mut self,
+        amendment: &Amendment,
+        about: &Concerned,
+        second: MessageId,
+        row: Row,
+    ) {
+        for conversation in homes(amendment, about) {
+            let row = Row { conversation, ..row.clone() };
+            if let Some(messages) = &mut self.messages {
+                messages.entry(about.message).or_default().push(row.clone());
+            }
+            self.changes.push(Change::History(about.message, row));
+        }
+        if amendment.is_for_group() {
+            // Only the item tells who sees it.
+            let row = Row { what: What::Amendment, flags: Flags::DIRECTED, ..row };
+            self.changes.push(Change::History(second, row));
+        } else {
+            self.inbox(Some(about.user), about.other, Row { what: What::Amendment, ..row });
+        }
+    }
+
+    /// Erases the amendments of a recalled message.
+    pub(super) fn erase_amendments(&mut self, recall: &Concerned) -> Result<()> {
+        for row in self.rows(recall.conversation.amendments(), recall.message)? {
+            if let Some(item) =
+                self.stored(row.seq)?.filter(|item| item.erased_by() == Some(recall.recall_key()))
+            {
+                self.changes.push(Change::Log(row.seq, item.erased()));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,121 @@
+/** Streamed messages: joins the pieces that a device receives, and writes pieces. */
+
+import { HongyanError } from './errors.js';
+
+/** @typedef {import('./message.js').Message} Message */
+
+/** Open streams that a device follows, at most. The oldest one is forgotten, so that the page sees only its end. */
+const FOLLOWED = 1000;
+/** Shortest time between two pieces, ms. */
+const PACE = 40;
+/** Time after which a silent writer sends an empty piece, ms. The server ends a stream after 30 s without one. */
+const KEEP_ALIVE = 10_000;
+/** Errors after which the whole text is sent again. After others, readers get only the finished message. */
+const TEMPORARY = new Set(['out_of_order', 'busy', 'rate_limited', 'timeout', 'closed', 'network', 'bad_time']);
+
+/** Joins pieces. Pure. */
+export class Pieces {
+  /** @type {Map<string, {m: any, seq: number, text: string}>} */
+  #open = new Map();
+
+  clear() {
+    this.#open.clear();
+  }
+
+  /** @param {{id: string, seq: number, text: string, m?: any}} piece @returns {any} M with the text so far; null: nothing is new */
+  add({ id, seq, text, m }) {
+    const known = this.#open.get(id);
+    if (m ? seq < (known?.seq ?? 0) : seq !== (known?.seq ?? NaN) + 1) return null;
+    const stream = { m: m ?? known?.m, seq, text: m ? text : known?.text + text };
+    this.#open.set(id, stream);
+    if (this.#open.size > FOLLOWED) this.#open.delete(/** @type {string} */ (this.#open.keys().next().value));
+    return stream.text === (known?.text ?? '') ? null : { ...stream.m, content: { ...stream.m.content, content: stream.text } };
+  }
+
+  /** @param {string} id of a message that has arrived */
+  end(id) {
+    this.#open.delete(id);
+  }
+}
+
+/** A message that is being written. See `Hongyan.stream`. */
+export class StreamWriter {
+  #head;
+  #request;
+  #send;
+  #text = '';
+  /** Length of the text that the server has; -1: unknown. */
+  #sent = -1;
+  #seq = 0;
+  #isWriting = false;
+  #isShown = true;
+  /** @type {Promise<Message> | null} */
+  #finished = null;
+  /** @type {any} */
+  #timer;
+
+  /**
+   * @param {any} head the fields of `send`, with `id`
+   * @param {(frame: any) => Promise<any>} request
+   * @param {(message: any) => Promise<Message>} send
+   */
+  constructor(head, request, send) {
+    this.#head = head;
+    this.#request = request;
+    this.#send = send;
+  }
+
+  /** The text so far. */
+  get text() {
+    return this.#text;
+  }
+
+  /** Adds text. It is sent in the background, and errors are reported by `finish`. @param {string} text */
+  append(text) {
+    if (typeof text !== 'string') throw new HongyanError('bad_frame', `text is ${JSON.stringify(text)}, but must be a string`);
+    if (this.#finished) throw new HongyanError('not_allowed', 'the stream is finished');
+    this.#text += text;
+    void this.#write();
+  }
+
+  /** Sends the whole text as one ordinary message. @returns {Promise<Message>} as `send` */
+  finish() {
+    clearTimeout(this.#timer);
+    this.#finished ??= this.#send({ ...this.#head, content: { ...this.#head.content, content: this.#text } });
+    return this.#finished;
+  }
+
+  async #write() {
+    if (this.#isWriting || !this.#isShown || this.#finished) return;
+    this.#isWriting = true;
+    clearTimeout(this.#timer);
+    // A piece must not end inside a surrogate pair.
+    const end = this.#text.length - (/[\ud800-\udbff]$/.test(this.#text.slice(-1)) ? 1 : 0);
+    const whole = this.#sent < 0;
+    const { id, kind, target, type } = this.#head;
+    const head = whole ? this.#head : { id, kind, target, type, content: {} };
+    const length = this.#text.length;
+    let wait = PACE;
+    try {
+      this.#seq += 1;
+      await this.#request({ ...head, t: 'piece', seq: this.#seq, whole, text: this.#text.slice(whole ? 0 : this.#sent, end) });
+      this.#sent = end;
+    } catch (/** @type {any} */ error) {
+      this.#sent = -1;
+      this.#isShown = TEMPORARY.has(error.code);
+      if (error.code !== 'out_of_order') wait = 1000;
+    }
+    this.#after(wait, () => {
+      this.#isWriting = false;
+      if (this.#sent < 0 || this.#text.length > length) void this.#write();
+      else this.#after(KEEP_ALIVE, () => void this.#write());
+    });
+  }
+
+  /** @param {number} ms @param {() => void} action */
+  #after(ms, action) {
+    if (this.#finished || !this.#isShown) return;
+    this.#timer = setTimeout(action, ms);
+    this.#timer.unref?.();
+  }
+}

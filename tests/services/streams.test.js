@@ -1,0 +1,101 @@
+/** Streamed messages, with the SDK and three real nodes. */
+
+import assert from 'node:assert/strict';
+import { after, before, describe, test } from 'node:test';
+import { Cluster } from '../../sdk/js/test/support/cluster.js';
+import { Users, eventually, levelReached, oldClient } from './support/users.js';
+
+const cluster = new Cluster(process.env.TEST_HONGYAN, ['east', 'west', 'south']);
+const users = new Users();
+let east;
+let west;
+let south;
+
+before(async () => {
+  await cluster.start();
+  [east, west, south] = cluster.nodes.values();
+  await levelReached(east, west, south);
+});
+after(async () => {
+  await users.disconnect();
+  await cluster.stop();
+});
+
+const shown = (client) => client.events('stream').at(-1)?.content.content;
+
+async function open(node, targetId, conversationType = '1') {
+  const fields = { fromUserId: 'bot', conversationType, targetId, objectName: 'RC:TxtMsg', content: '{"content":"","extra":"x"}' };
+  const { messageUID } = await node.api('message/stream/open', fields);
+  const call = (what) => (to, seq, text = '') => to.api(`message/stream/${what}`, { fromUserId: 'bot', messageUID, seq: `${seq}`, text });
+  return { id: messageUID, append: call('append'), finish: call('finish') };
+}
+
+test('a back end streams through any node; readers see the text grow, and others get one message', async () => {
+  await east.api('group/create', [['groupId', 'g1'], ['groupName', 'g1'], ...['bo1', 'cy1', 'di1'].map((user) => ['userId', user])]);
+  const [bo, outsider, old] = [await users.connect(west, 'bo1'), await users.connect(west, 'eve1'), await oldClient(east, 'di1')];
+  const stream = await open(east, 'g1', '3');
+  for (const [node, seq, text] of [[west, 1, '你好'], [east, 2, ' '], [east, 2, 'again'], [west, 3, '"a"\n']]) assert.equal((await stream.append(node, seq, text)).code, 200);
+  await eventually(() => shown(bo) === '你好 "a"\n');
+  const cy = await users.connect(east, 'cy1');
+  await eventually(() => shown(cy) === '你好 "a"\n');
+  assert.deepEqual([(await bo.history(3, 'g1')).messages, await bo.unread()], [[], 0]);
+  assert.match((await stream.append(west, 9, 'x')).errorMessage, /seq is missing/);
+  assert.match((await stream.append(west, 4, 'x'.repeat(140_000))).errorMessage, /at most \d+ bytes/);
+  await stream.append(west, 4, '!');
+  for (const node of [east, east]) assert.equal((await stream.finish(node, 4)).code, 200);
+  const content = { content: '你好 "a"\n!', extra: 'x' };
+  const message = await eventually(() => bo.events('message')[0]);
+  assert.deepEqual([message.id, message.content, bo.events('stream')[0].id, await bo.unread()], [stream.id, content, stream.id, 1]);
+  await eventually(() => old.frames.some(({ t }) => t === 'msg'));
+  assert.deepEqual(old.frames.filter(({ t }) => t === 'msg' || t === 'piece').map(({ m }) => m.content), [content]);
+  assert.deepEqual(outsider.events('stream'), []);
+  assert.match((await stream.append(west, 5, 'late')).errorMessage, /has ended/);
+  old.close();
+});
+
+test('a client streams; one who may not write shows nothing', async () => {
+  const [ann, bo] = [await users.connect(east, 'ann2'), await users.connect(west, 'bo2')];
+  const stream = ann.stream({ kind: 1, target: 'bo2' });
+  stream.append('a\ud83d');
+  await eventually(() => shown(bo) === 'a');
+  stream.append('\ude00');
+  await eventually(() => shown(bo) === 'a😀');
+  stream.append('b');
+  const sent = await stream.finish();
+  assert.deepEqual([(await eventually(() => bo.events('message')[0])).id, bo.texts()], [sent.id, ['a😀b']]);
+  await bo.block('ann2');
+  await eventually(() => ann.send({ kind: 1, target: 'bo2', type: 'RC:TypSts', content: {} }).then(() => false, () => true));
+  const refused = ann.stream({ kind: 1, target: 'bo2' });
+  refused.append('spam');
+  await assert.rejects(refused.finish(), { code: 'blocked' });
+  assert.ok(bo.events('stream').every(({ id }) => id === sent.id));
+});
+
+describe('writers that stop', { concurrency: true }, () => {
+  test('a stream ends with what it has if its node dies', async () => {
+    const bo = await users.connect(west, 'bo3');
+    const stream = await open(south, 'bo3');
+    await stream.append(south, 1, 'half');
+    await eventually(() => shown(bo) === 'half');
+    await south.kill();
+    const message = await eventually(() => bo.events('message')[0], 90_000);
+    assert.deepEqual(message.content, { interrupted: true, content: 'half', extra: 'x' });
+    assert.equal((await bo.history(1, 'bot')).messages.length, 1);
+    assert.match((await stream.finish(west, 1)).errorMessage, /has ended/);
+  });
+
+  test('the complete text of a writer who returns replaces the interrupted one', async () => {
+    const [ann, bo] = [await users.connect(east, 'ann4'), await users.connect(west, 'bo4')];
+    const stream = ann.stream({ kind: 1, target: 'bo4' });
+    stream.append('half');
+    await eventually(() => shown(bo) === 'half');
+    await ann.disconnect();
+    assert.equal((await eventually(() => bo.events('message')[0], 90_000)).content.interrupted, true);
+    await ann.connect(await east.token('ann4'));
+    stream.append(' and the rest');
+    await stream.finish();
+    assert.equal((await eventually(() => bo.events('amended')[0])).content.content, 'half and the rest');
+    assert.deepEqual((await bo.history(1, 'ann4')).messages.map(({ content }) => content), [{ content: 'half and the rest' }]);
+    assert.deepEqual([await bo.unread(), (await bo.conversation(1, 'ann4')).last.content], [1, { content: 'half and the rest' }]);
+  });
+});

@@ -1,0 +1,46 @@
+/** Clients of real nodes. */
+
+import { client, until } from '../../../sdk/js/test/support/clients.js';
+import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
+
+/** Waits until `find` returns something, and returns it. */
+export async function eventually(find, ms = 30_000) {
+  let found;
+  await until(async () => (found = await find()), String(find), ms);
+  return found;
+}
+
+/** Waits until the nodes have the highest feature level. */
+export async function levelReached(...nodes) {
+  const clear = { conversationType: '1', fromUserId: 'nobody', targetId: 'nobody' };
+  for (const node of nodes) await eventually(async () => (await node.api('conversation/message/history/clean', clear)).code === 200);
+}
+
+export class Users {
+  #clients = [];
+
+  /** A client that has caught up. `events(name)` returns the details of its events. */
+  async connect(node, name, device = 'web') {
+    const one = client(node, { device, node: 'home' });
+    for (const event of ['amended', 'stream']) one.addEventListener(event, ({ detail }) => one.log.push([event, detail]));
+    one.events = (wanted) => one.log.filter(([event]) => event === wanted).map(([, detail]) => detail);
+    this.#clients.push(one);
+    await one.connect(await node.token(name));
+    await eventually(() => one.events('live').length > 0);
+    return one;
+  }
+
+  disconnect() {
+    return Promise.all(this.#clients.splice(0).map((one) => one.disconnect()));
+  }
+}
+
+/** A client that asks for nothing optional, and records its frames. */
+export async function oldClient(node, name) {
+  const hello = { t: 'hello', v: 1, token: await node.token(name), device: 'old' };
+  const socket = new TinyWebSocket(`${node.url.replace('http', 'ws')}/v1/ws`);
+  const frames = [];
+  socket.onopen = () => socket.send(JSON.stringify(hello));
+  socket.onmessage = ({ data }) => frames.push(...[JSON.parse(data)].flat());
+  return { frames, close: () => socket.close() };
+}
