@@ -14,6 +14,7 @@ pub mod cli;
 pub mod config;
 pub mod connections;
 pub mod edge;
+pub mod files;
 pub mod follow;
 pub mod guide;
 pub mod hub;

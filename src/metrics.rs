@@ -160,6 +160,12 @@ metrics! {
         "hongyan_link_backlog_items", "Items that the peer lacks among the newest 8,192 of this node.";
     feature_level: Gauge = Gauge::new(),
         "hongyan_feature_level", "The feature level of the cluster.";
+    files_bytes: Gauge = Gauge::new(),
+        "hongyan_files_bytes", "Size of all uploaded files and unfinished uploads of the cluster.";
+    files_without_copy: Gauge = Gauge::new(),
+        "hongyan_files_without_copy", "Files on this disk of which no linked node has taken a copy, at the last review.";
+    files_refused: Family<Counter> = Family::with("code", &["disk_full", "unavailable", "node_unreachable", "quota_exceeded"]),
+        "hongyan_files_refused_total", "Uploads and downloads of clients that were refused, by error code.";
     epochs: Gauge = Gauge::new(),
         "hongyan_epochs", "Epochs of all present and former nodes of the cluster.";
     max_epochs: Gauge = Gauge::new(),

@@ -1,6 +1,6 @@
 //! The features beside chat, which edge, server API and admin server share.
 
-use crate::{apps::SharedApps, calls::PeerCalls, config::Config, hub::Hub};
+use crate::{apps::SharedApps, calls::PeerCalls, config::Config, files::Files, hub::Hub};
 use axum::Router;
 use std::sync::Arc;
 use tokio::task::JoinSet;
@@ -13,6 +13,8 @@ pub struct Services {
     pub apps: SharedApps,
     /// Calls to and from other nodes.
     pub calls: PeerCalls,
+    /// Uploaded files.
+    pub files: Arc<Files>,
 }
 
 impl Services {
@@ -21,13 +23,13 @@ impl Services {
     /// # Errors
     /// If a file or a setting cannot be used.
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: PeerCalls) -> anyhow::Result<Arc<Self>> {
-        let _ = config;
-        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone(), calls }))
+        let files = Files::new(config, hub, apps, &calls)?;
+        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone(), calls, files }))
     }
 
     /// Starts their background work. It is aborted after the state machine has stopped.
     pub fn tasks(self: &Arc<Self>, tasks: &mut JoinSet<()>) {
-        let _ = tasks;
+        tasks.spawn(self.files.clone().run());
     }
 
     /// Their routes on the address for clients.

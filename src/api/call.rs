@@ -192,6 +192,8 @@ pub(super) struct Context {
     pub(super) repeats: Arc<Repeats>,
     /// Running calls that add members to groups.
     pub(super) joins: Arc<Joins>,
+    /// The file of an upload, and the address for links.
+    pub(super) attached: super::files::Attached,
 }
 
 impl Context {

@@ -16,6 +16,7 @@ mod call;
 mod charset;
 mod conversations;
 pub mod error;
+mod files;
 mod group_mutes;
 mod group_sync;
 mod groups;
@@ -204,7 +205,7 @@ async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
 }
 
 impl Api {
-    async fn respond(&self, parts: &Parts, body: Body, call: Option<Call>) -> Result<Fields, ApiError> {
+    async fn respond(&self, parts: &Parts, mut body: Body, call: Option<Call>) -> Result<Fields, ApiError> {
         let options = &self.gate.options;
         let admitted = call
             .filter(|_| parts.method == Method::POST)
@@ -217,6 +218,7 @@ impl Api {
                 return Err(error);
             }
         };
+        let attached = files::Attached::take(&call, parts, &mut body);
         let bytes = collect(body, options.max_body(), options.body_timeout).await?;
         let hub = self.hub.with_quota(self.gate.read_quota(&app));
         let context = Context {
@@ -226,6 +228,7 @@ impl Api {
             app,
             repeats: self.repeats.clone(),
             joins: self.joins.clone(),
+            attached,
         };
         let call = prepare(call, context, parts, &bytes)?;
         drop(bytes);

@@ -48,6 +48,9 @@ pub(super) const CALLS: &[(&str, &[Call])] = calls! {
     "Settings of conversations" {
         conversations: SetNotifications, Notifications, Pin;
     }
+    "Files" {
+        files: Upload, List, Delete;
+    }
     "Messages" {
         messages: SendPrivate, SendGroup, SendDiscussion, SendRoom, SendRooms, SendPrivateStatus,
             SendGroupStatus, SendSystem;

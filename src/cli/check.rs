@@ -23,7 +23,12 @@ pub(super) fn run(loaded: &Loaded, file: Option<&Path>) -> anyhow::Result<()> {
         "all users of this machine can read secrets. Run this command as the owner of the files: chmod o= {}",
         names.join(" ")
     );
-    check_database(&loaded.config)
+    check_database(&loaded.config)?;
+    // Standard output has one line for each setting, which scripts read.
+    for line in crate::files::check(&loaded.config).map_err(anyhow::Error::msg)? {
+        eprintln!("{line}");
+    }
+    Ok(())
 }
 
 fn check_database(config: &Config) -> anyhow::Result<()> {

@@ -43,5 +43,9 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
             eprintln!("{copied} of {total} items copied");
         }
     })?;
+    let files = crate::files::import(&old.data, &config.data).context("cannot copy the uploaded files")?;
+    if files > 0 {
+        output::line(&format!("The new data directory has all {files} files of the old one."))?;
+    }
     Ok(output::line("All messages have been copied. Start the node with the new configuration.")?)
 }

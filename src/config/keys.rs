@@ -55,6 +55,10 @@ pub enum Kind {
     Url,
     /// URL of a PostgreSQL database, which may contain a password. Can be empty.
     Database,
+    /// An HTTP or HTTPS URL with an optional path. Can be empty.
+    UrlWithPath,
+    /// A text that is never shown. Can be empty.
+    Credential,
     /// One of these words.
     Choice(&'static [&'static str]),
     /// Directives of a log filter.
@@ -126,6 +130,19 @@ pub static KEYS: &[Key] = &[
     key("store.cache_size", Kind::Integer(8..=65_536, "MiB")),
     key("store.journal_size", Kind::Integer(64..=65_536, "MiB")),
     key("store.reserve", Kind::Integer(16..=1_048_576, "MiB")),
+    key("files.max_size", Kind::Integer(0..=1_048_576, "MiB")),
+    key("files.user_quota", Kind::Integer(0..=1_073_741_824, "MiB")),
+    key("files.app_quota", Kind::Integer(0..=1_073_741_824, "MiB")),
+    key("files.reserve", Kind::Integer(0..=1_073_741_824, "MiB")),
+    key("files.retention", Kind::Duration(0..=36_500, "days")),
+    key("files.upload_timeout", Kind::Duration(1..=2_592_000, "seconds")),
+    key("files.repair_delay", Kind::Duration(0..=604_800, "seconds")),
+    key("files.public_url", Kind::UrlWithPath),
+    key("files.s3_url", Kind::UrlWithPath),
+    key("files.s3_public_url", Kind::UrlWithPath),
+    key("files.s3_region", Kind::Name { empty: false }),
+    key("files.s3_access_key", Kind::Credential),
+    key("files.s3_secret_key", Kind::Credential),
     key("log.format", Kind::Choice(&["text", "json"])),
     key("log.filter", Kind::LogFilter),
 ];
@@ -199,6 +216,12 @@ impl Kind {
             (Self::Database, Value::String(text)) => {
                 text.is_empty() || text.starts_with("postgres://") || text.starts_with("postgresql://")
             }
+            (Self::UrlWithPath, Value::String(text)) => {
+                let is_http = text.starts_with("http://") || text.starts_with("https://");
+                text.is_empty()
+                    || is_http && !text.contains(['?', '#', '@', ' ']) && url::Url::parse(text).is_ok()
+            }
+            (Self::Credential, Value::String(text)) => !text.contains(char::is_control),
             (Self::Choice(words), Value::String(text)) => words.contains(&text.as_str()),
             (Self::LogFilter, Value::String(text)) => {
                 !text.is_empty() && crate::logging::filter(text).is_ok()
@@ -217,6 +240,7 @@ impl Kind {
                 let servers = url.rsplit_once('@').or_else(|| url.split_once("://"));
                 format!("\"postgres://{}\"", servers.map_or("", |(_, servers)| servers))
             }
+            (Self::Credential, _) => "\"…\"".into(),
             _ => value.to_string(),
         }
     }
@@ -241,6 +265,10 @@ impl Kind {
             Self::Networks => "a list of IP addresses and networks, such as 127.0.0.1 or 10.0.0.0/8".into(),
             Self::Url => "a URL such as https://eu.example.com or https://example.com/im, or empty".into(),
             Self::Database => "a URL such as postgres://user:password@host/database, or empty".into(),
+            Self::UrlWithPath => {
+                "a URL such as https://example.com/path, without query or password, or empty".into()
+            }
+            Self::Credential => "a text, or empty".into(),
             Self::Choice(words) => words.join(" or "),
             Self::LogFilter => "a level (error, warn, info, debug, trace, off) or directives such as \
                              info,hongyan::mesh=debug"

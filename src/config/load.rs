@@ -107,7 +107,7 @@ fn validate(name: &str, value: &Value) -> Result<(), Problem> {
     if key.kind.allows(value) {
         return Ok(());
     }
-    let shown = (!matches!(key.kind, Kind::Database)).then_some(value);
+    let shown = (!matches!(key.kind, Kind::Credential | Kind::Database)).then_some(value);
     Err(Problem::new(name, shown, format!("must be {}", key.kind.allowed())))
 }
 

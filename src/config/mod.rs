@@ -7,6 +7,7 @@
 
 mod apps;
 pub mod apps_file;
+mod files;
 pub mod formats;
 pub mod keys;
 mod load;
@@ -17,6 +18,7 @@ mod syntax;
 mod validate;
 
 pub use apps::{App, is_name, merged};
+pub use files::FilesConfig;
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use problem::{Origin, Problem, Problems};
 pub use sections::{
@@ -81,6 +83,8 @@ pub struct Config {
     pub api: ApiConfig,
     /// Memory and disk space of the store.
     pub store: StoreConfig,
+    /// Uploaded files.
+    pub files: FilesConfig,
     /// The log.
     pub log: LogConfig,
     /// Local mode: there is neither a configuration file nor a configured app. Not a key.
@@ -113,6 +117,7 @@ impl Default for Config {
             tokens: TokenConfig::default(),
             api: ApiConfig::default(),
             store: StoreConfig::default(),
+            files: FilesConfig::default(),
             log: LogConfig::default(),
             local: false,
             authoritative: false,

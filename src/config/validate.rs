@@ -99,6 +99,19 @@ impl Config {
             "is required if mesh.listen is 0.0.0.0 or [::]. Set the host and port at which other nodes reach this one"
                 .into(),
         );
+        let files = &self.files;
+        for (key, value) in
+            [("files.s3_access_key", &files.s3_access_key), ("files.s3_secret_key", &files.s3_secret_key)]
+        {
+            let is_missing = value.is_empty() && !files.s3_url.is_empty();
+            check(key, "files.s3_url", is_missing, "is required if files.s3_url is set".into());
+        }
+        check(
+            "files.s3_url",
+            "files.s3_public_url",
+            files.s3_url.is_empty() && !files.s3_public_url.is_empty(),
+            "is required if files.s3_public_url is set".into(),
+        );
         let (certificate, key) = (tls.certificate.as_os_str(), tls.key.as_os_str());
         check(
             "tls.certificate",

@@ -104,7 +104,7 @@ async fn ping() -> Response {
 }
 
 /// Whether pages of `origin` may use this node. Pages that a node of the cluster has served always can.
-fn allows(edge: &Edge, origin: &HeaderValue, headers: &HeaderMap, base: &BaseUrl) -> bool {
+pub(super) fn allows(edge: &Edge, origin: &HeaderValue, headers: &HeaderMap, base: &BaseUrl) -> bool {
     let Ok(origin) = origin.to_str() else { return false };
     let own = headers.get(header::HOST).and_then(|host| host.to_str().ok());
     let host = origin.split_once("://").map(|(_, host)| host);

@@ -113,6 +113,26 @@ impl Edge {
         http::router(self)
     }
 
+    /// Decides which pages may use this node.
+    #[must_use]
+    pub fn origin_rule(self: &Arc<Self>) -> crate::files::AllowsOrigin {
+        let edge = self.clone();
+        Arc::new(move |origin: &axum::http::HeaderValue, request: &axum::http::request::Parts| {
+            http::allows(
+                &edge,
+                origin,
+                &request.headers,
+                &crate::public::Caller::of(&request.extensions).base,
+            )
+        })
+    }
+
+    /// The services beside chat.
+    #[must_use]
+    pub const fn services(&self) -> &Arc<Services> {
+        &self.services
+    }
+
     /// Seconds since the edge started.
     fn seconds(&self) -> u32 {
         self.started.elapsed().as_secs() as u32

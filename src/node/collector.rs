@@ -190,9 +190,10 @@ impl Operations for Collector {
     }
 
     async fn backup(&self, directory: PathBuf) -> Result<(), String> {
-        let (store, data) = (self.store.clone(), self.data.clone());
-        let written = tokio::task::spawn_blocking(move || store.backup(&data, &directory)).await;
-        written.unwrap_or_else(|_| Err("the backup has panicked, see the log of the node".into()))
+        let (store, data, to) = (self.store.clone(), self.data.clone(), directory.clone());
+        let written = tokio::task::spawn_blocking(move || store.backup(&data, &to)).await;
+        written.unwrap_or_else(|_| Err("the backup has panicked, see the log of the node".into()))?;
+        self.edge.services().files.backup(&directory).await
     }
 
     async fn forget(&self, nodes: Vec<String>) -> Result<(), String> {

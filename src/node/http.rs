@@ -61,10 +61,14 @@ const WARN_INTERVAL: Duration = Duration::from_secs(60);
 pub(super) struct Routes {
     pub edge: Router,
     pub api: Router,
+    pub files: Router,
 }
 
 impl Routes {
     async fn respond(self, request: Request) -> Result<Response, Infallible> {
+        if crate::files::handles(&request) {
+            return self.files.oneshot(request).await;
+        }
         // The server API only has POST requests whose paths end with `.json` or `.xml`. It also handles unknown paths of this
         // kind and other methods, because its errors have their own format. `/docs/openapi.json` is a file.
         let path = request.uri().path();

@@ -199,7 +199,11 @@ impl Node {
         let server = HttpServer::new(
             &config,
             &metrics,
-            Routes { edge: edge.router().merge(api::reference::routes()).merge(services.routes()), api },
+            Routes {
+                edge: edge.router().merge(api::reference::routes()).merge(services.routes()),
+                api,
+                files: services.files.router(edge.origin_rule()),
+            },
             tls.clone(),
         );
 
@@ -282,11 +286,12 @@ impl Node {
             crate::streams::end_abandoned(&hub, true).await;
         }
         hub.readers().finish(&hub, deadline).await;
+        let mut has_copies = true;
         if mesh.is_some() {
-            lifecycle::replicate(&hub, deadline).await;
+            has_copies = tokio::join!(lifecycle::replicate(&hub, deadline), services.files.drain(deadline)).1;
         }
         if let Some(remaining) = lifecycle::remaining(&hub, &edge, mesh.is_some()).await {
-            lifecycle.end_drain(remaining).await;
+            lifecycle.end_drain(Drain { replicated: remaining.replicated && has_copies, ..remaining }).await;
         }
         if let Some(mesh) = &mesh {
             mesh.leave().await;

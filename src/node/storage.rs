@@ -95,7 +95,7 @@ impl Storage {
     pub fn backup(&self, data: &Path, to: &Path) -> Result<(), String> {
         let Self::Embedded(store) = self else {
             return Err(
-                "the messages are in the database of store.url. Use its tools, such as pg_dump".into()
+                "the messages are in the database of store.url. Use its tools, such as pg_dump. Without a bucket, also copy the directory files in the data directories".into()
             );
         };
         if !to.is_absolute() {

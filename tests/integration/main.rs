@@ -9,6 +9,7 @@ mod cli;
 mod compose;
 mod configuration;
 mod delivery;
+mod file_content;
 mod fuzz_short;
 mod hostile;
 mod kill9;

@@ -1,0 +1,187 @@
+//! Answers the link of a file: from this node's disk, from that of another node, or with a redirect to the bucket.
+
+use super::{
+    Code, FileError, FileId, Files, Result, content,
+    peers::MAX_READ,
+    record::{Place, Stored},
+    routes::{parameter, refusal},
+    source::{self, Source},
+};
+use crate::{connections::Connection, model::NodeId};
+use axum::{
+    body::Body,
+    http::{HeaderName, HeaderValue, Method, StatusCode, header, request::Parts},
+    response::Response,
+};
+use bytes::Bytes;
+use futures_util::{StreamExt as _, stream};
+use parking_lot::Mutex;
+use std::{
+    ops::Range,
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+    time::{Duration, UNIX_EPOCH},
+};
+
+/// How long a browser keeps a file, and a redirect to the bucket, in seconds.
+const MAX_AGE: u64 = 86_400;
+const REDIRECT_MAX_AGE: u64 = 600;
+/// The chunks of all downloads have about this size together, so that slow clients cannot fill the memory.
+const CHUNKS: u64 = 16 << 20;
+const MIN_CHUNK: u64 = 16 << 10;
+
+/// Divides a download into chunks, and counts it while it lasts.
+struct Chunks {
+    rest: Range<u64>,
+    downloads: Arc<AtomicUsize>,
+}
+
+impl Chunks {
+    fn new(rest: Range<u64>, downloads: &Arc<AtomicUsize>) -> Self {
+        downloads.fetch_add(1, Ordering::Relaxed);
+        Self { rest, downloads: downloads.clone() }
+    }
+}
+
+impl Iterator for Chunks {
+    /// Offset and length.
+    type Item = (u64, u64);
+
+    fn next(&mut self) -> Option<(u64, u64)> {
+        let share = CHUNKS / self.downloads.load(Ordering::Relaxed).max(1) as u64;
+        let (start, len) =
+            (self.rest.start, share.clamp(MIN_CHUNK, MAX_READ).min(self.rest.end - self.rest.start));
+        self.rest.start += len;
+        (len > 0).then_some((start, len))
+    }
+}
+
+impl Drop for Chunks {
+    fn drop(&mut self) {
+        self.downloads.fetch_sub(1, Ordering::Relaxed);
+    }
+}
+
+fn set(response: &mut Response, name: HeaderName, value: &str) {
+    if let Ok(value) = HeaderValue::from_str(value) {
+        response.headers_mut().insert(name, value);
+    }
+}
+
+impl Files {
+    pub(super) async fn download(self: &Arc<Self>, id: FileId, request: &Parts) -> Result<Response> {
+        let stored = self.complete_file(id).await?;
+        let get = |name: HeaderName| request.headers.get(name).and_then(|value| value.to_str().ok());
+        let name = parameter(request, "name")
+            .map_or_else(|| Ok(stored.name.clone()), |name| content::name(&name))?;
+        let is_inline = content::is_inline(&stored.media_type) && parameter(request, "download").is_none();
+        let disposition = content::disposition(&name, is_inline);
+        let tag = format!("\"{id}\"");
+        let modified = UNIX_EPOCH + Duration::from_secs(stored.at / 1_000);
+        let date = httpdate::fmt_http_date(modified);
+        let is_cached = match get(header::IF_NONE_MATCH) {
+            Some(tags) => tags == "*" || tags.contains(&tag),
+            None => {
+                get(header::IF_MODIFIED_SINCE).and_then(|since| httpdate::parse_http_date(since).ok())
+                    >= Some(modified)
+            }
+        };
+        let mut response = Response::new(Body::empty());
+        if matches!(stored.place, Place::Bucket(_)) && request.method == Method::GET && !is_cached {
+            let link = self.bucket()?.link(id, &stored.media_type, &disposition, self.now() / 1_000);
+            *response.status_mut() = StatusCode::FOUND;
+            set(&mut response, header::LOCATION, link.as_str());
+            set(&mut response, header::CACHE_CONTROL, &format!("private, max-age={REDIRECT_MAX_AGE}"));
+            return Ok(response);
+        }
+        let is_same = get(header::IF_RANGE).is_none_or(|known| known == tag || known == date);
+        let range =
+            get(header::RANGE).filter(|_| is_same).and_then(|range| content::range(range, stored.size));
+        if is_cached {
+            *response.status_mut() = StatusCode::NOT_MODIFIED;
+        } else if range.as_ref().is_some_and(Range::is_empty) {
+            let mut response =
+                refusal(&FileError::new(Code::BadRange, format!("the file has {} bytes", stored.size)));
+            set(&mut response, header::CONTENT_RANGE, &format!("bytes */{}", stored.size));
+            return Ok(response);
+        } else {
+            if let Some(Range { start, end }) = &range {
+                *response.status_mut() = StatusCode::PARTIAL_CONTENT;
+                set(
+                    &mut response,
+                    header::CONTENT_RANGE,
+                    &format!("bytes {start}-{}/{}", end - 1, stored.size),
+                );
+            }
+            let range = range.unwrap_or(0..stored.size);
+            set(&mut response, header::CONTENT_LENGTH, &(range.end - range.start).to_string());
+            set(&mut response, header::CONTENT_TYPE, &stored.media_type);
+            set(&mut response, header::CONTENT_DISPOSITION, &disposition);
+            if request.method == Method::GET {
+                if let Some(connection) = request.extensions.get::<Arc<Connection>>() {
+                    connection.expect_large();
+                }
+                *response.body_mut() = Body::from_stream(self.bytes(id, &stored, range).await?);
+            }
+        }
+        set(&mut response, header::ETAG, &tag);
+        set(&mut response, header::LAST_MODIFIED, &date);
+        set(&mut response, header::CACHE_CONTROL, &format!("private, max-age={MAX_AGE}, immutable"));
+        set(&mut response, header::ACCEPT_RANGES, "bytes");
+        set(&mut response, header::X_CONTENT_TYPE_OPTIONS, "nosniff");
+        set(&mut response, header::REFERRER_POLICY, "no-referrer");
+        if !content::is_inline(&stored.media_type) {
+            set(&mut response, header::CONTENT_SECURITY_POLICY, "default-src 'none'; sandbox");
+        }
+        Ok(response)
+    }
+
+    /// Bytes of a file on disk, from any node. The next chunk is read while one is sent.
+    pub(super) async fn bytes(
+        self: &Arc<Self>,
+        id: FileId,
+        stored: &Stored,
+        range: Range<u64>,
+    ) -> Result<Source<'static>> {
+        let chunks = stream::iter(Chunks::new(range, &self.disk.downloads));
+        let size = stored.size;
+        if let Ok(file) = self.disk.open(id, size).await {
+            return Ok(chunks
+                .map(move |(start, len)| source::read(file.clone(), start, len))
+                .buffered(2)
+                .fuse()
+                .boxed());
+        }
+        let holder = Arc::new(Mutex::new(self.holder(id, &[]).await?));
+        let files = self.clone();
+        let read = move |(start, len): (u64, u64)| {
+            let (files, holder) = (files.clone(), holder.clone());
+            async move { files.read_anywhere(&holder, id, size, start, len).await }
+        };
+        // One at a time, because a stream between nodes would stay open while the client does not read.
+        Ok(chunks.then(read).fuse().boxed())
+    }
+
+    /// Reads from `holder`. If that fails, another node becomes the holder.
+    async fn read_anywhere(
+        &self,
+        holder: &Mutex<NodeId>,
+        id: FileId,
+        size: u64,
+        start: u64,
+        len: u64,
+    ) -> Result<Bytes> {
+        let mut failed = Vec::new();
+        loop {
+            let node = *holder.lock();
+            if let Ok(bytes) = self.read_at(node, id, size, start, len).await {
+                return Ok(bytes);
+            }
+            failed.push(node);
+            let next = self.holder(id, &failed).await?;
+            *holder.lock() = next;
+        }
+    }
+}

@@ -1,0 +1,145 @@
+//! Files that users and back ends upload. `docs/files.md` describes them.
+//!
+//! The bytes never enter the log. They are on the disks of two nodes, or in a bucket. Each file has one replicated record, so any
+//! node can answer its link.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `record`, `index` | what all nodes know about a file; usage per user and app |
+//! | `disk`, `spool`, `bucket` | the bytes |
+//! | `uploads`, `access` | uploads in parts, and who may make them |
+//! | `routes`, `download`, `content` | HTTP for clients |
+//! | `vendor`, `blocks`, `form` | uploads in one request: RongCloud's upload script and the server API |
+//! | `peers`, `copies` | files on other nodes, and the second copy |
+//! | `removal`, `backup`, `check` | deletion and expiry; the commands for operators |
+//!
+//! Invariants: a record exists before its bytes, and is complete only after they are durable. Bytes are deleted because their record
+//! was removed or two other nodes have them, never because a record is unknown. A complete file never changes.
+
+mod access;
+mod backup;
+mod blocks;
+mod bucket;
+mod check;
+pub mod content;
+mod copies;
+mod disk;
+mod download;
+mod error;
+mod form;
+mod index;
+mod peers;
+mod record;
+mod removal;
+mod routes;
+mod source;
+mod spool;
+mod uploads;
+mod vendor;
+
+pub use access::UploadToken;
+pub use backup::{INCOMPLETE, import};
+pub use check::check;
+pub use error::{Code, FileError};
+pub use form::Received;
+pub use record::{FileId, FileInfo, FilePage};
+pub use routes::{AllowsOrigin, handles};
+
+use crate::{
+    apps::SharedApps,
+    calls::PeerCalls,
+    config::{Config, FilesConfig},
+    hub::Hub,
+    model::NodeId,
+};
+use bucket::Bucket;
+use disk::Disk;
+use parking_lot::Mutex;
+use std::sync::Arc;
+use tokio::sync::watch;
+
+type Result<T> = std::result::Result<T, FileError>;
+
+const MIB: u64 = 1 << 20;
+
+/// The files of a cluster, as this node serves them.
+pub struct Files {
+    config: FilesConfig,
+    node: NodeId,
+    hub: Hub,
+    apps: SharedApps,
+    calls: PeerCalls,
+    disk: Arc<Disk>,
+    /// Takes new files if it is set.
+    bucket: Option<Bucket>,
+    index: Mutex<index::Index>,
+    /// Whether `index` has been read from the store.
+    loaded: watch::Sender<bool>,
+    /// Keep a file from being completed and deleted at the same time, by the first byte of its id.
+    locks: Vec<tokio::sync::Mutex<()>>,
+    copies: copies::Copies,
+    blocks: blocks::Blocks,
+    /// Bytes of forms whose token has not arrived yet.
+    anonymous: form::Budget,
+}
+
+impl Files {
+    /// Creates the service and answers other nodes. Creates no directory and contacts no bucket.
+    ///
+    /// # Errors
+    /// If the URL of the bucket is invalid.
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Result<Arc<Self>> {
+        let disk = Arc::new(Disk::new(config));
+        disk.remove_spools();
+        let files = Arc::new(Self {
+            config: config.files.clone(),
+            node: NodeId::of(&config.node),
+            hub: hub.clone(),
+            apps: apps.clone(),
+            calls: calls.clone(),
+            disk,
+            bucket: Bucket::new(&config.files)?,
+            index: Mutex::default(),
+            loaded: watch::Sender::new(false),
+            locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
+            copies: copies::Copies::new(),
+            blocks: blocks::Blocks::default(),
+            anonymous: form::Budget::default(),
+        });
+        files.answer_peers();
+        Ok(files)
+    }
+
+    /// Follows the records, makes copies, and deletes what has expired. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        tokio::join!(
+            self.follow_records(),
+            self.expire_regularly(),
+            self.copy_new_files(),
+            self.watch_copies()
+        );
+    }
+
+    /// The link to a file.
+    ///
+    /// * `base`: the public address at which the caller has reached this node. `files.public_url` replaces it.
+    #[must_use]
+    pub fn link(&self, id: FileId, base: &str) -> String {
+        let base = if self.config.public_url.is_empty() { base } else { &self.config.public_url };
+        format!("{}{}", base.trim_end_matches('/'), id.path())
+    }
+
+    fn bucket(&self) -> Result<&Bucket> {
+        let why = "the file is in a bucket, but this node has no files.s3_url";
+        self.bucket.as_ref().ok_or_else(|| FileError::new(Code::Unavailable, why))
+    }
+
+    async fn lock(&self, id: FileId) -> tokio::sync::MutexGuard<'_, ()> {
+        self.locks[usize::from(id.shard())].lock().await
+    }
+
+    /// Milliseconds since 1970.
+    fn now(&self) -> u64 {
+        self.hub.now().millis()
+    }
+}

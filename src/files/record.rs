@@ -1,0 +1,204 @@
+//! The record of a file: everything except its bytes, replicated to all nodes.
+//!
+//! Its name is the id of the file. It does not say which nodes have the bytes, so a copy cannot bring back a deleted record.
+
+use super::{FileError, Files, Result};
+use crate::{
+    log::{FactKey, Table},
+    model::{NodeId, UserKey},
+    read::records,
+};
+use serde::{Deserialize, Serialize};
+use std::{fmt, str::FromStr};
+
+pub(super) const FILES: Table = Table(40);
+
+/// What precedes the id in a link.
+pub(super) const PREFIX: &str = "/v1/files/";
+
+/// Identifies a file with 128 unguessable bits. Whoever knows it can download the file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct FileId(pub(super) u128);
+
+impl FileId {
+    pub(super) fn random() -> Self {
+        let mut bytes = [0; 16];
+        getrandom::fill(&mut bytes).expect("the operating system provides random bytes");
+        Self(u128::from_be_bytes(bytes))
+    }
+
+    /// The id in a link, or an id by itself.
+    #[must_use]
+    pub fn in_link(link: &str) -> Option<Self> {
+        let path = link.split(['?', '#']).next()?;
+        path.rsplit_once(PREFIX).map_or(path, |(_, id)| id).parse().ok()
+    }
+
+    pub(super) fn path(self) -> String {
+        format!("{PREFIX}{self}")
+    }
+
+    /// The first byte.
+    pub(super) const fn shard(self) -> u8 {
+        (self.0 >> 120) as u8
+    }
+}
+
+impl fmt::Display for FileId {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{:032x}", self.0)
+    }
+}
+
+impl FromStr for FileId {
+    type Err = FileError;
+
+    fn from_str(text: &str) -> Result<Self> {
+        let is_hex = text.len() == 32 && text.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
+        u128::from_str_radix(text, 16).ok().filter(|_| is_hex).map(Self).ok_or_else(FileError::not_found)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum State {
+    Uploading,
+    Complete,
+    /// The link is dead, but the bucket may still have the bytes.
+    Deleted,
+}
+
+/// Where the bytes are.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Place {
+    /// On the disks of nodes. Until the file is complete, only on that of this node.
+    Disk(NodeId),
+    /// In the bucket, by the multipart upload with this id.
+    Bucket(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Stored {
+    /// The uploader, or [`UserKey::of_app`] for a back end.
+    pub owner: UserKey,
+    pub name: String,
+    pub size: u64,
+    /// Size of each part except the last.
+    pub part_size: u64,
+    /// Empty until the file is complete.
+    pub media_type: String,
+    /// When the file was completed, or else begun, in milliseconds since 1970.
+    pub at: u64,
+    pub state: State,
+    pub place: Place,
+}
+
+impl Stored {
+    /// The number of parts. They are numbered from 1.
+    pub fn parts(&self) -> u16 {
+        self.size.div_ceil(self.part_size) as u16
+    }
+
+    /// Offset and length of a part.
+    pub fn part(&self, number: u16) -> (u64, u64) {
+        let offset = u64::from(number.saturating_sub(1)) * self.part_size;
+        (offset, self.size.saturating_sub(offset).min(self.part_size))
+    }
+
+    pub fn info(self, id: FileId) -> FileInfo {
+        let Self { owner, name, size, media_type, at, .. } = self;
+        FileInfo { id, owner, name, size, media_type, at }
+    }
+}
+
+/// A complete file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FileInfo {
+    /// See [`Files::link`].
+    pub id: FileId,
+    /// The uploader, or [`UserKey::of_app`] for a back end.
+    pub owner: UserKey,
+    /// The name for downloads.
+    pub name: String,
+    /// In bytes.
+    pub size: u64,
+    /// The detected type.
+    pub media_type: String,
+    /// When the upload was completed, in milliseconds since 1970.
+    pub at: u64,
+}
+
+/// A page of files, in the order of their ids.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FilePage {
+    /// The files.
+    pub files: Vec<FileInfo>,
+    /// `after` for the next page. `None` on the last one.
+    pub next: Option<FileId>,
+}
+
+/// What the store knows about an id.
+pub(super) enum Found {
+    Unknown,
+    Removed,
+    Stored(Stored),
+}
+
+impl Files {
+    pub(super) async fn find(&self, id: FileId) -> Result<Found> {
+        let key = FactKey::Record(FILES, UserKey::of_cluster(), id.to_string().into());
+        Ok(match self.hub.read(move |view| view.store.fact(&key)).await? {
+            None => Found::Unknown,
+            Some(fact) if fact.text().is_none() => Found::Removed,
+            // A record of a later version must not count as removed, because its bytes would be deleted.
+            Some(fact) => records::value(&fact).map_or(Found::Unknown, Found::Stored),
+        })
+    }
+
+    /// The record of a file or an upload that has neither been deleted nor expired.
+    pub(super) async fn live(&self, id: FileId) -> Result<Stored> {
+        match self.find(id).await? {
+            Found::Unknown => Err(FileError::not_found()),
+            Found::Stored(stored) if !self.has_ended(stored.state, stored.at) => Ok(stored),
+            Found::Stored(_) | Found::Removed => Err(FileError::gone()),
+        }
+    }
+
+    /// Writes or removes a record.
+    pub(super) async fn write(&self, id: FileId, stored: Option<&Stored>) -> Result<()> {
+        self.hub.set_record(FILES, &UserKey::of_cluster(), &id.to_string(), stored).await?;
+        self.index.lock().set(id, stored);
+        Ok(())
+    }
+
+    /// A complete file.
+    ///
+    /// # Errors
+    /// If there is none with this id.
+    pub async fn info(&self, id: FileId) -> Result<FileInfo> {
+        Ok(self.complete_file(id).await?.info(id))
+    }
+
+    /// Up to `limit` complete files of a user, or with [`UserKey::of_app`], those of a back end.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn of_user(&self, user: &UserKey, after: Option<FileId>, limit: usize) -> Result<FilePage> {
+        self.wait_for_index().await?;
+        let limit = limit.max(1);
+        let is_listed = |state, at| state == State::Complete && !self.has_ended(state, at);
+        let mut ids = self.index.lock().of(user, after, limit.saturating_add(1), is_listed);
+        let next = (ids.len() > limit).then(|| ids[limit - 1]);
+        ids.truncate(limit);
+        let files = self.hub.read(move |view| {
+            let mut files = Vec::new();
+            for id in ids {
+                let stored = records::get::<Stored>(view, FILES, &UserKey::of_cluster(), &id.to_string())?;
+                files.extend(stored.map(|stored| stored.info(id)));
+            }
+            Ok(files)
+        });
+        Ok(FilePage { files: files.await?, next })
+    }
+}

@@ -1,0 +1,266 @@
+//! The steps of an upload: begin, send the missing parts, finish. They are the same for disk and bucket, and any node can do them.
+//!
+//! The parts of an upload to disk go to the node that has begun it.
+
+use super::{
+    Code, FileError, FileId, FileInfo, Files, MIB, Result,
+    content::{self, SAMPLE},
+    record::{Found, Place, State, Stored},
+    source::{self, Source},
+    spool::Spool,
+};
+use crate::model::UserKey;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The limit of S3.
+const MAX_PARTS: u64 = 10_000;
+/// Smallest parts. That for the disk passes the default limit of nginx, that for a bucket is the minimum of S3.
+const DISK_PART: u64 = MIB;
+const BUCKET_PART: u64 = 5 * MIB;
+/// How long a request waits for a record that another node may just have written.
+const REPLICATION: Duration = Duration::from_secs(2);
+
+impl Files {
+    pub(super) fn check_size(&self, size: u64) -> Result<()> {
+        match (size, self.config.max_size) {
+            (_, 0) => Err(FileError::new(Code::NotAllowed, "uploads are off (files.max_size)")),
+            (0, _) => Err(FileError::new(Code::Empty, "the file is empty")),
+            (size, max) if size > max * MIB => {
+                Err(FileError::new(Code::TooLarge, format!("the file exceeds {max} MiB (files.max_size)")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Fails if `owner` may not add a file of this size.
+    pub(super) fn check_limits(&self, owner: &UserKey, size: u64) -> Result<()> {
+        self.check_size(size)?;
+        self.index.lock().check(&self.config, owner, size)
+    }
+
+    /// Like [`Self::live`], but in a cluster, it waits a moment for a record that is `wanted`.
+    async fn replicated(&self, id: FileId, wanted: fn(&Stored) -> bool) -> Result<Stored> {
+        let deadline = Instant::now() + REPLICATION;
+        loop {
+            match self.live(id).await {
+                Ok(stored) if wanted(&stored) => return Ok(stored),
+                Err(error) if error.code != Code::NotFound => return Err(error),
+                _ if !self.hub.is_ready() => return Err(FileError::new(Code::Busy, "this node is starting")),
+                _ if self.calls.linked().is_empty() || Instant::now() >= deadline => {
+                    return Err(FileError::not_found());
+                }
+                _ => tokio::time::sleep(REPLICATION / 20).await,
+            }
+        }
+    }
+
+    pub(super) async fn complete_file(&self, id: FileId) -> Result<Stored> {
+        self.replicated(id, |stored| stored.state == State::Complete).await
+    }
+
+    /// The record of an upload, finished or not.
+    pub(super) async fn upload(&self, id: FileId) -> Result<Stored> {
+        self.replicated(id, |_| true).await
+    }
+
+    /// Checks the limits and writes the record of a new upload.
+    async fn create(&self, id: FileId, owner: UserKey, name: &str, size: u64) -> Result<Stored> {
+        self.check_size(size)?;
+        self.wait_for_index().await?;
+        let smallest = if self.bucket.is_some() { BUCKET_PART } else { DISK_PART };
+        let mut stored = Stored {
+            owner,
+            name: content::name(name)?,
+            size,
+            part_size: size.div_ceil(MAX_PARTS).next_multiple_of(MIB).max(smallest),
+            media_type: String::new(),
+            at: self.now(),
+            state: State::Uploading,
+            place: Place::Disk(self.node),
+        };
+        self.index.lock().admit(&self.config, id, &stored)?;
+        let created = self.write_new(id, &mut stored).await;
+        if created.is_err() {
+            self.index.lock().set(id, None);
+        }
+        created.map(|()| stored)
+    }
+
+    async fn write_new(&self, id: FileId, stored: &mut Stored) -> Result<()> {
+        let Some(bucket) = &self.bucket else { return self.write(id, Some(&*stored)).await };
+        let upload = bucket.begin(id).await?;
+        stored.place = Place::Bucket(upload.clone());
+        let written = self.write(id, Some(&*stored)).await;
+        if written.is_err() {
+            // If this fails, too, an upload without bytes remains.
+            let _ = bucket.remove(id, &upload).await;
+        }
+        written
+    }
+
+    /// Deletes an upload if a step has failed. If that fails, too, the upload expires.
+    async fn or_remove<T>(&self, id: FileId, result: Result<T>) -> Result<T> {
+        if result.is_err() {
+            let _ = self.remove(id).await;
+        }
+        result
+    }
+
+    /// Begins an upload in parts.
+    pub(super) async fn begin(&self, owner: UserKey, name: &str, size: u64) -> Result<(FileId, Stored)> {
+        let id = FileId::random();
+        if self.bucket.is_some() {
+            return Ok((id, self.create(id, owner, name, size).await?));
+        }
+        self.check_limits(&owner, size)?;
+        self.disk.check_room(size).await?;
+        let stored = self.create(id, owner, name, size).await?;
+        self.or_remove(id, self.disk.begin(id, size).await).await?;
+        Ok((id, stored))
+    }
+
+    /// The numbers of the parts that have not arrived.
+    pub(super) async fn missing(&self, id: FileId, stored: &Stored) -> Result<Vec<u16>> {
+        match &stored.place {
+            _ if stored.state == State::Complete => Ok(Vec::new()),
+            Place::Disk(node) if *node == self.node => self.disk.missing(id, stored.parts()).await,
+            Place::Disk(node) => self.missing_at(*node, id, stored.parts()).await,
+            Place::Bucket(upload) => {
+                let bucket = self.bucket()?;
+                let parts = match bucket.parts(id, upload, stored).await {
+                    Err(failure) if !failure.is_absent() => return Err(failure.into()),
+                    parts => parts.ok(),
+                };
+                // Some servers list no parts, instead of failing, after the parts were joined.
+                if parts.as_ref().is_none_or(|parts| parts.is_empty()) && bucket.exists(id).await? {
+                    return Ok(Vec::new());
+                }
+                let parts = parts.ok_or_else(FileError::not_found)?;
+                Ok((1..=stored.parts()).filter(|number| !parts.contains_key(number)).collect())
+            }
+        }
+    }
+
+    /// Where a client sends a part: a URL of the bucket, or a path on any node.
+    pub(super) fn part_link(&self, id: FileId, stored: &Stored, number: u16) -> Result<String> {
+        match &stored.place {
+            Place::Disk(_) => self.part_path(&stored.owner, id, number),
+            Place::Bucket(upload) => {
+                Ok(self.bucket()?.part_link(id, upload, number, stored.part(number).1).into())
+            }
+        }
+    }
+
+    /// Stores a part of an upload to disk.
+    pub(super) async fn put_part(
+        &self,
+        id: FileId,
+        stored: &Stored,
+        number: u16,
+        body: &mut Source<'_>,
+    ) -> Result<()> {
+        match stored.place {
+            Place::Disk(_) if stored.state == State::Complete => {
+                Err(FileError::new(Code::Exists, "the file is complete"))
+            }
+            Place::Disk(node) if node == self.node => self.disk.put_part(id, stored, number, body).await,
+            // A slow client must not occupy one of the few streams between two nodes.
+            Place::Disk(node) => {
+                let spool = Spool::of(&self.disk, body, stored.part(number).1).await?;
+                self.send_part(node, id, number, &spool).await
+            }
+            Place::Bucket(_) => Err(FileError::not_found()),
+        }
+    }
+
+    /// Completes an upload that has all parts. Can be repeated.
+    pub(super) async fn finish(&self, id: FileId, stored: &Stored) -> Result<Stored> {
+        match stored.place {
+            Place::Disk(node) if node != self.node && stored.state == State::Uploading => {
+                self.finish_at(node, id).await
+            }
+            _ => self.finish_here(id).await,
+        }
+    }
+
+    pub(super) async fn finish_here(&self, id: FileId) -> Result<Stored> {
+        let lock = self.lock(id).await;
+        let mut stored = self.live(id).await?;
+        if stored.state == State::Uploading {
+            if let Some(number) = self.missing(id, &stored).await?.first() {
+                return Err(FileError::new(Code::Incomplete, format!("part {number} has not arrived")));
+            }
+            match &stored.place {
+                Place::Disk(_) => self.disk.seal(id).await?,
+                Place::Bucket(upload) => {
+                    let bucket = self.bucket()?;
+                    if !bucket.exists(id).await? {
+                        bucket.complete(id, upload, &bucket.parts(id, upload, &stored).await?).await?;
+                    }
+                }
+            }
+            stored.media_type = self.detect(id, &stored).await?;
+            // Another node may have deleted the upload in the meantime.
+            self.live(id).await?;
+            (stored.state, stored.at) = (State::Complete, self.now());
+            self.write(id, Some(&stored)).await?;
+        }
+        drop(lock);
+        if stored.place == Place::Disk(self.node) {
+            self.await_copy(id).await;
+        }
+        Ok(stored)
+    }
+
+    async fn detect(&self, id: FileId, stored: &Stored) -> Result<String> {
+        let (size, len) = (stored.size, stored.size.min(SAMPLE));
+        let (head, tail) = match stored.place {
+            Place::Disk(_) => {
+                let file = self.disk.open(id, size).await?;
+                (source::read(file.clone(), 0, len).await?, source::read(file, size - len, len).await?)
+            }
+            Place::Bucket(_) => {
+                let bucket = self.bucket()?;
+                tokio::try_join!(bucket.read(id, 0, len), bucket.read(id, size - len, len))?
+            }
+        };
+        let detected = source::blocking(move || Ok(content::detect(&head, &tail, size))).await;
+        Ok(detected.unwrap_or_else(|_| "application/octet-stream".into()))
+    }
+
+    /// Stores a file that has arrived in one request.
+    ///
+    /// * `key`: the name by which the page asks for the link.
+    pub(super) async fn store(
+        &self,
+        owner: UserKey,
+        key: Option<&str>,
+        name: &str,
+        spool: Spool,
+    ) -> Result<FileInfo> {
+        let id = key.map_or_else(|| Ok(FileId::random()), |key| self.id_of_key(&owner, key))?;
+        if !matches!(self.find(id).await?, Found::Unknown) {
+            return Err(FileError::new(Code::Exists, "this key has been used. Choose another one"));
+        }
+        let stored = self.create(id, owner, name, spool.size()).await?;
+        let finished = self.put_whole(id, &stored, spool).await;
+        Ok(self.or_remove(id, finished).await?.info(id))
+    }
+
+    async fn put_whole(&self, id: FileId, stored: &Stored, spool: Spool) -> Result<Stored> {
+        match &stored.place {
+            Place::Disk(_) => spool.keep(id).await?,
+            Place::Bucket(upload) => {
+                let file = spool.open().await?;
+                for number in 1..=stored.parts() {
+                    let (start, len) = stored.part(number);
+                    self.bucket()?
+                        .put_part(id, upload, number, len, source::of_file(file.clone(), start, len))
+                        .await?;
+                }
+            }
+        }
+        self.finish_here(id).await
+    }
+}
