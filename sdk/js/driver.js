@@ -101,6 +101,11 @@ export class Driver {
     return this.#tab.device;
   }
 
+  /** The token of the newest `connect`; undefined after `disconnect`. */
+  get token() {
+    return this.#newestConnect?.token;
+  }
+
   /** Server time minus the system's time, ms. */
   get clockOffset() {
     return this.session.user === null ? 0 : this.session.clock.offset - this.#drift();

@@ -9,6 +9,7 @@ import { applyAmendment } from './amendments.js';
 import { check } from './arguments.js';
 import { Driver } from './driver.js';
 import { HongyanError } from './errors.js';
+import { Files } from './files.js';
 import { DISCUSSION, toConversation, toMessage } from './message.js';
 import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, userPage } from './paging.js';
 import { StreamWriter } from './streams.js';
@@ -48,6 +49,7 @@ const SEND_OPTIONS = ['id', 'to', 'counted', 'stored', 'status', 'mentioned', 'p
 
 export class Hongyan extends EventTarget {
   #driver;
+  #files;
 
   /** @param {Options} [options] */
   constructor(options = {}) {
@@ -62,6 +64,7 @@ export class Hongyan extends EventTarget {
     if (node !== 'nearest' && node !== 'home') throw new TypeError(`node is ${JSON.stringify(node)}, but must be "nearest" or "home"`);
     const emit = (/** @type {string} */ name, /** @type {any} */ detail) => void this.dispatchEvent(new CustomEvent(name, { detail }));
     this.#driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, emit);
+    this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, fetch: options.fetch });
   }
 
   /** @returns {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} */
@@ -232,6 +235,44 @@ export class Hongyan extends EventTarget {
   #amend(t, message, fields) {
     check({ message });
     return this.#request({ t, kind: message.kind, target: message.target, id: message.id, ...fields });
+  }
+
+  // ── Files ───────────────────────────────────────────────────────────────────
+
+  /**
+   * Uploads a file. After an error, another call with the same blob continues the upload.
+   *
+   * @param {Blob} blob
+   * @param {import('./files.js').UploadOptions} [options]
+   * @returns {Promise<import('./files.js').UploadedFile>} `url`: for a message; `type`: as the server has detected it
+   */
+  upload(blob, options) {
+    return this.#files.upload(blob, options);
+  }
+
+  /** @param {string} url @returns {string} the link to the same file at the current node. Other URLs do not change */
+  fileUrl(url) {
+    return this.#files.atNode(url);
+  }
+
+  /** @param {string} url one of the user's own files @returns {Promise<void>} */
+  deleteFile(url) {
+    return this.#files.delete(url);
+  }
+
+  /** One page of the user's files. @param {{after?: string, limit?: number}} [options] `after`: `next` of the previous page */
+  files(options = {}) {
+    return this.#files.list(options);
+  }
+
+  /** A token with which a form or RongCloud's upload script can upload files. */
+  uploadToken() {
+    return this.#files.token();
+  }
+
+  /** The file that such an upload has stored. @param {string} key */
+  fileWithKey(key) {
+    return this.#files.withKey(key);
   }
 
   // ── History, conversations and users ────────────────────────────────────────

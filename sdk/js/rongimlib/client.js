@@ -19,6 +19,7 @@ import { receiptMethods } from './receipts.js';
 import { deliverUnheard, filtered } from './receiving.js';
 import { sendingMethods } from './sending.js';
 import { unreadMethods } from './unread.js';
+import { fileMethods } from './files.js';
 import { unsupportedListeners, unsupportedMethods } from './unsupported.js';
 
 /** @typedef {import('./callbacks.js').Callbacks} Callbacks */
@@ -254,6 +255,7 @@ Object.assign(
   groupMethods,
   chatroomMethods,
   blacklistMethods,
+  fileMethods,
   localDatabaseMethods,
   unsupportedMethods,
 );

@@ -46,6 +46,7 @@ export const enumerations = {
   GetChatRoomType: enumeration({ NONE: 0, SQQUENCE: 1, REVERSE: 2 }),
   ChatroomEntityOpt: enumeration({ UPDATE: 1, DELETE: 2 }),
   FileType: enumeration({ IMAGE: 1, AUDIO: 2, VIDEO: 3, FILE: 4, SIGHT: 5, COMBINE_HTML: 6 }),
+  UploadMethod: enumeration({ QINIU: 1, ALI: 2, AWS: 3, STC: 4 }),
   MediaType: enumeration({ IMAGE: 1, AUDIO: 2, VIDEO: 3, FILE: 100 }),
   MethodType: enumeration({ CUSTOMER_SERVICE: 1, RECALL: 2 }),
   CustomerType: enumeration({ ONLY_ROBOT: 1, ONLY_HUMAN: 2, ROBOT_FIRST: 3, HUMAN_FIRST: 4 }),

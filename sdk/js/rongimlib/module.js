@@ -19,6 +19,6 @@ export const {
   ReadReceiptMessage, ReadReceiptRequestMessage, ReadReceiptResponseMessage, ReadStatus, RealTimeLocationErrorCode,
   RealTimeLocationStatus, RecallCommandMessage, ReceivedStatus, ReferenceMessage, RichContentMessage, RingingMessage, RongIMClient, Room,
   SearchType, SentStatus, ServerDataProvider, SightMessage, StatusMessage, SummaryMessage, SuspendMessage, SyncReadStatusMessage,
-  TerminateMessage, TextMessage, TypingStatusMessage, UnknownMessage, User, UserInfo, UserStatus, VoIPMediaType, VoiceMessage,
+  TerminateMessage, TextMessage, TypingStatusMessage, UnknownMessage, UploadMethod, User, UserInfo, UserStatus, VoIPMediaType, VoiceMessage,
   WebSQLDataProvider,
 } = RongIMLib;

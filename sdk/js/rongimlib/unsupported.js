@@ -7,7 +7,6 @@ import { ErrorCode } from './error-codes.js';
 const UNSUPPORTED = [
   [ErrorCode.MSG_DEL_ERROR, ['deleteMessages', 'clearMessages']],
   [ErrorCode.CLEAR_HIS_ERROR, ['clearHistoryMessages']],
-  [ErrorCode.QNTKN_GET_ERROR, ['getFileToken', 'getFileUrl']],
   [ErrorCode.VOIP_NOT_AVALIABLE, ['startCall', 'joinCall', 'hungupCall', 'changeMediaType', 'getAgoraDynamicKey']],
   [ErrorCode.NOT_SUPPORT, [
     'updateMessageExpansion', 'removeMessageExpansionForKey', 'setUserStatus', 'getUserStatus', 'setUserStatusListener',

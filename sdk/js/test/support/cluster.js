@@ -13,7 +13,7 @@ import { until } from './clients.js';
 import { callApi, environment, login } from './real-node.js';
 
 /** @returns {Promise<number>} a free TCP port */
-function freePort() {
+export function freePort() {
   return new Promise((resolve, reject) => {
     const server = createServer().once('error', reject).listen(0, '127.0.0.1', () => {
       const { port } = server.address();
@@ -36,6 +36,8 @@ export class Cluster {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-cluster-'));
   /** @type {Map<string, ClusterNode>} */
   nodes = new Map();
+  /** Environment variables for all nodes. */
+  settings = {};
 
   /** @param {string} binary @param {string[]} names */
   constructor(binary, names) {
@@ -96,7 +98,7 @@ class ClusterNode {
     };
     const args = ['--listen', `127.0.0.1:${this.port}`, '--admin-listen', `127.0.0.1:${this.adminPort}`, '--data', join(directory, this.name), '--dev-login=true'];
     for (const [key, value] of Object.entries(set)) args.push('--set', `${key}=${value}`);
-    this.process = spawn(binary, [...args, ...more], { stdio: ['ignore', 'pipe', 'pipe'], env: environment });
+    this.process = spawn(binary, [...args, ...more], { stdio: ['ignore', 'pipe', 'pipe'], env: { ...environment, ...this.cluster.settings } });
     this.running = true;
     for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', (chunk) => (this.output += chunk));
     const ready = async () => this.process.exitCode !== null || (await fetch(`${this.admin}/readyz`).catch(() => null))?.ok;
