@@ -104,6 +104,8 @@ vendor_tests() {
 }
 
 service_tests() {
+    TEST_WEED=$(scripts/install-s3.sh "$target/seaweedfs")
+    export TEST_WEED
     (cd tests/services && TEST_HONGYAN="$binary" HONGYAN_BIN="$binary" npm test --silent)
 }
 
