@@ -109,6 +109,8 @@ async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str
     if parts.len() != 1 {
         return Err("the bucket lacks a part that was sent to files.s3_public_url. Both URLs must name the same bucket".into());
     }
+    // S3 tells only keys that may list the bucket that an object is missing.
+    bucket.exists(id).await.map_err(|failure| explain("ask for a file that does not exist", &failure))?;
     bucket.complete(id, upload, &parts).await.map_err(|failure| explain("complete an upload", &failure))?;
     let link = bucket.link(
         id,

@@ -4,7 +4,7 @@
 //! only copy sends it to the first that takes it. A node deletes its copy if two nodes that rank before it have one, so the first two
 //! holders never do.
 
-use super::{FileError, FileId, Files, Result, record::State};
+use super::{Code, FileError, FileId, Files, Result, record::State};
 use crate::model::NodeId;
 use futures_util::{FutureExt as _, StreamExt as _, future, stream};
 use parking_lot::Mutex;
@@ -71,12 +71,10 @@ fn rank(id: FileId, node: NodeId) -> ([u8; 32], NodeId) {
 impl Files {
     /// Has a new file copied to another node, and waits for that for a while.
     pub(super) async fn await_copy(&self, id: FileId) {
-        if self.calls.linked().is_empty() {
-            return;
-        }
         let (done, copied) = oneshot::channel();
-        if self.copies.queue.try_send((id, done)).is_err() {
+        if self.calls.linked().is_empty() || self.copies.queue.try_send((id, done)).is_err() {
             self.copies.failed.store(true, Ordering::Relaxed);
+            return;
         }
         let _ = timeout(COPY_WAIT, copied).await;
     }
@@ -167,11 +165,17 @@ impl Files {
         }
         for batch in ids.chunks(BATCH) {
             let mut holders = vec![Vec::new(); batch.len()];
+            let mut has_taker = false;
             for node in self.calls.linked() {
                 let (has, is_leaving) = self.has_at(node, batch).await?;
+                has_taker |= !is_leaving;
                 for (holders, has) in holders.iter_mut().zip(has) {
                     holders.extend((has && !is_leaving).then_some(node));
                 }
+            }
+            if !has_taker {
+                lacking += batch.len();
+                continue;
             }
             let mut single = Vec::new();
             for (id, holders) in batch.iter().copied().zip(holders) {
@@ -184,7 +188,7 @@ impl Files {
             }
             let mut copies = stream::iter(single).map(|id| self.copy(id)).buffer_unordered(OLD_COPIES);
             while let Some(copied) = copies.next().await {
-                lacking += usize::from(copied.is_err_and(|error| error.code != super::Code::Gone));
+                lacking += usize::from(copied.is_err_and(|error| error.code != Code::Gone));
             }
         }
         Ok(lacking)
