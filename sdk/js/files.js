@@ -15,12 +15,13 @@ import { HongyanError } from './errors.js';
  * @property {string} [name] for downloads; default: the name of a `File`
  * @property {(progress: {loaded: number, total: number}) => void} [onProgress] in bytes; `loaded` never falls
  * @property {AbortSignal} [signal] cancels the upload and deletes its parts
- * @property {number} [timeout] ms without progress after which the upload fails; default: 120,000
+ * @property {number} [timeout] ms of errors without progress after which the upload fails; default: 120,000
  *
  * @typedef {object} Access
  * @property {string} home the address that the page has given
  * @property {() => string} node the address of the current node
  * @property {() => string | undefined} token undefined: the client is not connected
+ * @property {() => string | null} user
  * @property {typeof fetch} [fetch]
  */
 
@@ -66,35 +67,44 @@ export class Files {
     const previous = this.#interrupted.get(blob);
     this.#interrupted.delete(blob);
     let id = previous?.name === name ? previous.id : undefined;
-    let [shown, received, since, pause, restarts] = [-1, 0, performance.now(), MIN_PAUSE, 0];
+    const user = this.#access.user();
+    let [shown, received, pause, restarts] = [-1, 0, MIN_PAUSE, 0];
+    /** When the first error after the last progress has occurred. */
+    let since = Infinity;
+    let hasFailed = false;
     const report = (/** @type {number} */ loaded) => {
       if (loaded <= shown) return;
       shown = loaded;
       onProgress?.({ loaded, total: blob.size });
     };
     const advance = (/** @type {number} */ bytes) => {
-      if (bytes > received) [received, since, pause] = [bytes, performance.now(), MIN_PAUSE];
+      if (bytes > received) [received, since, pause] = [bytes, Infinity, MIN_PAUSE];
     };
     for (;;) {
       try {
         signal?.throwIfAborted();
+        if (user !== null && user !== this.#access.user()) throw new HongyanError('closed', 'the client has connected as another user');
         /** @type {Progress} */
         const progress = await (id ? this.#request('GET', `/v1/uploads/${id}`, { signal }) : this.#begin(name, blob.size, signal));
         id = progress.id;
         advance(progress.received);
         report(progress.received);
-        await this.#sendParts(blob, progress, report, advance, signal);
+        // On a line that keeps breaking, one part at a time has the best chance to arrive.
+        await this.#sendParts(blob, progress, hasFailed ? 1 : PARALLEL, report, advance, signal);
+        hasFailed = false;
         if (progress.parts.reduce((sum, part) => sum + part.size, progress.received) < blob.size) continue;
         return this.#file(await this.#request('POST', `/v1/uploads/${id}/finish`, { signal }));
       } catch (/** @type {any} */ caught) {
         const error = signal?.aborted ? signal.reason : caught;
         const code = signal?.aborted ? '' : error?.code;
+        hasFailed = true;
+        since = Math.min(since, performance.now());
         const waited = performance.now() - since;
         const isLost = code === 'not_found' || code === 'gone' || (code === 'node_unreachable' && waited > Math.min(NODE_TIMEOUT, timeout / 2));
         if (id && isLost && restarts < 2) {
           this.#discard(id);
-          [id, received, since, restarts] = [undefined, 0, performance.now(), restarts + 1];
-        } else if (TEMPORARY.has(code) && waited < Math.min(timeout, code === 'unavailable' ? (id ? UNAVAILABLE_TIMEOUT : 1_000) : Infinity)) {
+          [id, received, since, restarts] = [undefined, 0, Infinity, restarts + 1];
+        } else if (TEMPORARY.has(code) && waited < Math.min(timeout, code === 'unavailable' ? (id ? UNAVAILABLE_TIMEOUT : 0) : Infinity)) {
           await sleep(pause * (0.5 + Math.random()), signal);
           pause = Math.min(2 * pause, MAX_PAUSE);
         } else {
@@ -125,11 +135,12 @@ export class Files {
    *
    * @param {Blob} blob
    * @param {Progress} progress
+   * @param {number} parallel
    * @param {(loaded: number) => void} report gets the bytes that were sent
    * @param {(received: number) => void} advance gets the bytes that have arrived
    * @param {AbortSignal} [signal]
    */
-  async #sendParts(blob, { parts, received }, report, advance, signal) {
+  async #sendParts(blob, { parts, received }, parallel, report, advance, signal) {
     const queue = [...parts];
     /** @type {Map<Part, number>} */
     const sent = new Map();
@@ -167,7 +178,7 @@ export class Files {
         if (!part) return;
       }
     };
-    await abortable(Promise.all(Array.from({ length: Math.min(PARALLEL, parts.length) }, work)), signal);
+    await abortable(Promise.all(Array.from({ length: Math.min(parallel, parts.length) }, work)), signal);
     if (errors.length > 0) throw errors[0];
   }
 

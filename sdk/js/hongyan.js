@@ -64,7 +64,7 @@ export class Hongyan extends EventTarget {
     if (node !== 'nearest' && node !== 'home') throw new TypeError(`node is ${JSON.stringify(node)}, but must be "nearest" or "home"`);
     const emit = (/** @type {string} */ name, /** @type {any} */ detail) => void this.dispatchEvent(new CustomEvent(name, { detail }));
     this.#driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, emit);
-    this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, fetch: options.fetch });
+    this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, user: () => this.user, fetch: options.fetch });
   }
 
   /** @returns {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} */

@@ -71,7 +71,7 @@ describe('a bucket', { skip: noS3 }, () => {
   });
 
   test('an upload survives ten broken connections and a kill', { skip: process.platform !== 'linux' && 'needs /proc' }, async (t) => {
-    await largeUpload(t, 40, settings);
+    await largeUpload(t, 96, settings);
   });
 
   test('files on the disk stay readable when a bucket is added', async (t) => {

@@ -78,7 +78,7 @@ test('an upload begins again elsewhere if its node is lost', async (t) => {
   const [a, b] = await startCluster(t, ['a', 'b']);
   const [ann, bytes] = [await user(t, a, 'ann', { node: 'nearest' }), randomBytes(12 * MIB)];
   const first = ann.node.name === 'a' ? a : b;
-  const file = await ann.upload(new Blob([bytes]), { onProgress: ({ loaded }) => loaded > 4 * MIB && first.kill() });
+  const file = await ann.upload(new Blob([bytes]), { timeout: 20_000, onProgress: ({ loaded }) => loaded > 4 * MIB && first.kill() });
   assert.equal(first.running, false);
   await assertContent(ann.fileUrl(file.url), bytes);
 });

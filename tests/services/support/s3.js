@@ -64,6 +64,9 @@ export class S3 {
   /** Creates a bucket. Returns the settings of a node that uses it. */
   async bucket(name) {
     await this.request('PUT', `/${name}`);
+    // The first write creates volumes. Others that arrive meanwhile would wait for seconds.
+    await this.request('PUT', `/${name}/first`, 'x'.repeat(50_000));
+    await this.request('DELETE', `/${name}/first`);
     return { 'files.s3_url': `${this.url}/${name}`, 'files.s3_access_key': this.key, 'files.s3_secret_key': this.secret };
   }
 
