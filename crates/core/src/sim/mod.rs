@@ -4,6 +4,7 @@
 //! all failures are repaired, and `verify` checks the invariants of `ARCHITECTURE.md`.
 //!
 //! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
+//! Every fourth seed also has one with `readers` of the log.
 //!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
@@ -13,6 +14,7 @@ mod device;
 mod mallory;
 mod moderation;
 mod node;
+mod readers;
 mod rng;
 mod scenarios;
 mod users;
@@ -33,6 +35,12 @@ fn run_moderated(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     run_in(world).map_err(|why| format!("moderated: {why}"))
 }
 
+fn run_with_readers(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
+    let mut world = World::new(seed, fault);
+    world.readers = Some(readers::Readers::new(seed, fault));
+    run_in(world).map_err(|why| format!("with readers: {why}"))
+}
+
 fn run_in(mut world: World) -> Result<(), Failure> {
     let steps = [150, 300, 500][world.rng.below(3)];
     for _ in 0..steps {
@@ -48,7 +56,8 @@ fn run_in(mut world: World) -> Result<(), Failure> {
     if world.moderated {
         world.refill()?;
     }
-    verify::verify(&world)
+    verify::verify(&world)?;
+    if world.readers.is_some() { world.verify_readers() } else { Ok(()) }
 }
 
 fn setting(name: &str) -> Option<u64> {
@@ -69,6 +78,19 @@ fn clusters_satisfy_the_invariants() {
 #[test]
 fn clusters_satisfy_the_invariants_with_moderation() {
     check_seeds(run_moderated, 3, &[]);
+}
+
+#[test]
+fn clusters_satisfy_the_invariants_with_readers() {
+    check_seeds(run_with_readers, 4, &[]);
+}
+
+#[test]
+fn planted_faults_of_readers_are_found() {
+    let faults = [Fault::EagerPosition, Fault::NoSuccessor, Fault::ImpatientRetention];
+    let is_found = |fault| (0..1_000).any(|seed| run_with_readers(seed, Some(fault)).is_err());
+    let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
+    assert!(missed.is_empty(), "{missed:?}");
 }
 
 /// Runs every `step`-th seed, and the `fixed` ones.

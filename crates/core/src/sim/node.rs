@@ -29,6 +29,8 @@ pub struct Node {
     pub ahead: u64,
     /// The same when it was started. Timers do not follow later changes.
     ahead_at_start: u64,
+    /// Its time when it was started.
+    pub started: Timestamp,
     /// The disk writes nothing until then.
     pub hangs_until: Timestamp,
     pub backups: Vec<MemoryStore>,
@@ -56,6 +58,7 @@ impl Node {
             sessions: map(),
             ahead: 0,
             ahead_at_start: 0,
+            started: Timestamp::ZERO,
             hangs_until: Timestamp::ZERO,
             backups: Vec::new(),
             fault,
@@ -71,6 +74,7 @@ impl Node {
         }
         let Ok(state) = self.store.state() else { return };
         self.ahead_at_start = self.ahead;
+        self.started = now.plus(self.ahead);
         let store = self.shares_store.then_some(1);
         let options =
             Options { founders: self.founders, store, fault: self.fault, ..Options::alone(self.id) };

@@ -3,6 +3,7 @@
 use super::{
     device::Device,
     node::{INDEXER, Node},
+    readers::Readers,
     rng::Rng,
     watch::Mute,
 };
@@ -69,6 +70,8 @@ pub struct World {
     pub limits: GroupLimits,
     /// Whether the events of `moderation` happen.
     pub moderated: bool,
+    /// The readers of the log, in runs that have them.
+    pub readers: Option<Readers>,
     /// The joins and leaves that the author of each item of a group had stored.
     pub known: Map<ItemId, BTreeSet<Joined>>,
     /// The latest dismissal of each group, even if it was lost with a disk.
@@ -118,6 +121,7 @@ impl World {
             fault,
             limits,
             moderated: false,
+            readers: None,
             known: map(),
             dismissed: BTreeMap::new(),
             amended: BTreeMap::new(),
@@ -164,6 +168,7 @@ impl World {
         let before = size(&self.nodes[at]);
         let sent = self.nodes[at].feed(self.now, inputs);
         if size(&self.nodes[at]) != before {
+            self.note_owed(at);
             self.observe(at);
         }
         self.watch(at);
@@ -189,7 +194,7 @@ impl World {
         self.links.insert((b, a), BTreeMap::new());
         for (one, other) in [(a, b), (b, a)] {
             if let Some(at) = self.index(one) {
-                let level = self.moderated.then_some(Input::Level(other, LEVEL));
+                let level = (self.moderated || self.readers.is_some()).then_some(Input::Level(other, LEVEL));
                 self.feed(at, std::iter::once(Input::LinkUp(other)).chain(level));
             }
         }
@@ -245,9 +250,10 @@ impl World {
 
     // Nodes.
 
-    fn crash(&mut self, at: usize) {
+    pub fn crash(&mut self, at: usize) {
         let (id, written) = (self.nodes[at].id, self.rng.chance(500));
         self.nodes[at].crash(written);
+        self.readers.iter_mut().for_each(|readers| readers.crashed(id));
         for other in self.nodes.iter().map(|node| node.id).collect::<Vec<_>>() {
             self.unlink(id, other);
         }
@@ -311,8 +317,12 @@ impl World {
         let before = self.now.minus(self.rng.below(60_000_000) as u64);
         self.trimmed = self.trimmed.max(before);
         let node = self.rng.below(self.nodes.len());
+        let limit = 1 + self.rng.below(20);
+        if self.readers.is_some() {
+            return self.trim_handled(node, before, limit);
+        }
         // An error is impossible in memory.
-        let _ = self.nodes[node].store.trim(before, 1 + self.rng.below(20));
+        let _ = self.nodes[node].store.trim(before, limit);
     }
 
     fn inject_failure(&mut self) {
@@ -392,6 +402,7 @@ impl World {
             if self.rng.chance(300) {
                 self.feed(at, [Input::Tick]);
             }
+            self.follow(at, false);
         }
         if self.retention && self.rng.chance(30) {
             self.trim();
@@ -471,6 +482,7 @@ impl World {
             for at in 0..self.nodes.len() {
                 self.disk(at);
                 (0..8).for_each(|_| self.read(at));
+                self.follow(at, true);
                 self.feed(at, [Input::Tick]);
             }
             for at in 0..self.devices.len() {
