@@ -1,6 +1,9 @@
 //! The apps of the service, by key. Each app is a tenant with its own secret and users.
 
-use crate::model::{BadId, check_id};
+use crate::{
+    model::{BadId, check_id},
+    webhooks,
+};
 use parking_lot::RwLock;
 use std::{collections::HashMap, fmt, sync::Arc};
 
@@ -37,13 +40,20 @@ pub struct App {
     pub secret: Secret,
     /// Whether its requests and tokens are refused.
     pub disabled: bool,
+    /// Where its events are sent.
+    pub webhooks: webhooks::Settings,
 }
 
 impl App {
     /// An enabled app.
     #[must_use]
     pub fn new(key: &str, secret: &str) -> Self {
-        Self { key: key.into(), secret: secret.into(), disabled: false }
+        Self {
+            key: key.into(),
+            secret: secret.into(),
+            disabled: false,
+            webhooks: webhooks::Settings::default(),
+        }
     }
 }
 

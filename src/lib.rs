@@ -25,6 +25,7 @@ pub mod node;
 pub mod public;
 pub mod services;
 pub mod streams;
+pub mod webhooks;
 
 pub use hongyan_core::{access, discussion, log, model, read, replica, store, token};
 pub use hongyan_support::listen;

@@ -7,6 +7,7 @@ mod process;
 
 pub use hongyan_support::metrics::{Counter, Family, Gauge, Histogram, PerPeer, Seconds};
 
+use crate::webhooks::Hook;
 use hongyan_support::metrics::Text;
 use std::{ops::Deref, sync::Arc, time::SystemTime};
 
@@ -106,6 +107,16 @@ metrics! {
         "hongyan_api_requests_total", "Requests to the server API, by method.";
     api_errors: Family<Counter> = Family::new("code"),
         "hongyan_api_errors_total", "Requests to the server API that have failed, by error code.";
+    webhook_requests: Family<Counter> = Family::with("webhook", &Hook::ALL.map(Hook::name)),
+        "hongyan_webhook_requests_total", "Requests of webhooks, including repeated ones, by webhook.";
+    webhook_failures: Family<Counter> = Family::with("webhook", &Hook::ALL.map(Hook::name)),
+        "hongyan_webhook_failures_total", "Requests of webhooks that have failed, by webhook.";
+    webhook_dropped: Family<Counter> = Family::with("webhook", &["presence", "rooms"]),
+        "hongyan_webhook_dropped_total", "Events that were dropped because too many were waiting, by webhook.";
+    webhook_lag: Gauge = Gauge::new(),
+        "hongyan_webhook_lag_seconds", "Age of the oldest message whose event waits on this node. 0 if none waits.";
+    webhook_set_aside: Gauge = Gauge::new(),
+        "hongyan_webhook_events_set_aside", "Events in the whole cluster that a receiver keeps refusing, see hongyan webhooks.";
     reader_gaps: Counter = Counter::new(),
         "hongyan_reader_gaps_total", "How often retention has deleted messages whose webhook events or notifications were not sent (retention.unsent).";
     hub_queue_length: Gauge = Gauge::new(),

@@ -1,6 +1,6 @@
 //! The features beside chat, which edge, server API and admin server share.
 
-use crate::{apps::SharedApps, calls::PeerCalls, config::Config, files::Files, hub::Hub};
+use crate::{apps::SharedApps, calls::PeerCalls, config::Config, files::Files, hub::Hub, webhooks::Webhooks};
 use axum::Router;
 use std::sync::Arc;
 use tokio::task::JoinSet;
@@ -15,6 +15,8 @@ pub struct Services {
     pub calls: PeerCalls,
     /// Uploaded files.
     pub files: Arc<Files>,
+    /// Events for the back ends of apps.
+    pub webhooks: Arc<Webhooks>,
 }
 
 impl Services {
@@ -24,12 +26,14 @@ impl Services {
     /// If a file or a setting cannot be used.
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: PeerCalls) -> anyhow::Result<Arc<Self>> {
         let files = Files::new(config, hub, apps, &calls)?;
-        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone(), calls, files }))
+        let webhooks = Webhooks::new(config, hub, apps, &calls);
+        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone(), calls, files, webhooks }))
     }
 
     /// Starts their background work. It is aborted after the state machine has stopped.
     pub fn tasks(self: &Arc<Self>, tasks: &mut JoinSet<()>) {
         tasks.spawn(self.files.clone().run());
+        tasks.spawn(self.webhooks.clone().run());
     }
 
     /// Their routes on the address for clients.
@@ -39,6 +43,6 @@ impl Services {
 
     /// Their routes on the admin address. Requests other than `GET` are refused if they come from a browser.
     pub fn admin_routes(self: &Arc<Self>) -> Router {
-        Router::new()
+        Router::new().merge(self.webhooks.admin_routes())
     }
 }

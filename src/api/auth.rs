@@ -41,6 +41,9 @@ pub fn admit<'a>(
     });
     let (key, nonce, timestamp, given) = (key?, nonce?, timestamp?, given?);
     let app = apps.get(key).ok_or_else(|| ApiError::new(Code::UnknownApp, "the app key is unknown."))?;
+    if crate::webhooks::is_reserved(nonce, timestamp) {
+        return Err(ApiError::new(Code::Signature, "the nonce is reserved for the requests of webhooks."));
+    }
     let wanted = signature(app.secret.reveal(), nonce, timestamp);
     let matches = hex(given).is_some_and(|given| given.ct_eq(&wanted).into());
     if !matches {

@@ -234,7 +234,10 @@ impl Batch {
                 class: self.class.clone(),
                 content: self.content.clone(),
                 // A message to the sender has only one copy, which must be delivered.
-                flags: self.flags.with(Flags::NO_SENDER_COPY, no_copy && !is_to_sender),
+                flags: self
+                    .flags
+                    .with(Flags::NO_SENDER_COPY, no_copy && !is_to_sender)
+                    .with(Flags::FROM_SERVER, true),
                 push: self.push.clone(),
                 only: self.only.clone(),
                 check_allowed: self.check_allowed,

@@ -18,6 +18,7 @@ mod secrets;
 mod serve;
 mod status;
 mod token;
+mod webhooks;
 
 use crate::config::{self, Loaded, Problems, Setting, Sources, apps_file::AppsFileError};
 use clap::{Args, Parser, Subcommand};
@@ -61,6 +62,8 @@ enum Command {
     Drain(drain::Arguments),
     /// Remove a lost or drained node from the whole cluster
     Forget(forget::Arguments),
+    /// Show the webhooks of the local node, and send failed events again
+    Webhooks(webhooks::Arguments),
     /// Write a copy of the local node's data to a new directory, while the node runs
     Backup(backup::Arguments),
     /// Copy the messages of another store, for example from files to a database
@@ -162,6 +165,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Status(arguments) => status::run(&arguments, &loaded.config),
         Command::Drain(arguments) => drain::run(&arguments, &loaded.config),
         Command::Forget(arguments) => forget::run(&arguments, &loaded.config),
+        Command::Webhooks(arguments) => webhooks::run(&arguments, &loaded.config),
         Command::Backup(arguments) => backup::run(&arguments, &loaded.config),
         Command::Import(arguments) => import::run(&arguments, &loaded.config),
         Command::Repair(arguments) => repair::run(&arguments, &loaded.config),

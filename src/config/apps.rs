@@ -18,6 +18,8 @@ pub struct App {
     pub name: String,
     /// Whether its users and back ends are refused.
     pub disabled: bool,
+    /// Where its events are sent.
+    pub webhooks: crate::webhooks::Settings,
 }
 
 impl fmt::Debug for App {
@@ -32,7 +34,7 @@ impl fmt::Debug for App {
 
 impl From<&App> for crate::apps::App {
     fn from(app: &App) -> Self {
-        Self { disabled: app.disabled, ..Self::new(&app.key, &app.secret) }
+        Self { disabled: app.disabled, webhooks: app.webhooks.clone(), ..Self::new(&app.key, &app.secret) }
     }
 }
 
@@ -50,6 +52,7 @@ impl App {
         if self.name.len() > 64 || self.name.chars().any(char::is_control) {
             problems.push(("name", "must be at most 64 bytes without control characters"));
         }
+        problems.extend(self.webhooks.problems());
         problems
     }
 }

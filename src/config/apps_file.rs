@@ -102,7 +102,7 @@ pub fn create(
         key: or_random(key, 13).map_err(failed(data))?,
         secret: or_random(secret, 32).map_err(failed(data))?,
         name: name.to_owned(),
-        disabled: false,
+        ..App::default()
     };
     if let Some((field, why)) = app.problems().into_iter().next() {
         return Err(AppsFileError::InvalidField { field, why });

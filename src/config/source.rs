@@ -6,6 +6,7 @@ use super::{
     load::Setting,
     syntax,
 };
+use crate::webhooks::Settings;
 use serde::Deserialize as _;
 use std::{ffi::OsString, ops::Range, path::Path};
 use toml::{
@@ -16,7 +17,7 @@ use toml::{
 const PREFIX: &str = "HONGYAN_";
 /// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
 const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
-const APP_FIELDS: [&str; 4] = ["key", "secret", "name", "disabled"];
+const APP_FIELDS: [&str; 5] = ["key", "secret", "name", "disabled", "webhooks"];
 
 /// A value and its origin.
 pub(super) struct Entry {
@@ -137,11 +138,24 @@ fn app(
                 app.disabled = *yes;
                 continue;
             }
+            ("webhooks", _) => {
+                match Settings::deserialize(toml::de::ValueDeserializer::from(value.clone())) {
+                    Ok(webhooks) => {
+                        app.webhooks = webhooks;
+                        continue;
+                    }
+                    // The message would repeat the value, and a URL can contain a secret.
+                    Err(_) if value.get_ref().is_str() => {
+                        "must be a table such as { messages = \"https://example.com/hook\" }".into()
+                    }
+                    Err(error) => error.message().to_owned(),
+                }
+            }
             ("disabled", _) => "must be true or false".into(),
             ("key" | "secret" | "name", _) => "must be a string in quotes".into(),
             (unknown, _) => match similar(unknown, APP_FIELDS) {
                 Some(known) => format!("unknown key, did you mean apps.{known}?"),
-                None => "unknown key. The keys of an app are key, secret, name and disabled".into(),
+                None => "unknown key. The keys of an app are key, secret, name, disabled and webhooks".into(),
             },
         };
         let key = format!("apps.{}", name.get_ref());

@@ -7,7 +7,7 @@
 //! | `codec` | encodings of frames |
 //! | `protocol`, `errors` | frames and errors, independent of the encoding |
 //! | `open`, `session`, `outbox` | sessions |
-//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `rate` | process the frames of clients |
+//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `checks`, `rate` | process the frames of clients |
 //! | `registry`, `idle`, `drain` | all sessions: limits, timeouts, shutdown |
 //! | `rong` | RongCloud's own web SDKs |
 //! | `nodes`, `peers` | the other nodes |
@@ -17,6 +17,7 @@
 
 mod amending;
 mod assets;
+mod checks;
 pub mod codec;
 mod drain;
 pub mod errors;

@@ -128,6 +128,7 @@ pub fn close(session: &Session) {
         return;
     }
     session.end(End::Leaving, "");
+    edge.services.webhooks.session_ended(session.id, session.ended() == Some(End::Bye));
     edge.hub.metrics().sessions.get(session.client.transport.word()).dec();
     let reason = session.ended().map_or("", End::word);
     edge.hub.metrics().sessions_ended.get(reason).inc();

@@ -87,7 +87,7 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
             },
         }
     }
-    inputs
+    super::checks::hold(session, inputs)
 }
 
 /// Processes a WebSocket ping or pong of `bytes` bytes. It counts as a frame.

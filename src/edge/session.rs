@@ -26,7 +26,7 @@ use parking_lot::Mutex;
 use std::{
     net::IpAddr,
     sync::{
-        Arc,
+        Arc, OnceLock,
         atomic::{AtomicBool, AtomicU32, Ordering},
     },
     time::Duration,
@@ -147,6 +147,8 @@ pub struct Session {
     pub(super) watches: Mutex<u32>,
     /// The rest of the conversation list, while the client reads it page by page.
     pub(super) order: Mutex<Option<Box<KeptOrder>>>,
+    /// The requests that wait for the webhook `before_send`.
+    pub(super) held: OnceLock<Arc<super::checks::Held>>,
     /// When something was last received, in seconds since the edge started.
     last_received: AtomicU32,
     /// Since when the transport has taken nothing from a non-empty outbox, in the same unit. 0: the outbox is empty.
@@ -182,6 +184,7 @@ impl Session {
             reads: AtomicU32::new(0),
             watches: Mutex::new(0),
             order: Mutex::new(None),
+            held: OnceLock::new(),
             last_received: AtomicU32::new(edge.seconds()),
             waiting_since: AtomicU32::new(0),
             aborted: AtomicBool::new(false),
@@ -398,6 +401,10 @@ impl Port for Session {
         let nodes = if self.edge.peers.exist() { nodes::list(&self.edge) } else { Vec::new() };
         let mut state = self.state.lock();
         state.welcomed = true;
+        // Under the lock, so that the end of the session cannot come first.
+        if state.end.is_none() {
+            self.edge.services.webhooks.session_began(self.id, &self.client.user, self.client.address);
+        }
         let welcome = protocol::Welcome {
             session: &format!("{}-{}", config.node, self.id.0),
             name: &welcome.name,

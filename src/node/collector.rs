@@ -18,6 +18,7 @@ use crate::{
     hub::{Hub, HubStatus},
     mesh::{Member, MeshHandle, PROTOCOL, PeerState, PeerStatus, Traffic},
     model::NodeId,
+    services::Services,
     store::StoreError,
 };
 use names::Names;
@@ -42,6 +43,7 @@ pub(super) struct Collector {
     lifecycle: Arc<Lifecycle>,
     edge: Arc<Edge>,
     hub: Hub,
+    services: Arc<Services>,
     mesh: Option<MeshHandle>,
     node: String,
     region: String,
@@ -60,14 +62,15 @@ impl Collector {
         config: &Config,
         lifecycle: &Arc<Lifecycle>,
         edge: &Arc<Edge>,
-        hub: &Hub,
+        services: &Arc<Services>,
         mesh: Option<&MeshHandle>,
         store: &Storage,
     ) -> Self {
         Self {
             lifecycle: lifecycle.clone(),
             edge: edge.clone(),
-            hub: hub.clone(),
+            hub: services.hub.clone(),
+            services: services.clone(),
             mesh: mesh.cloned(),
             node: config.node.clone(),
             region: config.region.clone(),
@@ -147,6 +150,7 @@ impl Collector {
                 .store
                 .or_else(|| self.disk_hangs.load(Ordering::Relaxed).then(|| StoreError::Stalled.to_string())),
             database: *self.database.lock(),
+            webhooks: self.services.webhooks.status(),
             nodes,
         };
         if !responds && status.summary.state == State::Ready {

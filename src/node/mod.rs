@@ -232,7 +232,7 @@ impl Node {
             handle
         });
         let collector =
-            Arc::new(collector::Collector::new(&config, &lifecycle, &edge, &hub, mesh.as_ref(), &store));
+            Arc::new(collector::Collector::new(&config, &lifecycle, &edge, &services, mesh.as_ref(), &store));
         // The monitor enforces `store.max_size`, so a database needs it even without an admin address.
         if admin.is_some() || store.shared_id().is_some() {
             helpers.spawn(monitor::run(hub.clone(), collector.clone(), store.clone()));
@@ -285,7 +285,7 @@ impl Node {
             // No other node could continue them.
             crate::streams::end_abandoned(&hub, true).await;
         }
-        hub.readers().finish(&hub, deadline).await;
+        tokio::join!(hub.readers().finish(&hub, deadline), services.webhooks.finish(deadline));
         let mut has_copies = true;
         if mesh.is_some() {
             has_copies = tokio::join!(lifecycle::replicate(&hub, deadline), services.files.drain(deadline)).1;

@@ -59,6 +59,9 @@ pub struct Status {
     /// Entries of `mesh.seeds` that belong to forgotten nodes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub forgotten_seeds: Vec<String>,
+    /// The webhooks of all apps.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub webhooks: Vec<crate::webhooks::EndpointStatus>,
     /// The other nodes, sorted by name.
     pub nodes: Vec<Peer>,
     /// One sentence for each problem.

@@ -33,6 +33,7 @@ pub(super) fn all(status: &Status) -> Vec<String> {
         ));
     }
     notes.extend(status.database.map(|database| database.to_string()));
+    notes.extend(status.webhooks.iter().map(ToString::to_string));
     if let Some(drain) = &status.drain {
         notes.push(format!("{} is draining: {}.", status.node, crate::cli::drain::progress(drain)));
     }

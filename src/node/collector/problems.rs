@@ -4,6 +4,7 @@ use crate::{
     log::MAX_ENTRIES,
     node::status::{Database, Link, MAX_LAG, Peer, State, Status},
     store::StoreError,
+    webhooks::EndpointStatus,
 };
 use std::time::{Duration, Instant};
 
@@ -82,6 +83,7 @@ pub(super) fn problems(status: &Status, wrong_clock: bool) -> Vec<String> {
     }
     problems.extend(status.database.iter().flat_map(Database::problems));
     problems.extend(start_problem(status));
+    problems.extend(status.webhooks.iter().flat_map(EndpointStatus::problems));
     for peer in &status.nodes {
         let (label, error) = (peer.label(), peer.error.as_deref());
         match peer.link {

@@ -58,6 +58,7 @@ fn status(peers: Vec<PeerStatus>, state: State, report: &Report) -> Status {
         forgotten_seeds: Vec::new(),
         store_error: None,
         database: None,
+        webhooks: Vec::new(),
         drain: None,
         nodes: others(&members, peers, reports, &names),
         problems: Vec::new(),

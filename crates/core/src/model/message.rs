@@ -24,6 +24,8 @@ impl Flags {
     pub const NO_SENDER_COPY: Self = Self(32);
     /// Only some members of the group can see it: [`Message::only`].
     pub const DIRECTED: Self = Self(64);
+    /// Was sent through the server API.
+    pub const FROM_SERVER: Self = Self(128);
 
     /// Whether all flags of `other` are set.
     #[must_use]

@@ -1,0 +1,136 @@
+//! `hongyan webhooks`: show the webhooks of the local node, and send events again that were set aside.
+
+use super::{UsageError, http, output, status};
+use crate::{
+    config::Config,
+    webhooks::{Listed, Listing},
+};
+use anyhow::{Context as _, bail, ensure};
+use clap::{Args, Subcommand};
+use std::{net::SocketAddr, time::Duration};
+
+/// The node responds after a request to the receiver and a write to its store.
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// Options of `hongyan webhooks`.
+#[derive(Debug, Args)]
+pub(super) struct Arguments {
+    /// Only the webhooks of this app
+    #[arg(long, value_name = "KEY", global = true)]
+    app: Option<String>,
+    #[command(subcommand)]
+    command: Option<Command>,
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    /// Show the webhooks, and the events that were set aside (default)
+    List,
+    /// Send events again that were set aside
+    Retry {
+        /// Id of an event [default: all]
+        #[arg(value_name = "ID")]
+        ids: Vec<String>,
+    },
+    /// Remove events that were set aside, without sending them
+    Discard {
+        /// Id of an event
+        #[arg(value_name = "ID", required_unless_present = "all", conflicts_with = "all")]
+        ids: Vec<String>,
+        /// Remove all events
+        #[arg(long)]
+        all: bool,
+    },
+}
+
+pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
+    let address = status::admin_address(config)?;
+    let mut listing = fetch(address)?;
+    if let Some(app) = &arguments.app {
+        listing.webhooks.retain(|webhook| webhook.app == *app);
+        listing.set_aside.retain(|event| event.app == *app);
+    }
+    match &arguments.command {
+        None | Some(Command::List) => Ok(output::line(&table(&listing))?),
+        Some(Command::Retry { ids }) => change(address, "retry", &select(listing.set_aside, ids)?),
+        Some(Command::Discard { ids, .. }) => change(address, "discard", &select(listing.set_aside, ids)?),
+    }
+}
+
+/// Reads all pages.
+fn fetch(address: SocketAddr) -> anyhow::Result<Listing> {
+    let (mut query, mut earlier) = (String::new(), Vec::new());
+    loop {
+        let response = http::get(address, &format!("/webhooks{query}")).with_context(|| {
+            format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
+        })?;
+        match response.status {
+            200 => {}
+            404 => bail!("the node at {address} runs an older version. Upgrade it first"),
+            _ => bail!("cannot list the webhooks: {}", response.body.trim()),
+        }
+        let mut page: Listing =
+            serde_json::from_str(&response.body).context("the node's response is invalid")?;
+        earlier.append(&mut page.set_aside);
+        match earlier.last().filter(|_| page.more) {
+            Some(last) => query = name(last),
+            None => return Ok(Listing { set_aside: earlier, ..page }),
+        }
+    }
+}
+
+/// The query that names an event.
+fn name(event: &Listed) -> String {
+    format!("?app={}&id={}", http::percent_encode(&event.app), http::percent_encode(&event.id))
+}
+
+fn table(listing: &Listing) -> String {
+    let mut lines: Vec<_> = listing.webhooks.iter().map(ToString::to_string).collect();
+    if lines.is_empty() {
+        lines.push("No webhook is configured.".into());
+    }
+    if listing.set_aside.is_empty() {
+        lines.push("No event is set aside.".into());
+        return lines.join("\n");
+    }
+    let width = listing.set_aside.iter().map(|event| event.app.len()).fold(3, usize::max);
+    let row = |[id, app, webhook, age, reason]: [&str; 5]| {
+        format!("{id:<26}  {app:<width$}  {webhook:<8}  {age:<12}  {reason}")
+    };
+    lines.push(format!("\n{}", row(["ID", "APP", "WEBHOOK", "SET ASIDE", "REASON"])));
+    for Listed { app, id, webhook, age, reason } in &listing.set_aside {
+        let age = format!("{} ago", status::duration(*age));
+        lines.push(row([id.as_str(), app.as_str(), webhook.name(), age.as_str(), reason.as_str()]));
+    }
+    lines.push("\nSend them again with: hongyan webhooks retry".into());
+    lines.join("\n")
+}
+
+/// The events with these ids, or all. An id can have the prefix that it has in the header `webhook-id`.
+fn select(mut events: Vec<Listed>, ids: &[String]) -> Result<Vec<Listed>, UsageError> {
+    let ids: Vec<_> = ids.iter().filter_map(|id| id.rsplit('_').next()).collect();
+    if let Some(unknown) = ids.iter().find(|id| !events.iter().any(|event| event.id == **id)) {
+        return Err(UsageError(format!(
+            "no event with the id {unknown:?} is set aside. List them with: hongyan webhooks"
+        )));
+    }
+    events.retain(|event| ids.is_empty() || ids.contains(&event.id.as_str()));
+    Ok(events)
+}
+
+fn change(address: SocketAddr, action: &str, events: &[Listed]) -> anyhow::Result<()> {
+    if events.is_empty() {
+        output::line("No event is set aside.")?;
+    }
+    let mut failed = 0;
+    for event in events {
+        let path = format!("/webhooks/{action}{}", name(event));
+        let response = http::post_within(Some(TIMEOUT), address, &path, &[], &[])
+            .with_context(|| format!("cannot reach the node at {address}"))?;
+        // 404: it was delivered in the meantime.
+        failed += usize::from(!matches!(response.status, 200 | 404));
+        output::line(&format!("{}  {}", event.id, response.body.trim()))?;
+    }
+    ensure!(failed == 0, "{failed} of {} events are still set aside", events.len());
+    Ok(())
+}

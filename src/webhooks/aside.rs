@@ -1,0 +1,240 @@
+//! Events that a receiver keeps refusing. They are records, so every node can list them and send them again.
+//!
+//! The record of a message only refers to it. A recall or retention therefore removes the content.
+
+use super::{
+    Hook, Webhooks,
+    endpoint::Endpoint,
+    events::{self, Event, Source},
+    reader_name,
+    request::Payload,
+};
+use crate::{
+    follow::{self, Progress},
+    log::{ItemId, Table},
+    model::{ConversationId, MessageId, UserKey},
+    read::{
+        View,
+        records::{self, Record},
+    },
+    store::StoreError,
+};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
+use tokio::time::{Instant, sleep};
+
+/// The owner is the app, the name the id of the event.
+const SET_ASIDE: Table = Table(12);
+/// Events are counted up to this number.
+const MAX_COUNTED: usize = 10_000;
+/// The pauses after which the event of a message is tried again without an operator. Events of the other webhooks would be outdated.
+const RETRIES: [Duration; 3] =
+    [Duration::from_secs(60), Duration::from_secs(600), Duration::from_secs(3_600)];
+/// Maximum number of events per webhook that wait for such an attempt.
+const MAX_RETRIES: usize = 10_000;
+const SECOND: Duration = Duration::from_secs(1);
+
+/// The value of a record.
+#[derive(Serialize, Deserialize)]
+struct SetAside {
+    webhook: Hook,
+    reason: String,
+    /// The conversation of a message.
+    #[serde(default)]
+    conversation: Option<ConversationId>,
+    /// The body of any other event.
+    #[serde(default)]
+    body: Option<Arc<str>>,
+}
+
+/// An event that is set aside, for operators.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listed {
+    /// The key of the app.
+    pub app: String,
+    /// The id of the event. For a message, that of the message.
+    pub id: String,
+    /// Its webhook.
+    pub webhook: Hook,
+    /// Seconds since it was set aside.
+    pub age: u64,
+    /// The last failure.
+    pub reason: String,
+}
+
+/// What has become of the event of a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The app did not have the webhook `messages` when the message was sent.
+    Off,
+    /// It has not been delivered, or only within the last seconds.
+    Waiting,
+    /// It was delivered. This includes events that an operator has discarded, or that `server_messages` omits.
+    Delivered,
+    /// The receiver has refused it for this reason.
+    SetAside(String),
+}
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Off => f.write_str("no webhook"),
+            Self::Waiting => f.write_str("waiting"),
+            Self::Delivered => f.write_str("delivered"),
+            Self::SetAside(reason) => write!(f, "set aside: {reason}"),
+        }
+    }
+}
+
+impl Webhooks {
+    /// What has become of the event of a message, on any node. `item` is the message's item.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn outcome(&self, app: &str, item: ItemId, message: MessageId) -> Result<Outcome, StoreError> {
+        let (owner, reader) = (UserKey::of_app(app), reader_name(app));
+        let read = move |view: View<'_>| {
+            if let Some(record) = records::get::<SetAside>(view, SET_ASIDE, &owner, &message.to_string())? {
+                return Ok(Outcome::SetAside(record.reason));
+            }
+            Ok(match follow::progress(view, &reader, item)? {
+                Progress::NotRead => Outcome::Off,
+                Progress::Waiting => Outcome::Waiting,
+                Progress::Handled => Outcome::Delivered,
+            })
+        };
+        self.hub.read(read).await
+    }
+
+    /// Stores the record of an event, however long this takes. Returns the event.
+    pub(super) async fn set_aside(&self, endpoint: &Endpoint, event: Event, reason: String) -> Event {
+        let (app, webhook, name) = (&*endpoint.app, endpoint.hook, event.id.to_string());
+        tracing::warn!(
+            app,
+            webhook = webhook.name(),
+            id = name,
+            reason,
+            "an event was set aside. See: hongyan webhooks"
+        );
+        let (conversation, body) = match &event.source {
+            Source::Log(item, _) => (Some(item.concerned().conversation), None),
+            Source::Json(body) => (None, Some(body.clone())),
+        };
+        let (owner, record) = (UserKey::of_app(app), SetAside { webhook, reason, conversation, body });
+        while self.hub.set_record(SET_ASIDE, &owner, &name, Some(&record)).await.is_err() {
+            sleep(5 * SECOND).await;
+        }
+        if webhook == Hook::Messages {
+            endpoint.retry_later(event.id, 0);
+        }
+        event
+    }
+
+    /// Tries the events that this process has set aside a few more times. Never returns.
+    pub(super) async fn retry_set_aside(&self, endpoint: &Endpoint) {
+        loop {
+            let Some((id, round)) = endpoint.due_retry() else {
+                sleep(5 * SECOND).await;
+                continue;
+            };
+            if self.send_again(&endpoint.app, id).await.is_err() {
+                endpoint.retry_later(id, round + 1);
+            }
+        }
+    }
+
+    /// Sends an event that is set aside, and removes it if the receiver accepts it. Returns whether there is such an event.
+    pub(super) async fn send_again(&self, app: &str, id: MessageId) -> Result<bool, String> {
+        let owner = UserKey::of_app(app);
+        let found = self.hub.read(move |view| load(view, &owner, id)).await;
+        let Some((hook, payload)) = found.map_err(|error| error.to_string())? else { return Ok(false) };
+        let payload = payload.ok_or("the message was deleted")?;
+        self.post(app, hook, &payload).await.map_err(|failure| failure.text)?;
+        self.discard(app, id).await?;
+        Ok(true)
+    }
+
+    /// Removes an event that is set aside. Returns whether there was one.
+    pub(super) async fn discard(&self, app: &str, id: MessageId) -> Result<bool, String> {
+        let (owner, name) = (UserKey::of_app(app), id.to_string());
+        let record = self.hub.record::<SetAside>(SET_ASIDE, &owner, &name).await;
+        if record.map_err(|error| error.to_string())?.is_none() {
+            return Ok(false);
+        }
+        let removed = self.hub.set_record::<SetAside>(SET_ASIDE, &owner, &name, None).await;
+        removed.map(|()| true).map_err(|error| error.to_string())
+    }
+
+    /// Up to `limit` events that are set aside, by app and time. `after`: the app and the id of the last one of the previous page.
+    pub(super) async fn list(
+        &self,
+        after: Option<(String, String)>,
+        limit: usize,
+    ) -> Result<Vec<Listed>, StoreError> {
+        let now = self.hub.now();
+        let page = self.hub.read(move |view| {
+            let after = after.map(|(app, id)| (UserKey::of_app(&app), id));
+            let after = after.as_ref().map(|(owner, id)| (owner, id.as_str()));
+            records::page::<SetAside>(view, SET_ASIDE, None, after, limit)
+        });
+        let listed = |Record { owner, name, at, value }: Record<SetAside>| Listed {
+            app: owner.app().to_owned(),
+            id: name.to_string(),
+            webhook: value.webhook,
+            age: now.since(at) / 1_000_000,
+            reason: value.reason,
+        };
+        Ok(page.await?.into_iter().map(listed).collect())
+    }
+
+    /// Counts the events that are set aside after each change. Never returns.
+    pub(super) async fn count_set_aside(&self) {
+        let mut changes = self.hub.changes(SET_ASIDE);
+        loop {
+            if let Ok(all) = self.list(None, MAX_COUNTED).await {
+                let mut counts = BTreeMap::new();
+                for listed in all {
+                    *counts.entry((Arc::<str>::from(listed.app), listed.webhook)).or_insert(0) += 1;
+                }
+                *self.set_aside.lock() = counts;
+                changes.next().await;
+            }
+            sleep(SECOND).await;
+            while changes.try_next().is_some() {}
+        }
+    }
+}
+
+impl Endpoint {
+    fn retry_later(&self, id: MessageId, round: usize) {
+        let mut retries = self.retries.lock();
+        if let Some(pause) = RETRIES.get(round).filter(|_| retries.len() < MAX_RETRIES) {
+            retries.insert((Instant::now() + *pause, id), round);
+        }
+    }
+
+    fn due_retry(&self) -> Option<(MessageId, usize)> {
+        let mut retries = self.retries.lock();
+        let due = retries.first_entry().filter(|entry| entry.key().0 <= Instant::now())?;
+        let ((_, id), round) = due.remove_entry();
+        Some((id, round))
+    }
+}
+
+/// The webhook of an event that is set aside, and its payload unless the message was deleted.
+fn load(
+    view: View<'_>,
+    owner: &UserKey,
+    id: MessageId,
+) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
+    let Some(record) = records::get::<SetAside>(view, SET_ASIDE, owner, &id.to_string())? else {
+        return Ok(None);
+    };
+    let Some(conversation) = record.conversation else {
+        return Ok(Some((record.webhook, record.body.map(|body| events::of_json(id, &body)))));
+    };
+    let rows = view.store.messages(conversation, id..=id, false, view.end.seq, 1)?;
+    let seqs: Vec<_> = rows.iter().map(|(_, row)| row.seq).collect();
+    let item = view.store.items(&seqs)?.pop().flatten().filter(|item| item.message().is_some());
+    Ok(Some((record.webhook, item.map(|item| events::stored(&item)))))
+}

@@ -1,0 +1,136 @@
+//! Signs and sends the request of a webhook.
+//!
+//! Each request has RongCloud's signature, in the query and in headers, and the headers of Standard Webhooks
+//! (<https://www.standardwebhooks.com>). Only the latter cover the body.
+
+use super::{Hook, Webhooks};
+use crate::{api::auth, apps::App, model::Timestamp};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use bytes::Bytes;
+use hmac::{Hmac, Mac as _};
+use hongyan_http::http::{self, Request, StatusCode, header};
+use http_body_util::{BodyExt as _, Limited};
+use serde::{Deserialize, Serialize};
+use sha2::Sha256;
+use std::time::Duration;
+
+/// The nonces of webhooks begin with this.
+const NONCE_PREFIX: &str = "hook-";
+/// How long a receiver may take to answer an event.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(5);
+/// The body of such an answer is read within these limits, so that the connection can be used again.
+const IGNORED_BYTES: usize = 64 << 10;
+const IGNORED_TIME: Duration = Duration::from_secs(1);
+
+/// Whether a signature over this nonce and timestamp may come from a webhook. The server API refuses it, because it appears in the access
+/// logs of receivers. The signature covers the joined text, so any split of it counts.
+#[must_use]
+pub fn is_reserved(nonce: &str, timestamp: &str) -> bool {
+    nonce.bytes().chain(timestamp.bytes()).take(NONCE_PREFIX.len()).eq(NONCE_PREFIX.bytes())
+}
+
+/// What a request carries. It is the same in every attempt.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Payload {
+    /// `webhook-id`. It contains no text of users.
+    pub id: String,
+    pub body: Bytes,
+}
+
+/// Why a request has failed.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Failure {
+    /// Whether the receiver names the event as the cause.
+    pub is_invalid: bool,
+    /// For operators. Contains neither the URL nor the response.
+    pub text: String,
+}
+
+impl Failure {
+    pub fn new(text: impl std::fmt::Display) -> Self {
+        Self { is_invalid: false, text: text.to_string() }
+    }
+
+    /// Succeeds for a status of 200 to 299.
+    pub fn check(status: StatusCode) -> Result<(), Self> {
+        let is_invalid = matches!(status.as_u16(), 400 | 413 | 422);
+        if status.is_success() { Ok(()) } else { Err(Self { is_invalid, text: format!("HTTP {status}") }) }
+    }
+}
+
+/// A signed request.
+pub(super) fn build(
+    app: &App,
+    hook: Hook,
+    payload: &Payload,
+    now: Timestamp,
+) -> Result<Request<Bytes>, Failure> {
+    let url = app.webhooks.url(hook).ok_or_else(|| Failure::new("the app does not have this webhook"))?;
+    let secret = app.secret.reveal();
+    // RongCloud's nonces have at most 18 characters.
+    let nonce = format!("{NONCE_PREFIX}{:013x}", getrandom::u64().map_err(Failure::new)? >> 12);
+    let (millis, seconds) = (now.millis().to_string(), now.millis() / 1_000);
+    let signature = auth::signature(secret, &nonce, &millis);
+    let signature: String = signature.iter().flat_map(|byte| [byte >> 4, byte & 15]).map(hex_digit).collect();
+    let separator = if url.contains('?') { '&' } else { '?' };
+    let key = &*app.key;
+    let url = format!(
+        "{url}{separator}appKey={key}&nonce={nonce}&timestamp={millis}&signTimestamp={millis}&signature={signature}"
+    );
+    let content_type = match hook {
+        Hook::Messages | Hook::BeforeSend => "application/x-www-form-urlencoded",
+        Hook::Presence | Hook::Rooms => "application/json",
+    };
+    http::Request::post(url)
+        .header(header::CONTENT_TYPE, content_type)
+        .header("rc-app-key", key)
+        .header("rc-nonce", nonce)
+        .header("rc-timestamp", millis)
+        .header("rc-signature", signature)
+        .header("webhook-id", &payload.id)
+        .header("webhook-timestamp", seconds)
+        .header("webhook-signature", standard_signature(secret, payload, seconds))
+        .body(payload.body.clone())
+        .map_err(Failure::new)
+}
+
+fn hex_digit(value: u8) -> char {
+    char::from(b"0123456789abcdef"[usize::from(value)])
+}
+
+/// Tokens are signed with the same key, but their signed text begins differently than any id.
+fn standard_signature(secret: &str, payload: &Payload, seconds: u64) -> String {
+    let mut hmac = Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC keys can have any length");
+    hmac.update(format!("{}.{seconds}.", payload.id).as_bytes());
+    hmac.update(&payload.body);
+    format!("v1,{}", STANDARD.encode(hmac.finalize().into_bytes()))
+}
+
+impl Webhooks {
+    /// Sends an event once, with the current URL and secret of the app.
+    pub(super) async fn post(&self, app: &str, hook: Hook, payload: &Payload) -> Result<(), Failure> {
+        let apps = self.apps.now();
+        let app = apps.get(app).ok_or_else(|| Failure::new("the app does not exist"))?;
+        let request = build(app, hook, payload, self.hub.now())?.map(hongyan_http::full);
+        let result = match self.client.stream(request, TIMEOUT).await {
+            Ok(response) => {
+                let status = response.status();
+                let body = Limited::new(response.into_body(), IGNORED_BYTES).collect();
+                let _ = tokio::time::timeout(IGNORED_TIME, body).await;
+                Failure::check(status)
+            }
+            Err(error) => Err(Failure::new(error)),
+        };
+        self.count(hook, result.is_ok());
+        result
+    }
+
+    /// Counts a request.
+    pub(super) fn count(&self, hook: Hook, is_ok: bool) {
+        let metrics = self.hub.metrics();
+        metrics.webhook_requests.get(hook.name()).inc();
+        if !is_ok {
+            metrics.webhook_failures.get(hook.name()).inc();
+        }
+    }
+}
