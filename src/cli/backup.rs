@@ -28,5 +28,10 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     if response.status != 200 {
         bail!("no backup was made: {}", response.body.trim());
     }
+    if directory.try_exists().is_ok_and(|exists| !exists) {
+        eprintln!(
+            "Warning: only the node sees {text}, because it runs in a container or has a private /tmp. systemd deletes that when the node stops."
+        );
+    }
     Ok(output::line(&format!("The backup in {text} is complete."))?)
 }

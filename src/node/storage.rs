@@ -8,6 +8,7 @@ use crate::{
 use hongyan_store::{Embedded, Inspection, Options, Postgres, Usage};
 use std::{
     fs::{self, DirBuilder},
+    io,
     os::unix::fs::DirBuilderExt as _,
     path::{Path, PathBuf},
     sync::Arc,
@@ -101,7 +102,16 @@ impl Storage {
         if !to.is_absolute() {
             return Err(format!("{} is not an absolute path", to.display()));
         }
-        let failed = |error: std::io::Error| format!("{}: {error}", to.display());
+        let failed = |error: io::Error| {
+            let advice = match error.kind() {
+                io::ErrorKind::ReadOnlyFilesystem | io::ErrorKind::PermissionDenied => {
+                    ". The node writes the backup. With the systemd unit, it can write below /var/lib/hongyan-backup"
+                }
+                io::ErrorKind::NotFound => ". Its parent directory has to exist for the node",
+                _ => "",
+            };
+            format!("{}: {}{advice}", to.display(), hongyan_pem::describe_io(&error))
+        };
         DirBuilder::new().mode(0o700).create(to).map_err(failed)?;
         let apps = apps_file::path(data);
         let copied = if apps.exists() {

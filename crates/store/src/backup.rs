@@ -12,17 +12,20 @@ use crate::{
     format, manifest, repair,
 };
 use hongyan_core::store::Result;
+use parking_lot::Mutex;
 use std::{
     fs::{self, DirBuilder, File},
     io::{self, ErrorKind},
-    os::unix::fs::{DirBuilderExt, MetadataExt},
+    os::unix::fs::DirBuilderExt,
     path::{Path, PathBuf},
 };
 
 /// How often linking is repeated because the engine has deleted a file in the meantime.
 const ATTEMPTS: usize = 20;
-/// Directory for the links if the backup is on another file system.
+/// Directory for the links if the backup is on another mount.
 const LINKS: &str = "backup-links";
+/// Concurrent backups would delete each other's links.
+static LINKS_IN_USE: Mutex<()> = Mutex::new(());
 
 impl Embedded {
     /// Writes a copy of the store to the new directory `to`. It contains everything that was appended before the call.
@@ -39,10 +42,13 @@ impl Embedded {
     }
 
     fn copy(&self, to: &Path) -> Result<()> {
-        let device = |path: &Path| fs::metadata(path).map(|data| data.dev()).map_err(io_error(path));
-        if device(to)? == device(&self.path)? {
+        // Device numbers do not tell whether links work: two mounts of one file system, as systemd creates them, have the same one.
+        let probe = to.join("version");
+        if fs::hard_link(self.path.join("version"), &probe).is_ok() {
+            fs::remove_file(&probe).map_err(io_error(&probe))?;
             self.link(to)?;
         } else {
+            let _only = LINKS_IN_USE.lock();
             let links = self.path.join(LINKS);
             remove(&links)?;
             create(&links)?;
@@ -53,7 +59,7 @@ impl Embedded {
         sync_all(to)
     }
 
-    /// Creates the copy on the same file system.
+    /// Creates the copy on the same mount.
     fn link(&self, to: &Path) -> Result<()> {
         let mut attempt = 1;
         let sealed = loop {

@@ -15,7 +15,7 @@ pub(crate) fn io_error(path: &Path) -> impl FnOnce(io::Error) -> StoreError + us
         if is_full(&error) {
             StoreError::Full
         } else {
-            StoreError::Failed(format!("{}: {error}", path.display()))
+            StoreError::Failed(format!("{}: {}", path.display(), hongyan_pem::describe_io(&error)))
         }
     }
 }

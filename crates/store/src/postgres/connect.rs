@@ -1,59 +1,131 @@
 //! Opens connections to the database.
+//!
+//! If the URL lists several servers, the attempts overlap, so one that hangs does not hide the primary.
 
-use super::session::{Error, Purpose, Session};
+mod tls;
+mod url;
+mod verifier;
+
+use super::{
+    error::explain,
+    session::{Error, Purpose, Session},
+};
+use futures_util::{StreamExt as _, stream::FuturesUnordered};
 use hongyan_core::store::StoreError;
-use rustls::{ClientConfig, RootCertStore, pki_types::CertificateDer};
-use std::{future::poll_fn, path::Path, time::Duration};
+use std::{
+    future::poll_fn,
+    path::Path,
+    sync::atomic::{AtomicUsize, Ordering::Relaxed},
+    time::Duration,
+};
+use tls::Encryption;
 use tokio_postgres::{
     AsyncMessage, Config,
-    config::{LoadBalanceHosts, SslMode, TargetSessionAttrs},
+    config::{SslMode, TargetSessionAttrs},
+    error::SqlState,
 };
 use tokio_postgres_rustls::MakeRustlsConnect;
+use url::{Server, Url};
 
 /// A server that does not respond for this long counts as lost.
 const TIMEOUT: Duration = Duration::from_secs(5);
-/// The same for a new connection. Short, because the next server in the list may be the new primary.
+/// The same for a new TCP connection. Short, because the next server in the list may be the new primary.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(2);
+/// Time after which the next server is tried in addition.
+const HEAD_START: Duration = Duration::from_millis(300);
 
 /// Opens connections.
 pub(super) struct Connector {
+    /// Without hosts and ports.
     config: Config,
+    servers: Vec<Server>,
+    /// The index of the server that has accepted the last connection.
+    preferred: AtomicUsize,
+    /// Time for each server to accept a session.
+    deadline: Option<Duration>,
+    encryption: Encryption,
     tls: MakeRustlsConnect,
 }
 
 impl Connector {
     pub fn new(url: &str, ca: Option<&Path>) -> Result<Self, StoreError> {
         // The error does not contain the URL, and with it the password.
-        let mut config: Config =
-            url.parse().map_err(|error| StoreError::Failed(format!("store.url is invalid: {error}")))?;
-        if config.get_ssl_mode() != SslMode::Require {
-            // Otherwise, the server would decide whether its certificate is checked.
-            config.ssl_mode(SslMode::Disable);
-        }
-        if config.get_target_session_attrs() == TargetSessionAttrs::Any {
-            config.target_session_attrs(TargetSessionAttrs::ReadWrite);
-        }
+        let invalid = |why: String| StoreError::Failed(format!("store.url is invalid: {why}"));
+        let url = Url::parse(url).map_err(invalid)?;
+        let (mut config, servers) = (url.config().map_err(invalid)?, url.servers().map_err(invalid)?);
+        let (encryption, tls) = tls::configure(&url, ca).map_err(StoreError::Failed)?;
         if config.get_application_name().is_none() {
             config.application_name("hongyan");
         }
-        // Otherwise, each attempt would begin with the same server, even if it does not respond.
-        config.load_balance_hosts(LoadBalanceHosts::Random);
+        let requested = config.get_connect_timeout().copied();
+        config.target_session_attrs(TargetSessionAttrs::ReadWrite);
         config.connect_timeout(CONNECT_TIMEOUT).tcp_user_timeout(TIMEOUT);
         config.keepalives_idle(TIMEOUT / 2).keepalives_interval(TIMEOUT / 5).keepalives_retries(2);
-        let mut roots = RootCertStore::empty();
-        if config.get_ssl_mode() == SslMode::Require {
-            roots.add_parsable_certificates(certificates(ca)?);
-        }
-        let tls = ClientConfig::builder_with_provider(rustls::crypto::aws_lc_rs::default_provider().into())
-            .with_safe_default_protocol_versions()
-            .map_err(|error| StoreError::Failed(format!("TLS cannot be used: {error}")))?
-            .with_root_certificates(roots)
-            .with_no_client_auth();
-        Ok(Self { config, tls: MakeRustlsConnect::new(tls) })
+        let deadline = requested.or((servers.len() > 1).then_some(TIMEOUT));
+        let tls = MakeRustlsConnect::new(tls);
+        Ok(Self { config, servers, preferred: AtomicUsize::new(0), deadline, encryption, tls })
     }
 
+    /// Connects to the server that accepts writes. The error describes each server.
     pub async fn connect(&self, purpose: Purpose) -> Result<Session, Error> {
-        let (client, mut connection) = self.config.connect(self.tls.clone()).await?;
+        let (first, count) = (self.preferred.load(Relaxed), self.servers.len());
+        let mut waiting = (first..count).chain(0..first);
+        let mut attempts = FuturesUnordered::new();
+        let mut errors = Vec::new();
+        while errors.len() < count {
+            if let Some(index) = waiting.next() {
+                attempts.push(async move { (index, self.attempt(&self.servers[index], purpose).await) });
+            }
+            match tokio::time::timeout(HEAD_START, attempts.next()).await {
+                Ok(Some((index, Ok(session)))) => {
+                    self.preferred.store(index, Relaxed);
+                    return Ok(session);
+                }
+                Ok(Some((_, Err(error)))) if count == 1 => return Err(error),
+                Ok(Some((index, Err(error)))) => errors.push((index, explain(&error))),
+                Ok(None) | Err(_) => {}
+            }
+        }
+        errors.sort_by_key(|(index, _)| *index);
+        let line = |(index, error): &(usize, StoreError)| match error {
+            StoreError::Unavailable(why) => format!("{}: {why}", self.servers[*index]),
+            error => format!("{}: {error}", self.servers[*index]),
+        };
+        Err(StoreError::Unavailable(errors.iter().map(line).collect::<Vec<_>>().join("; ")).into())
+    }
+
+    async fn attempt(&self, server: &Server, purpose: Purpose) -> Result<Session, Error> {
+        let Some(deadline) = self.deadline else { return self.negotiate(server, purpose).await };
+        tokio::time::timeout(deadline, self.negotiate(server, purpose)).await.unwrap_or_else(|_| {
+            Err(StoreError::Unavailable(format!("no response for {} s", deadline.as_secs())).into())
+        })
+    }
+
+    /// Connects with or without TLS. If both are allowed and the server refuses one, tries the other.
+    async fn negotiate(&self, server: &Server, purpose: Purpose) -> Result<Session, Error> {
+        let (mode, otherwise) = match self.encryption {
+            _ if server.is_socket() => (SslMode::Disable, None),
+            Encryption::Never => (SslMode::Disable, None),
+            Encryption::IfDemanded => (SslMode::Disable, Some(SslMode::Require)),
+            Encryption::IfOffered => (SslMode::Prefer, Some(SslMode::Disable)),
+            Encryption::Always => (SslMode::Require, None),
+        };
+        let result = self.open(server, mode, purpose).await;
+        let is_refused = matches!(&result, Err(Error::Database(error)) if concerns_encryption(error));
+        let Some(mode) = otherwise.filter(|_| is_refused) else { return result };
+        match self.open(server, mode, purpose).await {
+            Err(Error::Database(error)) if concerns_encryption(&error) => result,
+            second => second,
+        }
+    }
+
+    async fn open(&self, server: &Server, mode: SslMode, purpose: Purpose) -> Result<Session, Error> {
+        let mut config = self.config.clone();
+        config.host(&server.host).port(server.port).ssl_mode(mode);
+        if let Some(address) = server.address {
+            config.hostaddr(address);
+        }
+        let (client, mut connection) = config.connect(self.tls.clone()).await?;
         tokio::spawn(async move {
             while let Some(message) = poll_fn(|cx| connection.poll_message(cx)).await {
                 match message {
@@ -71,9 +143,13 @@ impl Connector {
     }
 }
 
-fn certificates(ca: Option<&Path>) -> Result<Vec<CertificateDer<'static>>, StoreError> {
-    use rustls::pki_types::pem::PemObject;
-    let Some(path) = ca else { return Ok(rustls_native_certs::load_native_certs().certs) };
-    let read = CertificateDer::pem_file_iter(path).and_then(Iterator::collect::<Result<Vec<_>, _>>);
-    read.map_err(|error| StoreError::Failed(format!("cannot read {}: {error}", path.display())))
+/// Whether the handshake has failed, or `pg_hba.conf` or a pooler refuses this kind of connection.
+fn concerns_encryption(error: &tokio_postgres::Error) -> bool {
+    match error.as_db_error() {
+        Some(reported) => {
+            *reported.code() == SqlState::INVALID_AUTHORIZATION_SPECIFICATION
+                || reported.message().contains("SSL")
+        }
+        None => error.to_string().contains("TLS"),
+    }
 }

@@ -108,7 +108,7 @@ pub struct Inspection {
 impl Postgres {
     /// Connects to the database and creates the tables if they are missing. After an upgrade, this can take minutes.
     ///
-    /// * `url`: as for `psql`. With `sslmode=require`, the connection is encrypted and the server's certificate is checked.
+    /// * `url`: as for `psql`. With `sslmode=require` or `ca`, the connection is encrypted and the server's certificate is checked.
     /// * `ca`: PEM file with the certificates that can sign that of the server. `None`: those that the system trusts.
     ///
     /// # Errors
