@@ -25,7 +25,7 @@ const HEADER: &str = "# Apps of this node, in addition to those in its configura
 #[non_exhaustive]
 pub enum AppsFileError {
     /// An I/O error.
-    #[error("{}: {error}", path.display())]
+    #[error("{}: {}", path.display(), hongyan_pem::describe_io(error))]
     Io {
         /// The file or directory.
         path: PathBuf,
@@ -151,9 +151,14 @@ fn replace(directory: &File, path: &Path, text: &str) -> io::Result<()> {
     let _ = fs::remove_file(&temporary);
     let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&temporary)?;
     // If root creates an app, the user of the node must be able to read the file.
-    let (owner, own) = (directory.metadata()?, file.metadata()?);
-    if owner.uid() != own.uid() {
-        chown(&temporary, Some(owner.uid()), Some(owner.gid()))?;
+    let of_node = fs::metadata(path.with_file_name("db")).or_else(|_| fs::metadata(path));
+    let owner = of_node.or_else(|_| directory.metadata())?;
+    if owner.uid() != file.metadata()?.uid() {
+        match chown(&temporary, Some(owner.uid()), Some(owner.gid())) {
+            // On Kubernetes, the node can write a directory that belongs to another user.
+            Err(error) if error.kind() == io::ErrorKind::PermissionDenied => {}
+            result => result?,
+        }
     }
     file.write_all(text.as_bytes())?;
     file.sync_all()?;

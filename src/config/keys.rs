@@ -236,7 +236,11 @@ impl Kind {
         match (self, value) {
             // User, password and options can precede or follow the servers and the name of the database.
             (Self::Database, Value::String(url)) => {
-                let url = url.split('?').next().unwrap_or_default();
+                let (url, query) = url.split_once('?').unwrap_or((url.as_str(), ""));
+                if query.contains('@') {
+                    // The question mark may be part of the password.
+                    return "\"postgres://…\"".into();
+                }
                 let servers = url.rsplit_once('@').or_else(|| url.split_once("://"));
                 format!("\"postgres://{}\"", servers.map_or("", |(_, servers)| servers))
             }

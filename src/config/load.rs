@@ -7,6 +7,7 @@ use super::{
     Config, Origin, Problem, Problems, apps,
     keys::{KEYS, Key, Kind, similar},
     source::{self, Entry},
+    typed,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -63,6 +64,10 @@ pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
     for parsed in sources_in_order {
         problems.extend(parsed.problems);
         for Entry { key, value, origin } in parsed.entries {
+            let value = match Key::find(&key) {
+                Some(known) => typed::normalised(&known.kind, value),
+                None => value,
+            };
             match validate(&key, &value) {
                 Ok(()) => {
                     valid.insert(key, (value, origin));
@@ -108,7 +113,7 @@ fn validate(name: &str, value: &Value) -> Result<(), Problem> {
         return Ok(());
     }
     let shown = (!matches!(key.kind, Kind::Credential | Kind::Database)).then_some(value);
-    Err(Problem::new(name, shown, format!("must be {}", key.kind.allowed())))
+    Err(Problem::new(name, shown, format!("must be {}{}", key.kind.allowed(), typed::hint(&key.kind, value))))
 }
 
 fn unknown_key(name: &str) -> String {

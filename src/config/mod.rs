@@ -8,17 +8,21 @@
 mod apps;
 pub mod apps_file;
 mod files;
+mod doubts;
 pub mod formats;
 pub mod keys;
 mod load;
 mod problem;
+mod secret_files;
 mod sections;
 mod source;
 mod syntax;
+mod typed;
 mod validate;
 
 pub use apps::{App, is_name, merged};
 pub use files::FilesConfig;
+pub use doubts::{mistakes, overridden};
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use problem::{Origin, Problem, Problems};
 pub use sections::{

@@ -4,7 +4,7 @@ use super::{
     App, Origin, Problem,
     keys::{KEYS, Key, similar},
     load::Setting,
-    syntax,
+    secret_files, syntax,
 };
 use crate::webhooks::Settings;
 use serde::Deserialize as _;
@@ -39,10 +39,10 @@ pub(super) struct Parsed {
 pub(super) fn file(path: &Path) -> Parsed {
     let at_line = |line| Origin::File { path: path.to_owned(), line };
     let mut parsed = Parsed::default();
-    let text = match std::fs::read_to_string(path) {
+    let text = match hongyan_pem::read_text(path) {
         Ok(text) => text,
         Err(e) => {
-            parsed.problems.push(Problem::of_source(at_line(0), format!("cannot be read: {e}")));
+            parsed.problems.push(Problem::of_source(at_line(0), e.to_string()));
             return parsed;
         }
     };
@@ -172,11 +172,25 @@ pub(super) fn environment(variables: &[(OsString, OsString)]) -> Parsed {
     let mut variables: Vec<_> = variables.filter(|(name, _)| name.starts_with(PREFIX)).collect();
     // HONGYAN_LOG comes first, because HONGYAN_LOG_FILTER overrides it.
     variables.sort_unstable_by_key(|(name, _)| (*name != "HONGYAN_LOG", *name));
-    for (name, value) in variables {
+    for &(name, value) in &variables {
         let origin = Origin::Variable(name.to_owned());
         let Some(value) = value.to_str() else {
             parsed.problems.push(Problem::of_source(origin, "is not UTF-8"));
             continue;
+        };
+        let content;
+        let (name, value) = match secret_files::target(name).filter(|_| !value.is_empty()) {
+            None => (name, value),
+            Some(target) => {
+                content = secret_files::read(name, value, &variables);
+                match &content {
+                    Ok(value) => (target, value.as_str()),
+                    Err(problem) => {
+                        parsed.problems.push(problem.clone());
+                        continue;
+                    }
+                }
+            }
         };
         let key = match name {
             "HONGYAN_LOG" => Key::find("log.filter"),

@@ -1,6 +1,7 @@
 //! Explains syntax errors of the configuration file. The parser's own messages name what it expected, not what to correct: for
 //! `listen = 127.0.0.1:80`, it reports an invalid float.
 
+use super::typed::lookalike;
 use toml::Value;
 
 /// Explains an error that the parser has found at the byte `offset` of `text`.
@@ -8,6 +9,11 @@ pub(super) fn explain(text: &str, offset: usize, message: &str) -> String {
     let start = text.get(..offset).and_then(|before| before.rfind('\n')).map_or(0, |newline| newline + 1);
     let line = text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
     let message = message.trim();
+    // Texts in quotes and comments can contain any character.
+    let outside: String = line.split(['"', '\'']).step_by(2).collect();
+    if let Some(name) = outside.chars().take_while(|c| *c != '#').find_map(lookalike) {
+        return format!("the line contains {name}. Type it again with ASCII characters");
+    }
     let Some((key, value)) = line.split_once('=') else {
         return match message {
             "key with no value, expected `=`" => "there is no = after the key. Write key = value".into(),
@@ -23,9 +29,9 @@ pub(super) fn explain(text: &str, offset: usize, message: &str) -> String {
             _ => message.into(),
         };
     }
-    // An app's secret must not appear in logs.
+    // Secrets and the passwords in URLs must not appear in logs.
     let example = |value: &str| {
-        let value = if key == "secret" { "…" } else { value };
+        let value = if key.contains("secret") || value.contains('@') { "…" } else { value };
         format!("text must be in quotes. Write {key} = \"{value}\"")
     };
     match value.chars().next() {

@@ -132,7 +132,7 @@ impl Config {
                     name,
                     name,
                     error.is_some(),
-                    error.map_or_else(String::new, |e| format!("cannot be read: {e}")),
+                    error.map_or_else(String::new, |e| hongyan_pem::Error::Io(e).to_string()),
                 );
             }
         }

@@ -1,0 +1,74 @@
+//! Valid settings that do not do what their author expects.
+//!
+//! `hongyan check` fails because of them. A node logs them and starts, because it may have run with them for long.
+
+use super::{App, Config, Origin, Sources, keys::Key, source, typed};
+use tracing_subscriber::filter::LevelFilter;
+
+/// The secrets of our examples.
+const PLACEHOLDERS: [&str; 2] = ["replace-this-with-thirty-random-characters", "at-least-8-characters"];
+
+/// One sentence for each mistake.
+///
+/// * `apps`: all apps of the node.
+#[must_use]
+pub fn mistakes(config: &Config, apps: &[App]) -> Vec<String> {
+    let mut found = Vec::new();
+    let is_public = !config.listen.ip().is_loopback()
+        || !config.proxy.trusted.is_empty()
+        || !config.mesh.public_url.is_empty();
+    for app in apps.iter().filter(|app| is_public && !app.disabled && PLACEHOLDERS.contains(&&*app.secret)) {
+        found.push(format!(
+            "the app {} has the secret of the documentation, so anybody can log in as any user. Create one with: openssl rand -hex 16",
+            app.key
+        ));
+    }
+    if config.mesh.listen.is_none() && !config.mesh.seeds.is_empty() {
+        found.push("mesh.seeds has no effect, because mesh.listen is off".into());
+    }
+    if !config.store.ca.as_os_str().is_empty() {
+        if config.store.url.is_empty() {
+            found.push("store.ca has no effect, because store.url is empty".into());
+        } else if config.store.url.contains("sslmode=disable") {
+            found.push("store.ca has no effect, because store.url contains sslmode=disable".into());
+        }
+    }
+    if config.data.starts_with("~") {
+        found.push("data begins with ~, which only a shell replaces. Write the whole path".into());
+    }
+    let filter = &config.log.filter;
+    if !filter.contains(['=', ','])
+        && !filter.starts_with("hongyan")
+        && filter.parse::<LevelFilter>().is_err()
+    {
+        found.push(format!("log.filter = {filter} is not a level, so the log stays empty. Use error, warn, info, debug or trace"));
+    }
+    found
+}
+
+/// One sentence for each value of the configuration file that an environment variable replaces. Images and units set variables that the
+/// author of the file does not see.
+#[must_use]
+pub fn overridden(sources: &Sources) -> Vec<String> {
+    let Some(path) = &sources.file else { return Vec::new() };
+    let (file, environment) = (source::file(path), source::environment(&sources.environment));
+    let sentence =
+        |key: &str, variable: &Origin, line: &Origin| format!("{variable} overrides {key} in {line}");
+    let mut found = Vec::new();
+    for entry in &file.entries {
+        let Some(key) = Key::find(&entry.key) else { continue };
+        let value = |entry: &source::Entry| typed::normalised(&key.kind, entry.value.clone());
+        let other = environment.entries.iter().rfind(|other| other.key == entry.key);
+        found.extend(
+            other
+                .filter(|other| value(other) != value(entry))
+                .map(|other| sentence(key.name, &other.origin, &entry.origin)),
+        );
+    }
+    if let (Some([(_, line), ..]), Some([(_, variable), ..])) =
+        (file.apps.as_deref(), environment.apps.as_deref())
+    {
+        found.push(sentence("apps", variable, line));
+    }
+    found
+}
