@@ -152,7 +152,7 @@ impl Connections {
         let mut warned = self.warned.lock();
         if warned.is_none_or(|at| at.elapsed() > WARN_INTERVAL) {
             *warned = Some(Instant::now());
-            tracing::warn!(%limit, %address, "client connections are refused because a limit is reached");
+            tracing::warn!(%limit, %address, "client connections are refused because a limit is reached. If the address is a reverse proxy, add it to proxy.trusted");
         }
     }
 }

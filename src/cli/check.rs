@@ -1,28 +1,41 @@
-//! `hongyan check`: validate the configuration, print all non-default settings, check that secrets are private, and check the database.
+//! `hongyan check`: print all non-default settings, and check files, addresses and the database.
+//!
+//! Invariant: if it succeeds, `hongyan serve` starts as the same user, and each setting has its effect.
+
+mod start;
 
 use super::{output, secrets};
 use crate::{
-    config::{Config, Loaded, non_default},
+    config::{self, Config, Loaded, Sources, non_default},
     node::{Storage, status::Database},
 };
 use hongyan_store::{Inspection, Schema};
-use std::path::Path;
 
-pub(super) fn run(loaded: &Loaded, file: Option<&Path>) -> anyhow::Result<()> {
-    let apps = loaded.config.all_apps()?.len();
-    let mut lines = vec![format!("The configuration is valid (apps: {apps}).")];
+pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
+    let apps = loaded.config.all_apps()?;
+    let mut problems = config::mistakes(&loaded.config, &apps);
+    problems.extend(start::obstacles(&loaded.config));
+    let mut lines = Vec::new();
+    if problems.is_empty() {
+        lines.push(format!("The configuration is valid (apps: {}).", apps.len()));
+    }
     for (key, value) in non_default(&loaded.config) {
         let origin = loaded.origins.get(key).cloned().unwrap_or_default();
         lines.push(format!("{key} = {value}  ({origin})"));
     }
     output::line(&lines.join("\n"))?;
-    let exposed = secrets::exposed(&loaded.config, file);
+    for warning in config::overridden(sources).into_iter().chain(start::caveat(&loaded.config)) {
+        eprintln!("Warning: {warning}.");
+    }
+    let exposed = secrets::exposed(&loaded.config, sources.file.as_deref());
     let names: Vec<_> = exposed.iter().map(|path| path.display().to_string()).collect();
-    anyhow::ensure!(
-        names.is_empty(),
-        "all users of this machine can read secrets. Run this command as the owner of the files: chmod o= {}",
-        names.join(" ")
-    );
+    if !names.is_empty() {
+        problems.push(format!(
+            "all users of this machine can read secrets. Run this command as the owner of the files: chmod o= {}",
+            names.join(" ")
+        ));
+    }
+    anyhow::ensure!(problems.is_empty(), problems.join("\nhongyan: "));
     check_database(&loaded.config)?;
     // Standard output has one line for each setting, which scripts read.
     for line in crate::files::check(&loaded.config).map_err(anyhow::Error::msg)? {

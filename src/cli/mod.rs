@@ -13,6 +13,8 @@ mod forget;
 mod health;
 mod http;
 mod import;
+mod local_node;
+mod reload;
 mod repair;
 mod secrets;
 mod serve;
@@ -20,7 +22,7 @@ mod status;
 mod token;
 mod webhooks;
 
-use crate::config::{self, Loaded, Problems, Setting, Sources, apps_file::AppsFileError};
+use crate::config::{self, Problems, Setting, Sources, apps_file::AppsFileError};
 use clap::{Args, Parser, Subcommand};
 use hongyan_support::{UsageError, files, output, subprocess};
 use std::{path::PathBuf, process::ExitCode};
@@ -52,7 +54,7 @@ enum Command {
     /// Create the certificates that nodes use to authenticate each other
     #[command(subcommand)]
     Certs(certs::Command),
-    /// Validate the configuration, print all non-default settings, and check the database
+    /// Check that a node can start with this configuration, and print all non-default settings
     Check,
     /// Check whether the local node is healthy
     Health,
@@ -113,8 +115,8 @@ impl Settings {
         self.config.clone().or_else(|| variable().map(PathBuf::from))
     }
 
-    /// Loads the configuration.
-    fn load(self) -> Result<Loaded, Problems> {
+    /// The sources of the configuration.
+    fn sources(self) -> Sources {
         let environment: Vec<_> = std::env::vars_os().collect();
         let file = self.file();
         let flags = [
@@ -127,7 +129,7 @@ impl Settings {
         let sets = self.set.into_iter().map(|(key, value)| setting(format!("--set {key}"), &key, value));
         let flags =
             flags.into_iter().filter_map(|(flag, key, value)| Some(setting(flag.to_owned(), key, value?)));
-        config::load(&Sources { file, environment, flags: sets.chain(flags).collect() })
+        Sources { file, environment, flags: sets.chain(flags).collect() }
     }
 }
 
@@ -152,15 +154,15 @@ pub fn main() -> ExitCode {
 }
 
 fn run(arguments: Arguments) -> anyhow::Result<()> {
-    let file = arguments.settings.file();
-    let loaded = arguments.settings.load()?;
+    let sources = arguments.settings.sources();
+    let loaded = config::load(&sources)?;
     match arguments.command.unwrap_or_else(|| Command::Serve(serve::Arguments::default())) {
-        Command::Serve(arguments) => serve::run(&arguments, loaded, file.as_deref()),
+        Command::Serve(arguments) => serve::run(&arguments, loaded, sources),
         Command::Demo(arguments) => demo::run(&arguments, &loaded.config),
         Command::App(command) => app::run(command, &loaded.config),
         Command::Token(arguments) => token::run(&arguments, &loaded.config),
         Command::Certs(command) => certs::run(&command, &loaded.config),
-        Command::Check => check::run(&loaded, file.as_deref()),
+        Command::Check => check::run(&loaded, &sources),
         Command::Health => health::run(&loaded.config),
         Command::Status(arguments) => status::run(&arguments, &loaded.config),
         Command::Drain(arguments) => drain::run(&arguments, &loaded.config),

@@ -3,19 +3,24 @@
 use super::{
     files,
     output::{self, bold, cyan},
+    reload::Reloader,
     secrets,
 };
 use crate::{
-    config::{App, Config, Loaded, apps_file},
+    config::{self, App, Config, Loaded, Sources, apps_file},
     logging,
     node::Node,
 };
 use anyhow::Context as _;
 use clap::Args;
-use std::{io, net::SocketAddr, path::Path, thread};
+use std::{
+    io::{self, IsTerminal as _},
+    net::{SocketAddr, TcpListener},
+    thread,
+};
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio_util::sync::CancellationToken;
-use tracing::{info, warn};
+use tracing::{error, info, warn};
 
 /// Files of the store, which keeps up to 900 open, and of links and the admin server.
 const OTHER_FILES: usize = 1_200;
@@ -32,14 +37,23 @@ pub(super) struct Arguments {
     with_parent: bool,
 }
 
-pub(super) fn run(arguments: &Arguments, loaded: Loaded, file: Option<&Path>) -> anyhow::Result<()> {
-    let mut config = Config { authoritative: arguments.authoritative, ..loaded.config };
+pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> anyhow::Result<()> {
+    let mut config = Config { authoritative: arguments.authoritative, ..loaded.config.clone() };
     logging::start(&config.log)?;
     let apps = load_apps(&config)?;
     if apps.is_empty() {
         warn!("no apps found, so clients cannot connect. Create one with: hongyan app create");
     }
-    for file in secrets::exposed(&config, file) {
+    for problem in config::mistakes(&config, &apps) {
+        error!(problem, "the configuration has a mistake");
+    }
+    for setting in config::overridden(&sources) {
+        warn!(setting, "a variable overrides the configuration file");
+    }
+    if config.local && !loaded.origins.contains_key("admin_listen") {
+        config.admin_listen = config.admin_listen.map(or_free_port);
+    }
+    for file in secrets::exposed(&config, sources.file.as_deref()) {
         warn!(file = %file.display(), "all users of this machine can read a file with secrets. Change its mode to 600");
     }
     let files = files::raise_limit((config.limits.connections + OTHER_FILES) as u64);
@@ -54,8 +68,23 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, file: Option<&Path>) ->
             );
         }
     }
+    let reloader = Reloader::new(sources, loaded.config);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime.context("cannot start the runtime")?.block_on(serve(config, &apps, arguments.with_parent))
+    runtime.context("cannot start the runtime")?.block_on(serve(
+        config,
+        &apps,
+        &reloader,
+        arguments.with_parent,
+    ))
+}
+
+/// The default admin address, or another port if a program such as Prometheus uses it.
+fn or_free_port(address: SocketAddr) -> SocketAddr {
+    if !TcpListener::bind(address).is_err_and(|error| error.kind() == io::ErrorKind::AddrInUse) {
+        return address;
+    }
+    warn!(%address, "the default admin address is in use, so the node takes a free port. Commands such as status need --admin-listen");
+    SocketAddr::new(address.ip(), 0)
 }
 
 /// Loads the apps. In local mode, creates one if there are none.
@@ -68,10 +97,12 @@ fn load_apps(config: &Config) -> anyhow::Result<Vec<App>> {
     Ok(apps)
 }
 
-/// Runs the node. The first signal drains it, the second one ends the process immediately.
-async fn serve(config: Config, apps: &[App], with_parent: bool) -> anyhow::Result<()> {
+/// Runs the node. The first SIGTERM or SIGINT drains it, the second one ends the process immediately. SIGHUP reloads the configuration.
+async fn serve(config: Config, apps: &[App], reloader: &Reloader, with_parent: bool) -> anyhow::Result<()> {
     let mut terminate = signal(SignalKind::terminate())?;
     let mut interrupt = signal(SignalKind::interrupt())?;
+    let mut hangup = signal(SignalKind::hangup())?;
+    let had_terminal = io::stderr().is_terminal();
     let stop = CancellationToken::new();
     let mut is_stopping = false;
     if with_parent {
@@ -93,7 +124,19 @@ async fn serve(config: Config, apps: &[App], with_parent: bool) -> anyhow::Resul
         if config.local {
             output::line(&banner(&config, apps, address, admin))?;
         }
-        node.run(stop.clone()).await?;
+        let reloaded = node.reloaded();
+        let mut running = std::pin::pin!(node.run(stop.clone()));
+        loop {
+            tokio::select! {
+                result = &mut running => break result?,
+                // A terminal that is closed sends this signal, too.
+                _ = hangup.recv() => if had_terminal && !io::stderr().is_terminal() {
+                    stop.cancel();
+                } else {
+                    reloader.reload(&reloaded);
+                },
+            }
+        }
         info!("stopped");
         anyhow::Ok(())
     };

@@ -16,11 +16,16 @@ use std::{
     io::{IsTerminal as _, stdout},
     net::SocketAddr,
     thread,
-    time::Duration,
+    time::{Duration, Instant},
 };
 
 /// How often `--watch` refreshes the table.
 const WATCH_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Seconds after the start of a node during which its links may still be coming up.
+const SETTLE_TIME: u64 = 8;
+/// Time for the first reports over a new link.
+const REPORT_TIME: Duration = Duration::from_secs(3);
 
 const COLUMNS: usize = 9;
 const HEADER: [&str; COLUMNS] =
@@ -42,13 +47,30 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     if arguments.watch {
         return watch(arguments, address);
     }
-    let status = fetch(address)?;
+    let status = fetch_settled(address)?;
     let text = if arguments.json { serde_json::to_string_pretty(&status)? } else { table(&status) };
     output::line(&text)?;
     match status.problems.len() {
         0 => Ok(()),
         1 => bail!("1 problem found"),
         count => bail!("{count} problems found"),
+    }
+}
+
+/// Requests the status. Waits a few seconds for links that are coming up, because scripts call this right after the start of a cluster.
+fn fetch_settled(address: SocketAddr) -> anyhow::Result<Status> {
+    let begun = Instant::now();
+    loop {
+        let status = fetch(address)?;
+        let is_new = |peer: &Peer| peer.link == Link::Up && (!peer.member || peer.summary.is_none());
+        let is_starting = status.summary.state == State::Starting
+            || status.nodes.iter().any(|peer| peer.link == Link::Connecting || is_new(peer));
+        let waits = (status.uptime < SETTLE_TIME && is_starting)
+            || (begun.elapsed() < REPORT_TIME && status.nodes.iter().any(is_new));
+        if !waits {
+            return Ok(status);
+        }
+        thread::sleep(WATCH_INTERVAL / 10);
     }
 }
 

@@ -1,9 +1,9 @@
 //! `hongyan token`: create a user token, for tests and scripts.
 //!
-//! Tokens are signed and not stored, so this works without a running node. `--name` and `--portrait` need one, because they
-//! register the user through its server API.
+//! Tokens are signed and not stored, so this works without a running node. If one runs, the user is also registered through
+//! its server API, so that others can find the user. `--name` and `--portrait` need this.
 
-use super::{UsageError, http, output};
+use super::{UsageError, http, local_node, output};
 use crate::{
     config::{App, Config},
     model::{Timestamp, UserKey},
@@ -44,6 +44,10 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let now = Timestamp::from_millis(u64::try_from(now.as_millis())?);
     if let Some(name) = &arguments.name {
         register(config, app, &arguments.user, name, arguments.portrait.as_deref())?;
+    } else if let Err(error) = register_if_new(config, app, &arguments.user) {
+        eprintln!(
+            "The token is valid, but others find its user only after a registration at a running node: {error:#}"
+        );
     }
     let days = arguments.days.unwrap_or(config.tokens.lifetime);
     let expires = (days != 0).then(|| Timestamp(now.0.saturating_add(u64::from(days) * DAY_US)));
@@ -68,6 +72,19 @@ pub(super) fn select_app<'a>(apps: &'a [App], key: Option<&str>) -> anyhow::Resu
     Ok(app)
 }
 
+/// Registers a user with the id as name. Keeps the profile of a registered one.
+fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow::Result<()> {
+    let address = http::connect_address(config.listen);
+    // A signed request must not go to another program.
+    local_node::ping(config).with_context(|| format!("no node at {address}"))?;
+    let response = local_node::call(config, app, "/user/info.json", &[("userId", user)])?;
+    match response.status {
+        200 => Ok(()),
+        400 => register(config, app, user, user, None),
+        status => bail!("the node at {address} responds: {status} {}", response.body.trim()),
+    }
+}
+
 /// Registers the user through the server API of a running node (`user/getToken`).
 fn register(
     config: &Config,
@@ -76,16 +93,12 @@ fn register(
     name: &str,
     portrait: Option<&str>,
 ) -> anyhow::Result<()> {
-    if config.tls_files().is_some() {
-        bail!("--name and --portrait do not support HTTPS. Register the user with POST /user/getToken.json");
-    }
     let address = http::connect_address(config.listen);
     let form = [("userId", user), ("name", name), ("portraitUri", portrait.unwrap_or_default())];
     let fields = if portrait.is_some() { &form[..] } else { &form[..2] };
-    let response =
-        http::call(address, (&app.key, &app.secret), "/user/getToken.json", fields).with_context(|| {
-            format!("--name and --portrait need a running node, but cannot connect to {address}")
-        })?;
+    let response = local_node::call(config, app, "/user/getToken.json", fields).with_context(|| {
+        format!("--name and --portrait need a running node, but cannot connect to {address}")
+    })?;
     if response.status != 200 {
         bail!("cannot register the user at {address}: {} {}", response.status, response.body.trim());
     }

@@ -54,6 +54,32 @@ pub enum Code {
 }
 
 impl Code {
+    /// All codes.
+    pub const ALL: &[Self] = &[
+        Self::BadFrame,
+        Self::BadToken,
+        Self::TokenExpired,
+        Self::Banned,
+        Self::UnsupportedVersion,
+        Self::TooLarge,
+        Self::RateLimited,
+        Self::Blocked,
+        Self::BadTime,
+        Self::Muted,
+        Self::NotMember,
+        Self::NotAllowed,
+        Self::Full,
+        Self::NotFound,
+        Self::NotSupported,
+        Self::Busy,
+        Self::SessionGone,
+        Self::Timeout,
+        Self::Replaced,
+        Self::TooMany,
+        Self::Internal,
+        Self::OutOfOrder,
+    ];
+
     /// The word in frames, logs and metrics.
     #[must_use]
     pub const fn word(self) -> &'static str {

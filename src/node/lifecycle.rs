@@ -3,7 +3,10 @@
 //! SIGTERM or `POST /drain` begins the drain: the node asks its clients to connect to other nodes, waits until another node has
 //! stored all data of this node, and shuts down.
 
-use crate::{edge::Edge, hub::Hub};
+use crate::{
+    edge::Edge,
+    hub::{Hub, HubStatus},
+};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};
@@ -80,6 +83,11 @@ impl Lifecycle {
         self.stop.cancel();
     }
 
+    /// Whether an operator has requested the drain, who may delete the data afterwards. Otherwise, a signal has stopped the node.
+    pub fn is_requested(&self) -> bool {
+        self.request.lock().is_some()
+    }
+
     /// The store or the state machine has failed. The process ends.
     pub fn fail(&self) {
         *self.phase.lock() = Phase::Failed;
@@ -120,10 +128,19 @@ pub(super) async fn remaining(hub: &Hub, edge: &Edge, has_peers: bool) -> Option
 }
 
 /// Waits until another node has stored everything that this node has written, at most until the deadline.
-pub(super) async fn replicate(hub: &Hub, deadline: tokio::time::Instant) {
+///
+/// * `needs_link`: whether that node has to be linked. The last node of a cluster that is stopped has no link.
+pub(super) async fn replicate(hub: &Hub, needs_link: bool, deadline: tokio::time::Instant) {
     // Other nodes might not get a write that is accepted now.
     hub.close();
-    while hub.status().await.is_some_and(|status| !status.replicated) {
+    let is_safe = |status: &HubStatus| {
+        let has_all = status
+            .backlog
+            .iter()
+            .any(|(_, lacks)| lacks.is_some_and(|lacks| lacks.items == 0 && !lacks.more));
+        status.replicated || (!needs_link && status.lag.is_empty() && (has_all || status.items == 0))
+    };
+    while hub.status().await.is_some_and(|status| !is_safe(&status)) {
         if tokio::time::Instant::now() >= deadline {
             warn!(
                 "drain timed out before another node had all data of this node. The others get the rest when it starts again"

@@ -4,6 +4,7 @@
 //! connects. [`Node::run`] serves until it is stopped, then drains and shuts down.
 
 mod collector;
+mod counters;
 mod database;
 mod http;
 mod lifecycle;
@@ -89,6 +90,7 @@ impl Node {
             None => None,
         };
         let metrics = Arc::new(Metrics::default());
+        counters::start(&metrics);
         let tls = config.tls_files().map(|(certificate, key)| tls::Tls::load(certificate, key, &metrics));
         let tls = tls.transpose()?;
         let (settings, counted) = (config.clone(), metrics.clone());
@@ -249,6 +251,7 @@ impl Node {
                 }
             });
         }
+        let is_shared = store.shared_id().is_some();
         drop((store, collector));
         let accepts = tracker.spawn(server.run(listener, accepting.clone()));
 
@@ -288,7 +291,12 @@ impl Node {
         tokio::join!(hub.readers().finish(&hub, deadline), services.webhooks.finish(deadline));
         let mut has_copies = true;
         if mesh.is_some() {
-            has_copies = tokio::join!(lifecycle::replicate(&hub, deadline), services.files.drain(deadline)).1;
+            let replicated = async {
+                if lifecycle.is_requested() || !is_shared {
+                    lifecycle::replicate(&hub, lifecycle.is_requested(), deadline).await;
+                }
+            };
+            has_copies = tokio::join!(replicated, services.files.drain(deadline)).1;
         }
         if let Some(remaining) = lifecycle::remaining(&hub, &edge, mesh.is_some()).await {
             lifecycle.end_drain(Drain { replicated: remaining.replicated && has_copies, ..remaining }).await;

@@ -17,6 +17,14 @@ pub struct BindError {
     error: io::Error,
 }
 
+impl BindError {
+    /// Explains why `address`, the value of the configuration key `key`, cannot be bound.
+    #[must_use]
+    pub const fn new(key: &'static str, address: SocketAddr, error: io::Error) -> Self {
+        Self { key, address, error }
+    }
+}
+
 /// Binds a TCP listener to `address`, the value of the configuration key `key`.
 ///
 /// # Errors
@@ -51,7 +59,11 @@ fn explain(key: &str, address: SocketAddr, error: &io::Error) -> String {
         ErrorKind::AddrInUse => {
             let mut next = address;
             next.set_port(address.port().checked_add(1).unwrap_or(8_080));
-            format!("address already in use. Stop the other process, or use another address: {flag}{next}")
+            let usual =
+                if address.port() == 9_090 { " (Prometheus and Cockpit use this port, too)" } else { "" };
+            format!(
+                "address already in use{usual}. Stop the other process, or use another address: {flag}{next}"
+            )
         }
         ErrorKind::PermissionDenied => {
             format!("{error}. Ports below 1024 need the capability CAP_NET_BIND_SERVICE")

@@ -1,0 +1,130 @@
+//! Requests to `listen` of the local node, with or without TLS.
+//!
+//! The certificate is for a public name, so it is compared with `tls.certificate` instead of being verified.
+
+use super::http::{self, Response};
+use crate::{
+    api::auth,
+    config::{App, Config},
+};
+use rustls::{
+    CertificateError, ClientConfig, ClientConnection, DigitallySignedStruct, SignatureScheme, StreamOwned,
+    client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
+    crypto::{WebPkiSupportedAlgorithms, aws_lc_rs, verify_tls12_signature, verify_tls13_signature},
+    pki_types::{CertificateDer, ServerName, UnixTime},
+};
+use std::{
+    io::{self, Read as _, Write as _},
+    net::{SocketAddr, TcpStream},
+    path::Path,
+    sync::Arc,
+    time::Duration,
+};
+
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// Largest response in bytes.
+const MAX_RESPONSE: u64 = 1 << 20;
+
+/// Succeeds if a node responds at `listen`.
+pub(super) fn ping(config: &Config) -> io::Result<()> {
+    let address = http::connect_address(config.listen);
+    let response = match config.tls_files() {
+        None => http::get(address, "/v1/ping")?,
+        Some((certificate, _)) => exchange(address, certificate, "GET /v1/ping HTTP/1.0\r\n\r\n")?,
+    };
+    if response.status == 204 { Ok(()) } else { Err(io::Error::other("another program uses this address")) }
+}
+
+/// Calls the server API.
+pub(super) fn call(config: &Config, app: &App, path: &str, form: &[(&str, &str)]) -> io::Result<Response> {
+    let address = http::connect_address(config.listen);
+    let Some((certificate, _)) = config.tls_files() else {
+        return http::call(address, (&app.key, &app.secret), path, form);
+    };
+    let nonce = getrandom::u64().map_err(io::Error::other)?.to_string();
+    let timestamp = (crate::hub::now().0 / 1_000).to_string();
+    let signature =
+        auth::signature(&app.secret, &nonce, &timestamp).map(|byte| format!("{byte:02x}")).concat();
+    let fields: Vec<_> =
+        form.iter().map(|(name, value)| format!("{name}={}", http::percent_encode(value))).collect();
+    let body = fields.join("&");
+    let request = format!(
+        "POST {path} HTTP/1.0\r\nApp-Key: {}\r\nNonce: {nonce}\r\nTimestamp: {timestamp}\r\nSignature: {signature}\r\n\
+         Content-Type: application/x-www-form-urlencoded\r\nContent-Length: {}\r\n\r\n{body}",
+        app.key,
+        body.len()
+    );
+    exchange(address, certificate, &request)
+}
+
+/// Sends a request over TLS. With HTTP/1.0, the response is not chunked and ends with the connection.
+fn exchange(address: SocketAddr, certificate: &Path, request: &str) -> io::Result<Response> {
+    let provider = Arc::new(aws_lc_rs::default_provider());
+    let expected = hongyan_pem::certificates(certificate).map_err(io::Error::other)?;
+    let pinned = Pinned { expected, algorithms: provider.signature_verification_algorithms };
+    let config = ClientConfig::builder_with_provider(provider)
+        .with_safe_default_protocol_versions()
+        .map_err(io::Error::other)?
+        .dangerous()
+        .with_custom_certificate_verifier(Arc::new(pinned))
+        .with_no_client_auth();
+    let tls = ClientConnection::new(Arc::new(config), ServerName::IpAddress(address.ip().into()))
+        .map_err(io::Error::other)?;
+    let socket = TcpStream::connect_timeout(&address, TIMEOUT)?;
+    socket.set_read_timeout(Some(TIMEOUT))?;
+    socket.set_write_timeout(Some(TIMEOUT))?;
+    let mut stream = StreamOwned::new(tls, socket);
+    stream.write_all(request.as_bytes())?;
+    let mut text = String::new();
+    stream.take(MAX_RESPONSE).read_to_string(&mut text)?;
+    let parse = || {
+        let (head, body) = text.split_once("\r\n\r\n")?;
+        Some(Response { status: head.split(' ').nth(1)?.parse().ok()?, body: body.to_owned() })
+    };
+    parse().ok_or_else(|| io::Error::new(io::ErrorKind::InvalidData, "the response is not HTTP"))
+}
+
+/// Accepts a server that has the key of one of these certificates.
+#[derive(Debug)]
+struct Pinned {
+    expected: Vec<CertificateDer<'static>>,
+    algorithms: WebPkiSupportedAlgorithms,
+}
+
+impl ServerCertVerifier for Pinned {
+    fn verify_server_cert(
+        &self,
+        certificate: &CertificateDer<'_>,
+        _intermediates: &[CertificateDer<'_>],
+        _name: &ServerName<'_>,
+        _ocsp: &[u8],
+        _now: UnixTime,
+    ) -> Result<ServerCertVerified, rustls::Error> {
+        if self.expected.iter().any(|expected| expected[..] == certificate[..]) {
+            return Ok(ServerCertVerified::assertion());
+        }
+        Err(CertificateError::UnknownIssuer.into())
+    }
+
+    fn verify_tls12_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        verify_tls12_signature(message, certificate, signed, &self.algorithms)
+    }
+
+    fn verify_tls13_signature(
+        &self,
+        message: &[u8],
+        certificate: &CertificateDer<'_>,
+        signed: &DigitallySignedStruct,
+    ) -> Result<HandshakeSignatureValid, rustls::Error> {
+        verify_tls13_signature(message, certificate, signed, &self.algorithms)
+    }
+
+    fn supported_verify_schemes(&self) -> Vec<SignatureScheme> {
+        self.algorithms.supported_schemes()
+    }
+}

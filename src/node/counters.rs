@@ -1,0 +1,28 @@
+//! Starts labelled counters at 0. Prometheus misses the first increase of a series that appears only then.
+
+use crate::{
+    api,
+    edge::{
+        errors::Code,
+        session::{End, Transport},
+    },
+    metrics::Metrics,
+};
+
+/// Creates the series of all transports and error codes.
+pub(super) fn start(metrics: &Metrics) {
+    for transport in [Transport::WebSocket, Transport::Polling] {
+        metrics.sessions.get(transport.word());
+        metrics.sessions_opened.get(transport.word());
+    }
+    for end in [End::Bye, End::Leaving] {
+        metrics.sessions_ended.get(end.word());
+    }
+    for code in Code::ALL {
+        metrics.sessions_ended.get(code.word());
+        metrics.requests_refused.get(code.word());
+    }
+    for code in api::error::Code::ALL {
+        metrics.api_errors.get(code.numbers().2);
+    }
+}
