@@ -5,8 +5,11 @@
 # App secret:  docker exec CONTAINER hongyan app list --show-secret
 #
 # Configure the node with environment variables (-e HONGYAN_NODE=eu-1) or a file (HONGYAN_CONFIG), not with arguments. The health
-# check and `docker exec` then use the same configuration. Host directories that are mounted at /data or /certs must belong to user
-# 10001. compose.yaml is an example with several regions.
+# check and `docker exec` then use the same configuration. docs/containers.md explains users, memory and backups.
+
+ARG BASE=debian:bookworm-slim
+# `build` compiles the program. `prebuilt` takes the file `hongyan` of the context.
+ARG PROGRAM=build
 
 FROM rust:1-slim-bookworm AS build
 # aws-lc-rs, the cryptography library of rustls, contains C code.
@@ -15,24 +18,33 @@ RUN apt-get update \
     && rm -rf /var/lib/apt/lists/*
 WORKDIR /src
 COPY . .
-# ARM systems have memory pages of up to 64 KiB, and jemalloc must be built for the largest size.
 # The cache mounts speed up later builds. They are not part of the image, so the binary is copied to /out.
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/src/target \
-    if [ "$(uname -m)" = aarch64 ]; then export JEMALLOC_SYS_WITH_LG_PAGE=16; fi \
-    && cargo build --profile dist --locked --bin hongyan \
-    && install -D target/dist/hongyan /out/hongyan
+    cargo build --profile dist --locked --bin hongyan \
+    && install -D --strip target/dist/hongyan /out/hongyan
 
-FROM debian:bookworm-slim
+FROM scratch AS prebuilt
+COPY hongyan /out/hongyan
+
+FROM ${PROGRAM} AS program
+
+FROM ${BASE}
+# For TLS to databases, push services, webhooks and buckets.
+RUN test -s /etc/ssl/certs/ca-certificates.crt \
+    || { apt-get update && apt-get install --yes --no-install-recommends ca-certificates && rm -rf /var/lib/apt/lists/*; }
+# OpenShift runs the image as an arbitrary user in group 0.
 RUN groupadd --system --gid 10001 hongyan \
     && useradd --system --uid 10001 --gid hongyan --home-dir /data --shell /usr/sbin/nologin hongyan \
-    && install --directory --owner=hongyan --group=hongyan --mode=0700 /data /certs
-COPY --from=build /out/hongyan /usr/local/bin/hongyan
+    && install --directory --owner=hongyan --group=0 --mode=0770 /data /certs
+COPY --from=program /out/hongyan /usr/local/bin/hongyan
+# These override a configuration file, and the log says so. An empty variable lets the file count.
 ENV HONGYAN_LISTEN=0.0.0.0:8080 \
     HONGYAN_DATA=/data \
     HONGYAN_MESH_CERTS=/certs \
     HONGYAN_SESSIONS_DRAIN_TIMEOUT=8
-USER hongyan
+# A number, so that Kubernetes can verify `runAsNonRoot`.
+USER 10001:10001
 WORKDIR /data
 VOLUME /data
 EXPOSE 8080

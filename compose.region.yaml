@@ -10,15 +10,16 @@
 # standby here. See docs/region.md for a real setup.
 
 x-node: &node
-  build: .
+  # The service `certs` builds it.
   image: hongyan
+  pull_policy: never
   depends_on:
     certs:
       condition: service_completed_successfully
     database:
       condition: service_healthy
-  # After `hongyan drain`, the exit code is 0, so Docker does not restart the container.
-  restart: on-failure
+  # Also after a restart of Docker. To drain a node for good, use `docker compose stop`.
+  restart: unless-stopped
   stop_grace_period: 30s
 
 x-environment: &environment
@@ -29,13 +30,13 @@ x-environment: &environment
   HONGYAN_MESH_SEEDS: node-1:7400,node-2:7400,node-3:7400
   HONGYAN_MESH_PUBLIC_URL: http://localhost:8080
   HONGYAN_SESSIONS_DRAIN_TIMEOUT: "20"
-  # All clients have the address of the load balancer, which limits their connections instead.
-  HONGYAN_LIMITS_SESSIONS_PER_ADDRESS: "0"
-  HONGYAN_LIMITS_CONNECTIONS_PER_ADDRESS: "0"
+  # Docker takes the address of the load balancer from these networks. The nodes publish no ports.
+  HONGYAN_PROXY_TRUSTED: 10.0.0.0/8,172.16.0.0/12,192.168.0.0/16
 
 services:
   database:
     image: postgres:17
+    restart: unless-stopped
     environment:
       POSTGRES_USER: hongyan
       POSTGRES_PASSWORD: ${DATABASE_PASSWORD}
@@ -109,8 +110,9 @@ services:
           subpath: node-3
 
   load-balancer:
-    image: nginx:1
-    # nginx looks up their addresses when it starts.
+    # `resolve` needs 1.27.3 or newer.
+    image: nginx:1.28
+    restart: unless-stopped
     depends_on: [node-1, node-2, node-3]
     ports:
       - "127.0.0.1:8080:80"
@@ -121,21 +123,25 @@ services:
 configs:
   load-balancer:
     content: |
+      # Docker's name server. Names are looked up while nginx runs, so a node can be down or get another address.
+      resolver 127.0.0.11 valid=2s ipv6=off;
       upstream nodes {
-        server node-1:8080 max_fails=1 fail_timeout=5s;
-        server node-2:8080 max_fails=1 fail_timeout=5s;
-        server node-3:8080 max_fails=1 fail_timeout=5s;
+        zone nodes 64k;
+        server node-1:8080 resolve max_fails=1 fail_timeout=5s;
+        server node-2:8080 resolve max_fails=1 fail_timeout=5s;
+        server node-3:8080 resolve max_fails=1 fail_timeout=5s;
       }
-      limit_conn_zone $$binary_remote_addr zone=clients:10m;
       server {
         listen 80;
-        limit_conn clients 2000;
         location / {
           proxy_pass http://nodes;
           proxy_http_version 1.1;
           proxy_set_header Upgrade $$http_upgrade;
           proxy_set_header Connection "upgrade";
           proxy_set_header Host $$http_host;
+          proxy_set_header X-Forwarded-For $$remote_addr;
+          client_max_body_size 0;
+          proxy_request_buffering off;
           proxy_connect_timeout 1s;
           proxy_read_timeout 120s;
           proxy_next_upstream error timeout http_503;

@@ -6,7 +6,7 @@
 #     docker compose exec eu hongyan token --user ann
 #
 # Chat pages: http://localhost:8080/ (eu), 8081 (us), 8082 (ap). Log in with a token. `docker compose stop ap` drains ap, and
-# `docker compose kill ap` simulates a crash. The README explains the setup on three machines in "Several regions".
+# `docker compose kill ap` simulates a crash. The README leads to the setup on three machines.
 
 services:
   # Creates the certificate authority, in its own volume, and a certificate for each node. A node sees only its own key.
@@ -31,13 +31,14 @@ services:
       - certs:/certs
 
   eu:
-    build: .
+    # The service `certs` builds it.
     image: hongyan
+    pull_policy: never
     depends_on:
       certs:
         condition: service_completed_successfully
-    # After `hongyan drain`, the exit code is 0, so Docker does not restart the container.
-    restart: on-failure
+    # Also after a restart of Docker. To drain a node for good, use `docker compose stop`.
+    restart: unless-stopped
     # Longer than the drain timeout below.
     stop_grace_period: 30s
     environment:
@@ -61,13 +62,14 @@ services:
           subpath: eu-1
 
   us:
-    build: .
+    # The service `certs` builds it.
     image: hongyan
+    pull_policy: never
     depends_on:
       certs:
         condition: service_completed_successfully
-    # After `hongyan drain`, the exit code is 0, so Docker does not restart the container.
-    restart: on-failure
+    # Also after a restart of Docker. To drain a node for good, use `docker compose stop`.
+    restart: unless-stopped
     # Longer than the drain timeout below.
     stop_grace_period: 30s
     environment:
@@ -91,13 +93,14 @@ services:
           subpath: us-1
 
   ap:
-    build: .
+    # The service `certs` builds it.
     image: hongyan
+    pull_policy: never
     depends_on:
       certs:
         condition: service_completed_successfully
-    # After `hongyan drain`, the exit code is 0, so Docker does not restart the container.
-    restart: on-failure
+    # Also after a restart of Docker. To drain a node for good, use `docker compose stop`.
+    restart: unless-stopped
     # Longer than the drain timeout below.
     stop_grace_period: 30s
     environment:
