@@ -7,8 +7,8 @@
 
 mod apps;
 pub mod apps_file;
-mod files;
 mod doubts;
+mod files;
 pub mod formats;
 pub mod keys;
 mod load;
@@ -21,8 +21,8 @@ mod typed;
 mod validate;
 
 pub use apps::{App, is_name, merged};
-pub use files::FilesConfig;
 pub use doubts::{mistakes, overridden};
+pub use files::FilesConfig;
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use problem::{Origin, Problem, Problems};
 pub use sections::{

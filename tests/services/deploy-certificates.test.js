@@ -1,0 +1,130 @@
+/** Certificates and keys as people save them: what `check` says, and what clients get. */
+
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { chmodSync, utimesSync } from 'node:fs';
+import { test } from 'node:test';
+import { connect } from 'node:tls';
+import { Machine, until } from './support/machine.js';
+
+const TLS = 'tls.certificate = "chain"\ntls.key = "key"';
+const BOM = '\ufeff';
+
+/** A machine with the authority `ca`, its certificate `own`, and the unrelated `other`. */
+async function withCertificates(t) {
+  const machine = await Machine.create(t);
+  machine.certificate('ca');
+  machine.certificate('own', '-CA ca.pem -CAkey ca.key');
+  machine.certificate('other');
+  machine.configure(TLS);
+  const [own, ca, key] = ['own.pem', 'ca.pem', 'own.key'].map((name) => machine.read(name));
+  return { machine, own, ca, key };
+}
+
+/** The names of the certificates that a client gets. */
+async function served(machine) {
+  const socket = connect({ host: '127.0.0.1', port: machine.port, rejectUnauthorized: false });
+  await once(socket, 'secureConnect');
+  const names = [];
+  for (let each = socket.getPeerCertificate(true); each && !names.includes(each.subject.CN); each = each.issuerCertificate) names.push(each.subject.CN);
+  socket.destroy();
+  return names;
+}
+
+test('files in all usual forms pass the check, and clients get the whole chain', async (t) => {
+  const { machine, own, ca, key } = await withCertificates(t);
+  const both = (change) => [change(own + ca), change(key)];
+  const forms = {
+    'byte order marks': [BOM + own + BOM + ca, BOM + key],
+    'joined without a line end': [own.trim() + ca, key],
+    'UTF-16 with CRLF': both((text) => Buffer.from(BOM + text.replaceAll('\n', '\r\n'), 'utf16le')),
+    'indented': both((text) => text.replace(/^/gm, '\u00a0 ')),
+    'one line': both((text) => text.replaceAll('\n', ' ')),
+    'copied from JSON': both((text) => JSON.stringify(text)),
+    'one file with comments': both(() => Buffer.concat([Buffer.from([0x23, 0xd6, 0xa4, 10]), Buffer.from(`${key}subject=own\n${own}\n${ca}`)])),
+    'the authority first': [ca + own, key],
+    'a key with parameters': [own + ca, machine.openssl('ecparam -name prime256v1') + machine.openssl('ec -in own.key')],
+    'a key in DER': [own + ca, machine.openssl('pkey -in own.key -outform DER')],
+  };
+  for (const [name, [chain, secret]] of Object.entries(forms)) {
+    machine.write('chain', chain);
+    machine.write('key', secret);
+    assert.equal((await machine.run('check')).err, '', name);
+    await machine.start();
+    assert.deepEqual(await served(machine), ['own', 'ca'], name);
+    await machine.stop();
+  }
+  machine.write('chain', new X509Certificate(own).raw);
+  await machine.output('check');
+});
+
+test('check and serve name the same cause for files that cannot be used', async (t) => {
+  const { machine, own, ca, key } = await withCertificates(t);
+  const withoutLine = (text, number) => text.split('\n').toSpliced(number, 1).join('\n');
+  const cases = [
+    ['', key, /tls.certificate = chain: the file is empty/],
+    [own, '\n', /tls.key = key: the file is empty/],
+    [key, own, /no certificate, but a private key. Are the files swapped/],
+    [own, machine.read('other.key'), /tls.key = key does not match tls.certificate = chain/],
+    [own, machine.openssl('pkey -in own.key -aes128 -passout pass:word'), /is encrypted/],
+    [own, machine.openssl('ec -in own.key -aes128 -passout pass:word'), /is encrypted/],
+    [own, machine.openssl('pkey -in own.key -pubout'), /but a public key/],
+    [own, machine.openssl('genrsa 1024'), /kind of key is not supported/],
+    [own, key + machine.read('other.key'), /several private keys/],
+    [own + ca.slice(0, 200), key, /block in line \d\d is cut off/],
+    [own + withoutLine(ca, 0), key, /is cut off or damaged/],
+    [own + withoutLine(ca, 3), key, /is cut off or damaged/],
+    [machine.openssl('req -new -key own.key -subj /CN=own'), key, /a request for a certificate/],
+    [machine.openssl('pkcs12 -export -in own.pem -inkey own.key -passout pass:word'), key, /PKCS #12/],
+  ];
+  for (const [chain, secret, cause] of cases) {
+    machine.write('chain', chain);
+    machine.write('key', secret);
+    for (const command of ['check', 'serve']) {
+      const { code, out, err } = await machine.run(command);
+      assert.match(err, cause, command);
+      assert.ok(code === 1 && !out.includes('is valid') && !err.includes(key.split('\n')[1]), out + err);
+    }
+  }
+});
+
+test('check refuses an expired certificate, and serve logs it', async (t) => {
+  const { machine, key } = await withCertificates(t);
+  machine.openssl('req -new -key own.key -subj /CN=own -out own.csr');
+  machine.write('chain', machine.openssl('x509 -req -in own.csr -CA ca.pem -CAkey ca.key -days -1'));
+  machine.write('key', key);
+  assert.match((await machine.run('check')).err, /has expired on/);
+  await machine.start();
+  assert.match(machine.log, /ERROR.*has expired on/);
+});
+
+test('a renewal that has failed is tried again, although no time has changed', { skip: process.getuid() !== 0 && 'needs root' }, async (t) => {
+  const { machine, own, key } = await withCertificates(t);
+  machine.write('chain', own);
+  chmodSync(machine.write('key', key), 0o640);
+  machine.becomeUser(12345);
+  await machine.start();
+  chmodSync(machine.path('key'), 0o600);
+  for (const [name, from] of [['key', 'other.key'], ['chain', 'other.pem']]) utimesSync(machine.write(name, machine.read(from)), 1, 1);
+  machine.node.kill('SIGHUP');
+  await machine.logged('Permission denied (os error 13) for uid 12345');
+  assert.deepEqual(await served(machine), ['own']);
+  chmodSync(machine.path('key'), 0o640);
+  await until(async () => (await served(machine))[0] === 'other', 'the new certificate is served');
+});
+
+test('SIGHUP loads a certificate from a new path, and token registers names over TLS', async (t) => {
+  const { machine, own, key } = await withCertificates(t);
+  machine.write('chain', own);
+  machine.write('key', key);
+  await machine.start();
+  machine.configure('tls.certificate = "other.pem"\ntls.key = "other.key"');
+  machine.node.kill('SIGHUP');
+  await machine.logged('TLS certificate loaded');
+  assert.deepEqual(await served(machine), ['other']);
+  assert.doesNotMatch(machine.log, /after a restart/);
+  assert.equal((await machine.run('token', '--user', 'ann', '--name', '安 Ann')).err, '');
+  assert.equal(await machine.metric('hongyan_api_requests_total{method="user/getToken"}'), 1);
+  await machine.output('check');
+});

@@ -1,0 +1,219 @@
+/** If `check` passes, `serve` starts and the setting does what it says. */
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
+import { createServer } from 'node:net';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { client, text } from '../../sdk/js/test/support/clients.js';
+import { callApi } from '../../sdk/js/test/support/real-node.js';
+import { Machine, binary, root, until } from './support/machine.js';
+
+const namespaces = { skip: spawnSync('unshare', ['--mount', '--net', 'true']).status !== 0 && 'needs root with namespaces' };
+const app = (key, secret = 'not-a-secret-but-a-test') => `[[apps]]\nkey = "${key}"\nsecret = "${secret}"\n`;
+
+async function connected(t, machine, token) {
+  const user = client(machine);
+  t.after(() => user.disconnect());
+  await user.connect(token);
+  return user;
+}
+
+test('values are read as people type them', async (t) => {
+  const machine = await Machine.create(t);
+  for (const [line, shown] of [
+    ['limits.window = "64"', 'limits.window = 64'],
+    ['sessions.ping_interval = "2.5\u00a0"', 'sessions.ping_interval = 2.5'],
+    ['groups.client_join = "True"', 'groups.client_join = true'],
+    ['node = 7', 'node = "7"'],
+    ['origins = "HTTPS://Chat.example.com:443/"', 'origins = ["https://chat.example.com"]'],
+    ['mesh.public_url = "https://Example.com/IM/"', 'mesh.public_url = "https://example.com/IM"'],
+    ['proxy.header = "X-Real-IP"', 'proxy.header = "x-real-ip"'],
+    ['proxy.trusted = "10.0.0.0/8, ::1,"', 'proxy.trusted = ["10.0.0.0/8", "::1"]'],
+    ['log.filter = "WARNING"', 'log.filter = "warn"'],
+  ]) {
+    machine.configure(line);
+    assert.ok((await machine.output('check')).includes(`${shown}  (`), line);
+  }
+  machine.write('hongyan.toml', Buffer.from(`\ufeff${machine.read('hongyan.toml').replaceAll('\n', '\r\n')}`, 'utf16le'));
+  machine.environment.HONGYAN_LIMITS_QUEUE = '"100"';
+  assert.match(await machine.output('check'), /limits.queue = 100[^]*log.filter = "warn"/);
+});
+
+test('check names the cause of what cannot work', async (t) => {
+  const machine = await Machine.create(t);
+  machine.write('file', '');
+  for (const [line, cause] of [
+    ['node\u00a0= "a"', /hongyan.toml:4: the line contains a no-break space \(U\+00A0\)/],
+    ['node ＝ "a"', /a full-width character/],
+    ['node = "a\u200b"', /contains an invisible character \(U\+200B\)/],
+    ['sessions.idle_timeout = "60s"', /Write only the number/],
+    ['store.url = postgres://me:hunter2@db/chat', /text must be in quotes/],
+    ['proxy.trusted = ["nginx"]', /must be a list of IP addresses/],
+    ['data = "file/data"', /Not a directory/],
+    ['data = "~/data"', /only a shell replaces/],
+    ['log.filter = "verbose"', /is not a level/],
+    ['mesh.seeds = ["a.example:7400"]', /mesh.seeds has no effect/],
+    ['node = "a"\nmesh.listen = "127.0.0.1:0"', /certs\/ca.pem/],
+  ]) {
+    machine.configure(line);
+    const { code, text } = await machine.run('check');
+    assert.match(text, cause);
+    assert.ok(code !== 0 && !/hunter2|is valid/.test(text), text);
+  }
+  machine.write('hongyan.toml', Buffer.from([10, 0x23, 0xc5, 0xe4, 0xd6, 0xc3]));
+  assert.match((await machine.run('check')).err, /line 2 is not UTF-8/);
+});
+
+test('check tells its own node from another program on the same port', async (t) => {
+  const machine = await Machine.create(t);
+  for (const [key, port] of [['listen', machine.port], ['admin_listen', machine.admin]]) {
+    const other = createServer((socket) => socket.destroy()).listen(port, '127.0.0.1');
+    await once(other, 'listening');
+    const { code, err } = await machine.run('check');
+    await once(other.close(), 'close');
+    assert.ok(code === 1 && err.includes(`hongyan: ${key} = 127.0.0.1:${port}: address already in use`), err);
+  }
+  await machine.start();
+  await machine.output('check');
+  assert.equal((await machine.run('check', '--set', 'node=second')).code, 1);
+});
+
+test('the secret of the examples is refused where others can connect', async (t) => {
+  const machine = await Machine.create(t);
+  const example = app('my-app', /secret = "(.*)"/.exec(readFileSync(join(root, 'config/region-eu.toml'), 'utf8'))[1]);
+  machine.configure('', example);
+  await machine.output('check');
+  for (const line of ['listen = "0.0.0.0:0"', 'proxy.trusted = ["127.0.0.1"]']) {
+    machine.configure(line, example);
+    const { code, err } = await machine.run('check');
+    assert.ok(code === 1 && err.includes('my-app has the secret of the documentation'), err);
+  }
+  await machine.start();
+  assert.match(machine.log, /ERROR.*the secret of the documentation/);
+});
+
+test('secrets come from files, and a variable that overrides the file is logged', async (t) => {
+  const machine = await Machine.create(t);
+  machine.environment = { HONGYAN_APPS_FILE: machine.write('apps', '\ufeffone:secret-one\r\n\r\ntwo:secret-two\r\n'), HONGYAN_STORE_RESERVE: '17' };
+  assert.match(await machine.output('app', 'list', '--show-secret'), /one +enabled +secret-one\ntwo +enabled +secret-two$/);
+  await machine.start();
+  assert.match(machine.log, /HONGYAN_STORE_RESERVE overrides store.reserve in hongyan.toml:2[^]*HONGYAN_APPS_FILE overrides apps/);
+  for (const [environment, cause] of [
+    [{ HONGYAN_APPS_FILE: 'apps', HONGYAN_APPS: 'a:hunter2-long' }, /HONGYAN_APPS is set, too/],
+    [{ HONGYAN_STORE_URL_FILE: 'missing' }, /HONGYAN_STORE_URL_FILE: missing: cannot be read/],
+    [{ HONGYAN_STORE_URL_FILE: 'postgres://me:hunter2@db' }, /the file: cannot be read/],
+    [{ HONGYAN_STORE_URL_FILE: machine.write('empty', '\n') }, /is empty/],
+  ]) {
+    machine.environment = environment;
+    const { code, text } = await machine.run('check');
+    assert.ok(code === 2 && cause.test(text) && !text.includes('hunter2'), text);
+  }
+});
+
+test('SIGHUP reloads the apps, keeps other sessions, and survives an invalid file', async (t) => {
+  const machine = await Machine.create(t);
+  machine.configure('', app('test') + app('old'));
+  await machine.start();
+  const token = (key) => machine.output('token', '--app', key, '--user', 'ann');
+  const [stays, leaves] = [await connected(t, machine, await token('test')), await connected(t, machine, await token('old'))];
+  machine.configure('nonsense');
+  machine.node.kill('SIGHUP');
+  await machine.logged('cannot reload the configuration');
+  machine.configure('limits.window = 5', app('test') + app('new'));
+  machine.node.kill('SIGHUP');
+  await until(() => leaves.state === 'closed', 'the session of the removed app ends');
+  await connected(t, machine, await token('new'));
+  await machine.logged('after a restart keys="limits.window"');
+  await stays.send(text('still here'));
+  assert.deepEqual(stays.states(), ['connecting', 'connected']);
+});
+
+test('a node shuts down when its terminal is closed', async (t) => {
+  const machine = await Machine.create(t);
+  const terminal = machine.spawn('script', ['--quiet', '--command', `exec '${binary}' --config hongyan.toml`, '/dev/null']);
+  await until(async () => (await machine.run('health')).code === 0, 'the node runs');
+  terminal.kill('SIGKILL');
+  await until(async () => (await machine.run('health')).code === 1, 'the node has ended');
+});
+
+test('token registers a new user, and keeps the name of a known one', async (t) => {
+  const machine = await Machine.create(t);
+  assert.match((await machine.run('token', '--user', 'bo')).err, /others find its user only after a registration/);
+  machine.configure('groups.user_search = true');
+  await machine.start();
+  await machine.output('token', '--user', 'ann', '--name', 'Ann');
+  await machine.token('bo');
+  const ann = await connected(t, machine, await machine.token('ann'));
+  assert.deepEqual((await ann.searchUsers('bo')).users.map((user) => user.id), ['bo']);
+  assert.equal((await callApi(machine.url, 'user/info', { userId: 'ann' })).userName, 'Ann');
+});
+
+test('counters of refusals exist before the first refusal', async (t) => {
+  const machine = await Machine.create(t);
+  await machine.start();
+  for (const series of ['connections_refused_total{limit="connections"}', 'requests_refused_total{code="too_many"}', 'sessions_ended_total{reason="timeout"}', 'api_errors_total{code="1004"}']) {
+    assert.equal(await machine.metric(`hongyan_${series}`), 0, series);
+  }
+});
+
+test('a user who does not own the data directory can run a node, and errors name the user', namespaces, async (t) => {
+  const machine = await Machine.create(t);
+  machine.becomeUser(1000660000);
+  mkdirSync(machine.path('data'), 0o750);
+  for (const command of ['check', 'serve']) assert.match((await machine.run(command)).err, /Permission denied.* for uid 1000660000, gid 0/);
+  chmodSync(machine.path('data'), 0o770);
+  await machine.output('check');
+  await machine.output('app', 'create');
+  await machine.start();
+});
+
+test('a backup to another mount of the same disk can be restored', namespaces, async (t) => {
+  const machine = await Machine.create(t);
+  mkdirSync(machine.path('backups'));
+  machine.wrapper = ['unshare', '--mount', 'sh', '-c', 'mount --bind backups backups && exec "$@"', 'sh'];
+  await machine.start();
+  machine.wrapper = [];
+  const ann = await connected(t, machine, await machine.token('ann'));
+  await ann.send(text('before'));
+  await Promise.all(['one', 'two'].map((name) => machine.output('backup', `backups/${name}`)));
+  await ann.send(text('after'));
+  ann.disconnect();
+  await machine.stop();
+  renameSync(machine.path('data'), machine.path('old'));
+  renameSync(machine.path('backups/two'), machine.path('data'));
+  await machine.start();
+  const bo = await connected(t, machine, await machine.token('bo'));
+  assert.deepEqual((await bo.history(1, 'ann')).messages.map((message) => message.content.content), ['before']);
+});
+
+test('local mode takes a free admin port if the default one is in use', namespaces, async (t) => {
+  const machine = await Machine.create(t);
+  const occupy = `require('net').createServer().listen(9090, '127.0.0.1', () => process.exit(require('child_process').spawnSync(
+    process.argv[1], process.argv.slice(2), { stdio: ['pipe', 1, 2], input: '' }).status))`;
+  machine.wrapper = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', process.execPath, '-e', occupy];
+  machine.environment = { HONGYAN_CONFIG: '', HONGYAN_STORE_RESERVE: '16' };
+  assert.match(await machine.output('serve', '--with-parent'), /Metrics +http:\/\/127.0.0.1:(?!9090)\d+/);
+  assert.match((await machine.run('serve', '--admin-listen', '127.0.0.1:9090')).err, /Prometheus/);
+});
+
+test('a new cluster reports no problems at once, and stops without waiting', async (t) => {
+  const machines = [await Machine.create(t), await Machine.create(t), await Machine.create(t)];
+  const certs = machines[0].path('certs');
+  await machines[0].output('certs', 'init');
+  const seeds = JSON.stringify(machines.map((machine) => `localhost:${machine.port}`));
+  for (const [number, machine] of machines.entries()) {
+    await machines[0].output('certs', 'issue', '--node', `n${number}`, '--dir', certs);
+    const mesh = `listen = "127.0.0.1:${machine.port}", advertise = "localhost:${machine.port}", seeds = ${seeds}, certs = "${certs}"`;
+    machine.configure(`node = "n${number}"\nsessions.drain_timeout = 20\nmesh = { ${mesh} }`);
+    await machine.output('check');
+  }
+  await Promise.all(machines.map((machine) => machine.start()));
+  assert.deepEqual(JSON.parse(await machines[0].output('status', '--json')).nodes.map((peer) => peer.node), ['n1', 'n2']);
+  await machines[2].output('check');
+  await machines[2].token('ann');
+  for (const machine of machines) await machine.stop();
+  for (const { log } of machines) assert.doesNotMatch(log, /drain timed out/);
+});

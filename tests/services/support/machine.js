@@ -1,0 +1,164 @@
+/** What an operator has: a directory, the program with a configuration file, openssl and nginx. */
+
+import assert from 'node:assert/strict';
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { connect, createServer } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
+
+export const root = resolve(import.meta.dirname, '../../..');
+export const binary = resolve(process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(root, 'target/debug/hongyan'));
+export const nginx = ['/usr/sbin/nginx', '/usr/bin/nginx', '/usr/local/bin/nginx'].find(existsSync);
+export const until = (condition, what) => untilWithin(condition, what, 30_000);
+
+export async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address();
+  await once(server.close(), 'close');
+  return port;
+}
+
+export function accepts(port) {
+  return new Promise((done) => {
+    const socket = connect(port, '127.0.0.1').on('error', () => done(false));
+    socket.on('connect', () => done(Boolean(socket.destroy())));
+  });
+}
+
+export class Machine {
+  directory = mkdtempSync(join(tmpdir(), 'hongyan-machine-'));
+  environment = {};
+  /** A command that runs the program, such as `setpriv`. */
+  wrapper = [];
+  program = binary;
+  log = '';
+  #children = [];
+
+  /** `context` is a test, at whose end everything is removed. */
+  static async create(context) {
+    const machine = new Machine();
+    [machine.port, machine.admin] = [await freePort(), await freePort()];
+    machine.url = `http://127.0.0.1:${machine.port}`;
+    machine.configure('');
+    context?.after(() => machine.remove());
+    return machine;
+  }
+
+  path(name) {
+    return join(this.directory, name);
+  }
+
+  read(name) {
+    return readFileSync(this.path(name), 'utf8');
+  }
+
+  write(name, content) {
+    writeFileSync(this.path(name), content);
+    return this.path(name);
+  }
+
+  /** Writes the configuration: addresses, a small reserve, `lines` and an app. */
+  configure(lines, apps = '[[apps]]\nkey = "test"\nsecret = "not-a-secret-but-a-test"') {
+    const listen = lines.startsWith('listen') ? '' : `listen = "127.0.0.1:${this.port}"`;
+    this.write('hongyan.toml', `admin_listen = "127.0.0.1:${this.admin}"\nstore.reserve = 16\n${listen}\n${lines}\n${apps}\n`);
+  }
+
+  openssl(line) {
+    return execFileSync('openssl', line.split(' '), { cwd: this.directory, stdio: 'pipe' });
+  }
+
+  /** Creates NAME.pem and NAME.key, self-signed. */
+  certificate(name, more = '-addext subjectAltName=IP:127.0.0.1') {
+    this.openssl(`req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=${name} -keyout ${name}.key -out ${name}.pem ${more}`.trim());
+  }
+
+  #command(words) {
+    const [program, ...rest] = [...this.wrapper, this.program, ...words];
+    return [program, rest, { cwd: this.directory, env: { PATH: process.env.PATH, HONGYAN_CONFIG: 'hongyan.toml', ...this.environment } }];
+  }
+
+  run(...words) {
+    return new Promise((done) => {
+      execFile(...this.#command(words), (error, out, err) => done({ code: error?.code ?? 0, out, err, text: out + err }));
+    });
+  }
+
+  /** Runs a command that has to succeed. */
+  async output(...words) {
+    const { code, out, text } = await this.run(...words);
+    assert.equal(code, 0, text);
+    return out.trim();
+  }
+
+  token(user) {
+    return this.output('token', '--user', user);
+  }
+
+  /** Starts a process that ends with the machine. */
+  spawn(program, words, options = {}) {
+    const child = spawn(program, words, { cwd: this.directory, ...options });
+    child.ended = once(child, 'exit').then(([code]) => code);
+    this.#children.push(child);
+    return child;
+  }
+
+  async start(...words) {
+    this.log = '';
+    this.node = this.spawn(...this.#command(words));
+    for (const stream of [this.node.stdout, this.node.stderr]) stream.on('data', (chunk) => (this.log += chunk));
+    await until(() => this.log.includes(' serving ') || this.node.exitCode !== null, 'the node has started');
+    assert.equal(this.node.exitCode, null, this.log);
+  }
+
+  logged(text) {
+    return until(() => this.log.includes(text), `the log contains "${text}"`);
+  }
+
+  async stop() {
+    this.node.kill();
+    assert.equal(await this.node.ended, 0, this.log);
+  }
+
+  async metric(series) {
+    const lines = (await (await fetch(`http://127.0.0.1:${this.admin}/metrics`)).text()).split('\n');
+    return Number(lines.find((line) => line.startsWith(`${series} `))?.split(' ').at(-1));
+  }
+
+  /** Starts nginx with the shipped site, after `change` has edited it. Returns its HTTPS port. */
+  async nginx(change = (site) => site) {
+    const [plain, port] = [await freePort(), await freePort()];
+    this.certificate('site');
+    const site = readFileSync(join(root, 'config/nginx.conf'), 'utf8')
+      .replace(/ *listen \[::\].*\n/g, '')
+      .replace('listen 80;', `listen 127.0.0.1:${plain};`)
+      .replace('listen 443', `listen 127.0.0.1:${port}`)
+      .replace('127.0.0.1:8080', `127.0.0.1:${this.port}`)
+      .replace(/\/etc\/\S+fullchain.pem/, this.path('site.pem'))
+      .replace(/\/etc\/\S+privkey.pem/, this.path('site.key'))
+      .replace('/var/log/nginx/hongyan.log', this.path('access.log'));
+    const temporary = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map((name) => `${name}_temp_path ${this.path(name)};`).join('');
+    const file = this.write('nginx.conf', `daemon off; master_process off; pid nginx.pid; events {} http { access_log off; ${temporary}\n${change(site)} }`);
+    const child = this.spawn(nginx, ['-p', this.directory, '-e', this.path('nginx.log'), '-c', file]);
+    await until(async () => child.exitCode !== null || accepts(port), 'nginx has started');
+    assert.equal(child.exitCode, null, this.read('nginx.log'));
+    return port;
+  }
+
+  /** Runs the program as another user, who may write the directory but does not own it. Needs root. */
+  becomeUser(uid) {
+    this.program = this.path('program');
+    execFileSync('cp', [binary, this.program]);
+    chmodSync(this.directory, 0o770);
+    this.wrapper = ['setpriv', `--reuid=${uid}`, '--regid=0', '--clear-groups'];
+  }
+
+  async remove() {
+    for (const child of this.#children) child.kill(child.stopSignal ?? 'SIGKILL');
+    await Promise.all(this.#children.map((child) => child.ended));
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}
