@@ -93,6 +93,18 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A node has lacked data of {{ $labels.instance }} for {{ $value | humanizeDuration }}"
+      - alert: HongyanPushFails
+        expr: increase(hongyan_push_failures_total[10m]) > 5 and increase(hongyan_push_failures_total[10m]) > 0.5 * increase(hongyan_push_requests_total[10m])
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Most push notifications of {{ $labels.instance }} through {{ $labels.service }} fail"
+      - alert: HongyanPushDelayed
+        expr: hongyan_push_lag_seconds > 60 or increase(hongyan_push_notifications_total{outcome="dropped"}[10m]) > 0
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} delays or drops push notifications"
       - alert: HongyanManyEpochs
         expr: hongyan_epochs / (hongyan_max_epochs > 0) >= 0.5
         labels: { severity: warning }

@@ -23,6 +23,7 @@ pub mod mesh;
 pub mod metrics;
 pub mod node;
 pub mod public;
+pub mod push;
 pub mod services;
 pub mod streams;
 pub mod webhooks;

@@ -119,6 +119,16 @@ metrics! {
         "hongyan_webhook_events_set_aside", "Events in the whole cluster that a receiver keeps refusing, see hongyan webhooks.";
     reader_gaps: Counter = Counter::new(),
         "hongyan_reader_gaps_total", "How often retention has deleted messages whose webhook events or notifications were not sent (retention.unsent).";
+    push_notifications: Family<Counter> = Family::with("outcome", &["sent", "failed", "gone", "dropped"]),
+        "hongyan_push_notifications_total", "Push notifications, by what has become of them.";
+    push_requests: Family<Counter> = Family::with("service", &["webpush", "apns", "fcm", "gateway"]),
+        "hongyan_push_requests_total", "Requests to push services, by service.";
+    push_failures: Family<Counter> = Family::with("service", &["webpush", "apns", "fcm", "gateway"]),
+        "hongyan_push_failures_total", "Requests to push services that have failed, by service. A dead registration is no failure.";
+    push_waiting: Gauge = Gauge::new(),
+        "hongyan_push_waiting", "Push notifications that wait for their service.";
+    push_lag: Gauge = Gauge::new(),
+        "hongyan_push_lag_seconds", "How late this node is with the push notifications of its messages, beyond push.delay.";
     hub_queue_length: Gauge = Gauge::new(),
         "hongyan_hub_queue_length", "Inputs that wait for the state machine.";
     hub_batch_inputs: Histogram = Histogram::counts(SIZES),

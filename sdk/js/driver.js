@@ -401,6 +401,7 @@ export class Driver {
     globalThis[method]?.('online', this.#online);
     globalThis[method]?.('pageshow', this.#shown);
     if (typeof document !== 'undefined') document[method]('visibilitychange', this.#wake);
+    if (on) this.#inputs.push(visibility());
     networkInformation()?.[method]?.('change', this.#online);
     this.#network = networkInformation()?.type;
   }
@@ -414,10 +415,11 @@ export class Driver {
     this.#wake();
   };
 
-  /** If the page is visible, the session tests its connection or reconnects. */
+  /** Reports the page's visibility. If it is visible, the session tests its connection or reconnects. */
   #wake = () => {
-    if (typeof document !== 'undefined' && document.visibilityState === 'hidden') return;
-    this.#run({ type: 'wake' });
+    const input = visibility();
+    this.#run(input);
+    if (!input.hidden) this.#run({ type: 'wake' });
   };
 
   /** The device may be on another network. `change` events with new estimates for the same network are ignored. */
@@ -427,6 +429,11 @@ export class Driver {
     this.#network = network;
     this.#run({ type: 'wake', networkChanged: true });
   };
+}
+
+/** @returns {Input} */
+function visibility() {
+  return { type: 'visibility', hidden: typeof document !== 'undefined' && document.visibilityState === 'hidden' };
 }
 
 /** Whether the input can end or open a connection. @param {Input} input */

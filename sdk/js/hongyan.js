@@ -14,6 +14,7 @@ import { DISCUSSION, toConversation, toMessage } from './message.js';
 import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, userPage } from './paging.js';
 import { StreamWriter } from './streams.js';
 import { smallestUlid, ulid, ulidTime } from './ulid.js';
+import { PushRegistration, pushSupported } from './push.js';
 
 export { applyAmendment, HongyanError, smallestUlid, ulidTime };
 
@@ -50,6 +51,7 @@ const SEND_OPTIONS = ['id', 'to', 'counted', 'stored', 'status', 'mentioned', 'p
 export class Hongyan extends EventTarget {
   #driver;
   #files;
+  #push;
 
   /** @param {Options} [options] */
   constructor(options = {}) {
@@ -65,6 +67,7 @@ export class Hongyan extends EventTarget {
     const emit = (/** @type {string} */ name, /** @type {any} */ detail) => void this.dispatchEvent(new CustomEvent(name, { detail }));
     this.#driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, emit);
     this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, user: () => this.user, fetch: options.fetch });
+    this.#push = new PushRegistration(this, this.#request, url, options.storage);
   }
 
   /** @returns {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} */
@@ -105,7 +108,9 @@ export class Hongyan extends EventTarget {
    */
   connect(token) {
     if (typeof token !== 'string' || token === '') return Promise.reject(new HongyanError('bad_token', 'the token is empty: request one from the server API'));
-    return this.#driver.connect(token);
+    const welcome = this.#driver.connect(token);
+    welcome.then(() => this.#push.connected(), () => {});
+    return welcome;
   }
 
   /** Ends the session. Unanswered sends and requests are rejected with `closed`. @returns {Promise<void>} */
@@ -113,11 +118,44 @@ export class Hongyan extends EventTarget {
     this.#driver.disconnect();
   }
 
+  /** Ends this browser's push notifications, then the session. @returns {Promise<void>} */
+  async logout() {
+    if (this.pushEnabled) await this.#push.disable();
+    this.#driver.disconnect();
+  }
+
+  // ── Push notifications ──────────────────────────────────────────────────────
+
+  /** Whether this browser has Web Push. */
+  static get pushSupported() {
+    return pushSupported();
+  }
+
+  /** Whether this browser gets the notifications of the connected user. */
+  get pushEnabled() {
+    return this.#push.enabled;
+  }
+
+  /**
+   * Asks for the permission, and registers this browser until `disablePush`, `logout`, or another user's `connect`. Call it during a click.
+   *
+   * @param {import('./push.js').PushOptions} [options]
+   * @returns {Promise<boolean>} false: the user has not given the permission
+   */
+  enablePush(options = {}) {
+    return this.#push.enable(options);
+  }
+
+  /** @returns {Promise<void>} */
+  disablePush() {
+    return this.#push.disable();
+  }
+
   // ── Messages ────────────────────────────────────────────────────────────────
 
   /**
    * @param {{kind: number, target: string, type: string, content: any, to?: string[], counted?: boolean, stored?: boolean,
-   *   status?: boolean, mentioned?: boolean, push?: {text?: string, data?: string}, id?: string}} message
+   *   status?: boolean, mentioned?: boolean, push?: {text?: string, data?: string, title?: string, disabled?: boolean}, id?: string}} message
    *   `to`: the only members of the group or discussion who receive the message; `id`: the `cid` of an earlier attempt,
    *   so that the server stores the message only once
    * @returns {Promise<Message>} resolves when the server has written the message to disk
@@ -146,6 +184,7 @@ export class Hongyan extends EventTarget {
    * @returns {Promise<void>}
    */
   async read(kind, target, id) {
+    this.#push.close(kind, target);
     const { session } = this.#driver;
     const live = !id || !session.receivedIds.has(id);
     const upto = session.isCovered(live) ? session.cursor : await this.#driver.awaitCursor(live);

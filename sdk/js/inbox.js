@@ -21,7 +21,7 @@ import { Pieces } from './streams.js';
  */
 
 /** Frames that become events of the same name. */
-const EVENTS = new Set(['read', 'receipt', 'recall', 'gap', 'setting']);
+const EVENTS = new Set(['read', 'receipt', 'recall', 'gap', 'setting', 'push_ended']);
 
 export class Inbox {
   /** @type {string | null} covers all entries that the page has received */

@@ -68,6 +68,7 @@ export class Session {
   /** @type {{key: number, live: boolean}[]} see `isCovered` */
   #awaitingCursor = [];
   #ready = false; // the session has begun on the current connection
+  #hidden = false; // the page is not visible
   #state = ''; // in the last `state` effect
   #now = 0;
   #token = '';
@@ -175,6 +176,7 @@ export class Session {
         return this.#settleAwaiting(this.phase === 'idle' || this.phase === 'closed' ? notConnected() : undefined);
       case 'measured': return this.#connection.measured(now, input.nodes, input.unlisted === true);
       case 'wake': return this.#connection.wake(now, input.networkChanged === true);
+      case 'visibility': return this.#setHidden(now, input.hidden);
       case 'disconnect': return this.#disconnect(now);
       case 'tick': return this.#tick(now);
       case 'opened': return; // the connection already carries the session
@@ -260,6 +262,7 @@ export class Session {
     if (this.#state !== 'connected') this.#effect({ do: 'state', state: 'connected' }); // otherwise the session has only moved
     this.#connection.begun(now, this.#welcome);
     this.#inbox.begin(this.#welcome);
+    if (this.#hidden) this.#connection.transmit(now, [{ t: 'visibility', visible: false }]);
     this.#effect({ do: 'storeUnsent' });
     const { watched: users } = this.#inbox;
     if (users && !this.outbox.hasRequest('watch')) this.outbox.addRequest(REPEATED_WATCH, { t: 'watch', users });
@@ -459,6 +462,15 @@ export class Session {
     if (frames.length === 0) return;
     this.#effect({ do: 'storeUnsent' }); // with the new message ids
     this.#connection.transmit(now, frames.map((frame) => this.#readMarks.shorten(now, frame)));
+  }
+
+  /** What a hidden page acknowledges still causes a push notification. @param {number} now @param {boolean} hidden */
+  #setHidden(now, hidden) {
+    if (hidden === this.#hidden) return;
+    this.#hidden = hidden;
+    if (!this.#ready) return;
+    const seen = this.#inbox.ackAt === Infinity ? [] : [this.#inbox.ack()];
+    this.#connection.transmit(now, [...seen, { t: 'visibility', visible: !hidden }]);
   }
 
   /** @param {number} now */

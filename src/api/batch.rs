@@ -5,11 +5,12 @@ use super::{
     error::ApiError,
     message_parameters::{Class, MessageContent, RepeatKey},
     parameter::Text,
+    push_parameters::PushTitle,
     repeats::{self, Earlier},
     reply::Fields,
 };
 use crate::{
-    model::{Content, Flags, Kind, MessageId, Push, UserKey, class_flags},
+    model::{Content, Flags, Kind, MessageId, Push, PushOptions, UserKey, class_flags},
     replica::{Answer, Outgoing, Refused, Request},
 };
 use serde::{Deserialize, de::IgnoredAny};
@@ -26,10 +27,14 @@ parameters! {
         class: Class = "objectName",
         /// The content, usually a JSON object. For `RC:TxtMsg`: `{"content":"Hello"}`.
         content: MessageContent = "content",
-        /// The text of a push notification. The server does not send push notifications yet. Connected clients receive the text.
+        /// The text of the push notification. Without it, messages of your own classes cause none. Connected clients receive it, too.
         push_text: Option<Text<MAX_PUSH>> = "pushContent",
         /// The payload of the push notification. Connected clients receive it, too.
         push_data: Option<Text<MAX_PUSH>> = "pushData",
+        /// 1: the message causes no push notification. Default: 0.
+        disable_push: Option<bool> = "disablePush",
+        /// A JSON object whose `title` is that of the push notification. Its other fields have no effect.
+        push_title: Option<PushTitle> = "pushExt",
         /// 0: the message does not appear in the history and is not counted as unread. Default: the class decides.
         persisted: Option<bool> = "isPersisted",
         /// 0: the message is not counted as unread. Default: the class decides.
@@ -72,7 +77,7 @@ impl Status {
     /// The message to these users or groups.
     pub(super) fn batch(self, kind: Kind, from: UserKey, to: Vec<UserKey>) -> Batch {
         Batch {
-            push: push(self.push_text, self.push_data),
+            push: push(self.push_text, self.push_data, PushOptions::default()),
             key: self.key.map(|key| key.0),
             ..Batch::status(kind, from, to, self.class.0, self.content.0)
         }
@@ -87,6 +92,8 @@ impl Message {
             content,
             push_text: None,
             push_data: None,
+            disable_push: None,
+            push_title: None,
             persisted: None,
             counted: None,
             include_sender: None,
@@ -104,7 +111,14 @@ impl Message {
             flags: self.flags(),
             class: self.class.0,
             content: self.content.0,
-            push: push(self.push_text, self.push_data),
+            push: push(
+                self.push_text,
+                self.push_data,
+                PushOptions {
+                    disabled: self.disable_push.unwrap_or(false),
+                    title: self.push_title.map(|title| title.0).unwrap_or_default(),
+                },
+            ),
             only: Arc::default(),
             check_allowed: false,
             key: self.key.map(|key| key.0),
@@ -126,9 +140,13 @@ impl Message {
     }
 }
 
-fn push(text: Option<Text<MAX_PUSH>>, data: Option<Text<MAX_PUSH>>) -> Option<Box<Push>> {
+fn push(
+    text: Option<Text<MAX_PUSH>>,
+    data: Option<Text<MAX_PUSH>>,
+    options: PushOptions,
+) -> Option<Box<Push>> {
     let [text, data] = [text, data].map(|text| text.map(|text| text.0.to_string()).unwrap_or_default());
-    let push = Push { text, data, ..Push::default() };
+    let push = Push { text, data, options };
     (push != Push::default()).then(|| Box::new(push))
 }
 

@@ -10,6 +10,7 @@ use super::{
 use crate::{
     log::{ConversationSetting, FactKey, FactValue, GroupKey, MemberSetting},
     model::{Kind, UserKey},
+    push::settings::{LEVELS as PUSH_LEVELS, conversation_name},
     read,
 };
 
@@ -33,7 +34,7 @@ impl Parameter for ListedKind {
 
 /// Which messages of a conversation cause notifications.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Level(i64);
+pub(super) struct Level(pub i64);
 
 const LEVELS: &[i64] = &[-1, 0, 1, 2, 4, 5];
 
@@ -92,6 +93,19 @@ impl Run for SetNotifications {
             (Some(level @ 1..), _) => Some(FactValue::Number(level.unsigned_abs())),
             _ => None,
         };
+        // The level -1 exempts the conversation from the level of its kind. Clients would show any value of the fact as muted.
+        let Of { kind, user, target } = &self.conversation;
+        let (name, exempt) = (
+            conversation_name(kind.0, target.id()),
+            self.level.map(|level| level.0).filter(|level| *level < 0),
+        );
+        if context.hub.record::<i64>(PUSH_LEVELS, user, &name).await? != exempt {
+            match context.hub.set_record(PUSH_LEVELS, user, &name, exempt.as_ref()).await {
+                // Such a cluster has no levels of kinds either.
+                Err(crate::replica::Refused::Outdated(_)) => {}
+                result => result?,
+            }
+        }
         context.set(vec![(self.conversation.key(ConversationSetting::DoNotDisturb), value)]).await
     }
 }

@@ -22,9 +22,14 @@ const GROUP_CHANGES: &[&str] =
 
 pub(super) const IGNORED: &[Ignored] = &[
     Ignored {
-        names: &["count", "contentAvailable", "disablePush", "pushExt"],
-        paths: &[PRIVATE, GROUP, SYSTEM, "message/discussion/publish", RECALL],
-        why: "The server sends no push notifications.",
+        names: &["count", "contentAvailable"],
+        paths: &[PRIVATE, GROUP, SYSTEM, "message/discussion/publish"],
+        why: "The badge of a push notification is the number of unread messages.",
+    },
+    Ignored {
+        names: &["disablePush", "pushExt"],
+        paths: &[RECALL],
+        why: "A recall causes no push notification.",
     },
     Ignored {
         names: &["expansion", "extraContent"],

@@ -51,6 +51,11 @@ pub(super) const CALLS: &[(&str, &[Call])] = calls! {
     "Files" {
         files: Upload, List, Delete;
     }
+    "Push notifications" {
+        push: Announce, AnnounceToUsers, AnnounceByTags, SetTags, SetTagsOfMany, TagsOf;
+        push_settings: SetQuietHours, RemoveQuietHours, QuietHoursOf, SetRemarks, RemoveRemark, RemarksOf,
+            SetKindLevel, KindLevel;
+    }
     "Messages" {
         messages: SendPrivate, SendGroup, SendDiscussion, SendRoom, SendRooms, SendPrivateStatus,
             SendGroupStatus, SendSystem;

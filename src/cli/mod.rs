@@ -14,6 +14,7 @@ mod health;
 mod http;
 mod import;
 mod local_node;
+mod push;
 mod reload;
 mod repair;
 mod secrets;
@@ -66,6 +67,9 @@ enum Command {
     Forget(forget::Arguments),
     /// Show the webhooks of the local node, and send failed events again
     Webhooks(webhooks::Arguments),
+    /// Test push notifications
+    #[command(subcommand)]
+    Push(push::Command),
     /// Write a copy of the local node's data to a new directory, while the node runs
     Backup(backup::Arguments),
     /// Copy the messages of another store, for example from files to a database
@@ -168,6 +172,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Drain(arguments) => drain::run(&arguments, &loaded.config),
         Command::Forget(arguments) => forget::run(&arguments, &loaded.config),
         Command::Webhooks(arguments) => webhooks::run(&arguments, &loaded.config),
+        Command::Push(command) => push::run(&command, &loaded.config),
         Command::Backup(arguments) => backup::run(&arguments, &loaded.config),
         Command::Import(arguments) => import::run(&arguments, &loaded.config),
         Command::Repair(arguments) => repair::run(&arguments, &loaded.config),

@@ -49,6 +49,8 @@ pub enum Kind {
     HostPort,
     /// A list of hosts and ports. Can be empty.
     HostPorts,
+    /// A list of hosts, each with an optional port. Can be empty.
+    Hosts,
     /// A list of IP addresses and networks. Can be empty.
     Networks,
     /// A URL with an optional path. Can be empty.
@@ -124,6 +126,20 @@ pub static KEYS: &[Key] = &[
     key("api.timezone", Kind::Integer(-12..=14, "hours")),
     key("api.timestamp_skew", Kind::Duration(0..=86_400, "seconds")),
     key("api.calls_per_second", Kind::Integer(0..=1_000_000, "calls a second")),
+    key("push.delay", Kind::Duration(0..=60, "seconds")),
+    key("push.preview", Kind::Bool),
+    key("push.contact", Kind::Url),
+    key("push.allow_hosts", Kind::Hosts),
+    key("push.ca", Kind::Path { empty: true }),
+    key("push.apns_key", Kind::Path { empty: true }),
+    key("push.apns_key_id", Kind::Name { empty: true }),
+    key("push.apns_team_id", Kind::Name { empty: true }),
+    key("push.apns_topic", Kind::Name { empty: true }),
+    key("push.apns_url", Kind::Url),
+    key("push.fcm_credentials", Kind::Path { empty: true }),
+    key("push.fcm_url", Kind::Url),
+    key("push.gateway_url", Kind::Url),
+    key("push.per_app", Kind::Path { empty: true }),
     key("store.url", Kind::Database),
     key("store.ca", Kind::Path { empty: true }),
     key("store.max_size", Kind::Integer(0..=1_073_741_824, "MiB")),
@@ -174,8 +190,8 @@ impl Kind {
                 Err(_) => text.parse().map_or_else(|_| string(), Value::Float),
             },
             Self::Bool | Self::BoolOrAuto => text.parse().map_or_else(|_| string(), Value::Boolean),
-            Self::HostPorts | Self::Networks if text.is_empty() => Value::Array(Vec::new()),
-            Self::Origins | Self::HostPorts | Self::Networks => {
+            Self::HostPorts | Self::Hosts | Self::Networks if text.is_empty() => Value::Array(Vec::new()),
+            Self::Origins | Self::HostPorts | Self::Hosts | Self::Networks => {
                 let item = |item: &str| Value::String(item.trim().to_owned());
                 Value::Array(text.split(',').map(item).collect())
             }
@@ -204,6 +220,9 @@ impl Kind {
             }
             (Self::Origins, Value::Array(list)) => {
                 !list.is_empty() && list.iter().all(|item| item.as_str().is_some_and(is_origin))
+            }
+            (Self::Hosts, Value::Array(list)) => {
+                list.iter().all(|item| item.as_str().is_some_and(super::push::is_host))
             }
             (Self::HostPort, Value::String(text)) => text.is_empty() || is_endpoint(text),
             (Self::HostPorts, Value::Array(list)) => {
@@ -264,6 +283,7 @@ impl Kind {
             Self::Integer(range, unit) => format!("{} to {} {unit}", range.start(), range.end()),
             Self::Duration(range, unit) => format!("{} to {} {unit}", range.start(), range.end()),
             Self::Origins => "a list of origins such as https://chat.example.com, or *".into(),
+            Self::Hosts => "a list of hosts, such as push.example.com or 10.0.0.5:8080".into(),
             Self::HostPort => "a host and port, such as eu.example.com:7400, or empty".into(),
             Self::HostPorts => "a list of hosts and ports, such as eu.example.com:7400".into(),
             Self::Networks => "a list of IP addresses and networks, such as 127.0.0.1 or 10.0.0.0/8".into(),

@@ -13,6 +13,7 @@ pub mod formats;
 pub mod keys;
 mod load;
 mod problem;
+mod push;
 mod secret_files;
 mod sections;
 mod source;
@@ -25,6 +26,7 @@ pub use doubts::{mistakes, overridden};
 pub use files::FilesConfig;
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use problem::{Origin, Problem, Problems};
+pub use push::{PushConfig, PushServices};
 pub use sections::{
     ApiConfig, CongestionControl, GroupConfig, Limits, LogConfig, LogFormat, MeshConfig, ProxyConfig,
     ReplicationConfig, RetentionConfig, SessionConfig, StoreConfig, TlsConfig, TokenConfig,
@@ -85,6 +87,8 @@ pub struct Config {
     pub tokens: TokenConfig,
     /// The server API.
     pub api: ApiConfig,
+    /// Push notifications.
+    pub push: PushConfig,
     /// Memory and disk space of the store.
     pub store: StoreConfig,
     /// Uploaded files.
@@ -120,6 +124,7 @@ impl Default for Config {
             groups: GroupConfig::default(),
             tokens: TokenConfig::default(),
             api: ApiConfig::default(),
+            push: PushConfig::default(),
             store: StoreConfig::default(),
             files: FilesConfig::default(),
             log: LogConfig::default(),

@@ -7,7 +7,7 @@
 //! | `codec` | encodings of frames |
 //! | `protocol`, `errors` | frames and errors, independent of the encoding |
 //! | `open`, `session`, `outbox` | sessions |
-//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `checks`, `rate` | process the frames of clients |
+//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `checks`, `push`, `rate` | process the frames of clients |
 //! | `registry`, `idle`, `drain` | all sessions: limits, timeouts, shutdown |
 //! | `rong` | RongCloud's own web SDKs |
 //! | `nodes`, `peers` | the other nodes |
@@ -31,6 +31,7 @@ mod outbox;
 pub mod peers;
 mod polling;
 pub mod protocol;
+mod push;
 mod rate;
 mod reads;
 mod registry;
@@ -167,6 +168,11 @@ impl Edge {
                 session.end(End::Code(Code::BadToken), "the app has a new secret or was disabled");
             }
         }
+    }
+
+    /// The node's push notifications.
+    fn push(&self) -> &crate::push::Push {
+        &self.services.push
     }
 
     /// The number of sessions.

@@ -6,6 +6,7 @@ use super::{errors::ClientError, nodes::Node};
 use crate::{
     log::{Amend, ConversationSetting, Item, Vector},
     model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
+    push::{Ended, Registration, Removal},
     read::{
         Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
         Unread, UsersPage,
@@ -46,6 +47,8 @@ pub enum ClientFrame {
     Ping(Option<u64>),
     /// Ends the session.
     Bye,
+    /// The page was shown or hidden. Only a request with a number gets a response.
+    Visibility(Option<u64>, bool),
     /// A request, with the number that the client has chosen for it.
     Request(u64, ClientRequest),
 }
@@ -192,6 +195,8 @@ pub enum ClientRequest {
     },
     /// Who has read one of the user's messages in a group.
     Readers(Conversation, MessageId),
+    /// About push notifications.
+    Push(PushRequest),
     /// Find users by name.
     Find(Arc<str>, FindFrom, Option<u64>),
     /// Enter a chatroom.
@@ -227,6 +232,17 @@ pub enum ClientRequest {
         /// Whether it is removed when the user leaves the room.
         auto_delete: bool,
     },
+}
+
+/// A request about push notifications.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PushRequest {
+    /// The public key for subscriptions of Web Push.
+    Key,
+    /// Register the device.
+    Register(Box<Registration>),
+    /// Remove registrations.
+    Unregister(Removal),
 }
 
 /// A message to be sent.
@@ -289,6 +305,8 @@ pub enum ServerFrame<'a> {
     RoomMissed(&'a str),
     /// The user has changed a setting of a conversation.
     Setting(&'a Conversation, ConversationSetting, bool),
+    /// A push service has declared a registration of the user dead.
+    PushEnded(&'a Ended),
     /// The client should connect to another node after this many milliseconds.
     Move(u64),
     /// The session has ended.
@@ -333,6 +351,8 @@ pub struct Welcome<'a> {
 pub enum Response {
     /// An answer of the state machine.
     Answer(Answer),
+    /// To [`PushRequest::Key`].
+    PushKey(String),
     /// To [`ClientRequest::Blocks`].
     Blocks(Vec<Arc<str>>),
     /// To [`ClientRequest::IsBlocked`].

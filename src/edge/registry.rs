@@ -90,6 +90,10 @@ impl SessionRegistry {
         true
     }
 
+    pub fn get(&self, id: SessionId) -> Option<Arc<Session>> {
+        self.sessions.lock().all.get(&id).cloned()
+    }
+
     pub fn len(&self) -> usize {
         self.sessions.lock().all.len()
     }

@@ -7,7 +7,9 @@ use super::{
     amending,
     errors::{ClientError, Code},
     groups,
-    protocol::{ClientFrame, ClientRequest, Decoded, InvalidFrame, NewMessage, Response, ServerFrame},
+    protocol::{
+        ClientFrame, ClientRequest, Decoded, InvalidFrame, NewMessage, PushRequest, Response, ServerFrame,
+    },
     rate::Cost,
     reads,
     rooms::{self, SetAttribute},
@@ -72,7 +74,16 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
             Ok(ClientFrame::Ack(n)) => {
                 metrics.acks_received.inc();
                 // Otherwise, a client could acknowledge entries in advance, and the server would queue entries without limit.
-                inputs.push(Input::Ack(session.id, n.min(session.entries_sent())));
+                let n = n.min(session.entries_sent());
+                session.watch.acknowledged(session.edge.push(), n);
+                inputs.push(Input::Ack(session.id, n));
+            }
+            // Not refused by the rate limit, because a client does not repeat it.
+            Ok(ClientFrame::Visibility(r, visible)) => {
+                session.watch.set_visible(session.edge.push(), &session.client.user, visible);
+                if let Some(r) = r {
+                    session.respond(r, &Response::Answer(crate::replica::Answer::Done));
+                }
             }
             Ok(frame) => match allowed {
                 Ok(()) => inputs.extend(process_one(session, frame)),
@@ -123,6 +134,8 @@ fn cost(frame: &Decoded) -> Cost {
         | Of::EnterRoom { .. }
         | Of::Block(_)
         | Of::Unblock(_) => ITEM,
+        Of::Push(PushRequest::Register(new)) => ITEM * 4 + new.address.len(),
+        Of::Push(PushRequest::Unregister(_)) => ITEM,
         Of::Read { .. } => return Cost { written: ITEM, ..Cost::default() },
         Of::Users(ids) | Of::Watch(ids) => return Cost { lookups: ids.len(), ..Cost::default() },
         Of::Find(..) => return Cost { lookups: FOUND, ..Cost::default() },
@@ -134,7 +147,7 @@ fn cost(frame: &Decoded) -> Cost {
 fn process_one(session: &Arc<Session>, frame: ClientFrame) -> Option<Input> {
     match frame {
         // Processed above.
-        ClientFrame::Ack(_) => None,
+        ClientFrame::Ack(_) | ClientFrame::Visibility(..) => None,
         ClientFrame::Ping(r) => {
             session.send(&ServerFrame::Pong(r, session.edge.hub.now()));
             None
@@ -218,6 +231,9 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
         }
         ClientRequest::Conversation(which, preview) => {
             return read(session, r, reads::conversation(session.clone(), supported(which)?, preview));
+        }
+        ClientRequest::Push(request) => {
+            return read(session, r, super::push::answer(session.clone(), request));
         }
         ClientRequest::Unread => return read(session, r, reads::unread(session.clone())),
         ClientRequest::Groups { after, limit } => {

@@ -139,6 +139,8 @@ pub struct Session {
     pub(super) quota: Quota,
     /// The state machine. Reads through this handle are at the expense of the user.
     pub(super) hub: Hub,
+    /// What the client has seen, for push notifications.
+    pub(super) watch: crate::push::Watch,
     /// Wakes the transport when there is something to send.
     pub(super) waker: AtomicWaker,
     /// Reads that are running for this session.
@@ -180,6 +182,7 @@ impl Session {
             }),
             hub: edge.hub.with_quota(quota.reads.clone()),
             quota,
+            watch: crate::push::Watch::default(),
             waker: AtomicWaker::new(),
             reads: AtomicU32::new(0),
             watches: Mutex::new(0),
@@ -419,6 +422,8 @@ impl Port for Session {
             nodes: &nodes,
         };
         self.push(&mut state, &ServerFrame::Welcome(welcome));
+        drop(state);
+        self.report_ended_registrations();
     }
 
     fn entry(&self, entry: &Entry, encoded: &Encoded) {
@@ -430,6 +435,7 @@ impl Port for Session {
     }
 
     fn cursor(&self, n: u64, cursor: &Vector) {
+        self.watch.cursor(self.edge.push(), &self.client.user, n, cursor);
         let mut state = self.state.lock();
         match state.cursor.as_ref().and_then(|last| cursor.changes_since(last)) {
             Some(changes) => self.push(&mut state, &ServerFrame::CursorDelta(n, &changes)),

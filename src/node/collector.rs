@@ -151,6 +151,7 @@ impl Collector {
                 .or_else(|| self.disk_hangs.load(Ordering::Relaxed).then(|| StoreError::Stalled.to_string())),
             database: *self.database.lock(),
             webhooks: self.services.webhooks.status(),
+            push: self.services.push.status(),
             nodes,
         };
         if !responds && status.summary.state == State::Ready {
@@ -162,6 +163,7 @@ impl Collector {
         }
         let wrong_clock = self.skew.lock().update(hub.skewed, Instant::now());
         status.problems.extend(problems(&status, wrong_clock));
+        status.problems.extend(status.push.iter().flat_map(crate::push::PushStatus::problems));
         let metrics = self.hub.metrics();
         let certificates = [
             ("tls.certificate", &metrics.tls_certificate_expires),

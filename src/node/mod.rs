@@ -289,6 +289,7 @@ impl Node {
             crate::streams::end_abandoned(&hub, true).await;
         }
         tokio::join!(hub.readers().finish(&hub, deadline), services.webhooks.finish(deadline));
+        services.push.flush().await;
         let mut has_copies = true;
         if mesh.is_some() {
             let replicated = async {

@@ -41,6 +41,9 @@ pub struct Status {
     /// The database of `store.url`. Omitted if the node stores messages in files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub database: Option<Database>,
+    /// Push notifications. Omitted until a user has registered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub push: Option<crate::push::PushStatus>,
     /// The progress of the drain, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drain: Option<Drain>,

@@ -15,6 +15,7 @@ mod hostile;
 mod kill9;
 mod operators;
 mod protocol_examples;
+mod push;
 mod released;
 mod rong_frames;
 mod serve;

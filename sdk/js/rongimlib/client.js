@@ -176,6 +176,11 @@ export class RongIMClient {
     return Promise.resolve();
   }
 
+  /** An addition of Hongyan: Web Push until `logout`. @param {any} [options] as in the SDK @returns {Promise<boolean>} */
+  enablePush(options) {
+    return connection.engine().then((engine) => engine.enablePush(options));
+  }
+
   /** Disconnects, and forgets the user and the drafts. */
   logout() {
     clearLocal('draft');

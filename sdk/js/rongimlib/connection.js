@@ -290,6 +290,7 @@ class Connection {
     this.#waiting = [];
     clearTimeout(this.#connectTimer);
     this.#prepared();
+    if (forgetUser && this.#engine?.pushEnabled) void this.#engine.disablePush();
     this.#engine?.disconnect();
     if (forgetUser) this.#setUser('');
     this.#setStatus(ConnectionStatus.DISCONNECTED);

@@ -25,6 +25,7 @@ pub(super) fn obstacles(config: &Config) -> Vec<String> {
             Err(error) => found.push(format!("{error:#}")),
         }
     }
+    found.extend(crate::push::check(config).err().map(|error| format!("{error:#}")));
     found.extend(addresses(config));
     if config.store.url.is_empty() {
         found.extend(data(config).err().map(|why| format!("data = {}: {why}", config.data.display())));

@@ -59,6 +59,7 @@ fn status(peers: Vec<PeerStatus>, state: State, report: &Report) -> Status {
         store_error: None,
         database: None,
         webhooks: Vec::new(),
+        push: None,
         drain: None,
         nodes: others(&members, peers, reports, &names),
         problems: Vec::new(),

@@ -85,6 +85,15 @@ impl Summaries {
     }
 }
 
+/// Covers the messages of a conversation that a user has read.
+///
+/// # Errors
+/// If the store cannot be read or written.
+pub fn marks(view: View<'_>, user: &UserKey, conversation: ConversationId) -> Result<Vector> {
+    let summary = Summaries::read(view, user)?.get(view, &[conversation])?.pop().flatten();
+    Ok(summary.map(|summary| summary.read).unwrap_or_default())
+}
+
 /// Applies a row of the inbox. The order of the rows does not matter, so all nodes get the same list.
 fn update(
     view: View<'_>,

@@ -5,10 +5,11 @@
 use crate::{
     edge::{
         errors::{ClientError, Code},
-        protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage},
+        protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage, PushRequest},
     },
     log::{Amend, Vector},
     model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, check_id},
+    push::{Registration, Removal, Service},
 };
 use bytes::Bytes;
 use serde::{
@@ -46,7 +47,7 @@ struct RawFrame<'a> {
     expansion: Option<BTreeMap<Arc<str>, Option<Arc<str>>>>,
     seq: Option<u32>,
     whole: bool,
-    preview: bool,
+    preview: Option<bool>,
     #[serde(borrow)]
     id: Cow<'a, str>,
     kind: Option<u64>,
@@ -94,6 +95,16 @@ struct RawFrame<'a> {
     value: Option<Arc<str>>,
     force: bool,
     auto_delete: bool,
+    visible: Option<bool>,
+    service: Option<Box<str>>,
+    endpoint: Option<Box<str>>,
+    p256dh: Option<Box<str>>,
+    auth: Option<Box<str>>,
+    url: Option<Box<str>>,
+    app_id: Option<Box<str>>,
+    language: Option<Box<str>>,
+    sandbox: bool,
+    all: bool,
 }
 
 /// A frame that has to be an object: the derived decoder would also accept an array of its fields.
@@ -204,6 +215,12 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         "ack" => return frame.n.map(ClientFrame::Ack).ok_or_else(|| missing("ack: n")),
         "ping" => return Ok(ClientFrame::Ping(frame.r)),
         "bye" => return Ok(ClientFrame::Bye),
+        "visibility" => {
+            return Ok(ClientFrame::Visibility(frame.r, frame.visible.ok_or_else(|| missing("visible"))?));
+        }
+        "push_register" | "push_unregister" => {
+            return Ok(ClientFrame::Request(frame.r.unwrap_or(0), ClientRequest::Push(push_request(frame)?)));
+        }
         "" => return Err(missing("t")),
         _ => {}
     }
@@ -242,9 +259,10 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         "conversations" => ClientRequest::Conversations {
             before: id("before", &frame.before)?,
             limit: frame.limit,
-            preview: frame.preview,
+            preview: frame.preview.unwrap_or(false),
         },
-        "conversation" => ClientRequest::Conversation(conversation(&frame)?, frame.preview),
+        "conversation" => ClientRequest::Conversation(conversation(&frame)?, frame.preview.unwrap_or(false)),
+        "push_key" => ClientRequest::Push(PushRequest::Key),
         "unread" => ClientRequest::Unread,
         "users" => ClientRequest::Users(frame.ids.ok_or_else(|| missing("ids"))?),
         "groups" => ClientRequest::Groups { after: group_after(&frame.after)?, limit: frame.limit },
@@ -302,6 +320,33 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         t => return Err(ClientError::field("t:", format_args!("{} is not a frame type", short(t)))),
     };
     Ok(ClientFrame::Request(r, request))
+}
+
+fn push_request(frame: RawFrame<'_>) -> Result<PushRequest, ClientError> {
+    let text = |field: Option<Box<str>>| String::from(field.unwrap_or_default());
+    let address = frame.endpoint.map_or_else(|| frame.token.into_owned(), String::from);
+    if frame.t == "push_unregister" {
+        return Ok(PushRequest::Unregister(match (frame.all, address.is_empty()) {
+            (true, _) => Removal::All,
+            (false, true) => Removal::Device,
+            (false, false) => Removal::Address(address),
+        }));
+    }
+    let service = Service::ALL.into_iter().find(|service| frame.service.as_deref() == Some(service.word()));
+    Ok(PushRequest::Register(Box::new(Registration {
+        service: service
+            .ok_or_else(|| ClientError::field("service", "must be webpush, apns, fcm or gateway"))?,
+        address,
+        p256dh: text(frame.p256dh),
+        auth: text(frame.auth),
+        key: frame.key.into_owned(),
+        url: text(frame.url),
+        app_id: text(frame.app_id),
+        sandbox: frame.sandbox,
+        hide_preview: frame.preview == Some(false),
+        language: text(frame.language),
+        device: Arc::default(),
+    })))
 }
 
 fn new_message(frame: RawFrame<'_>, max_content: usize) -> Result<NewMessage, ClientError> {

@@ -77,6 +77,10 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             };
             Object::frame(out, "setting").conversation(conversation).bool(key, *on).end();
         }
+        ServerFrame::PushEnded(ended) => {
+            let mut object = Object::frame(out, "push_ended");
+            object.text("service", ended.service.word()).text(ended.service.field(), &ended.address).end();
+        }
         ServerFrame::Move(after) => Object::frame(out, "move").number("after", *after).end(),
         ServerFrame::Kick(why) => {
             Object::frame(out, "kick").text("code", why.code.word()).text("msg", &why.message).end();
@@ -157,6 +161,9 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         }
         Response::Answer(Answer::Online(users)) => {
             object.texts("online", users);
+        }
+        Response::PushKey(key) => {
+            object.text("key", key);
         }
         Response::Blocks(users) => {
             object.texts("users", users);

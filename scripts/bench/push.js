@@ -1,0 +1,67 @@
+/**
+ * How long a group message takes to reach absent members by Web Push, and what push costs a chat.
+ *
+ *     (cd tests/services && npm ci)
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/push.js [--members 10000] [--rounds 3]
+ *
+ * The push service runs in this process, with HTTP/1.1 on loopback. The times include `push.delay`, 3 s.
+ */
+
+import { parseArgs } from 'node:util';
+import { Device, PushService, absent, call, say, sleep, startNodes, until } from '../../tests/services/support/push.js';
+
+const { values } = parseArgs({ options: { members: { type: 'string', default: '10000' }, rounds: { type: 'string', default: '3' } } });
+const users = Array.from({ length: Number(values.members) }, (_, n) => `member-${n}`);
+
+/** @param {string} name @param {number[]} numbers @param {string} unit */
+function report(name, numbers, unit) {
+  const sorted = numbers.toSorted((a, b) => a - b);
+  const [min, median, max] = [sorted[0], sorted[sorted.length >> 1], sorted[sorted.length - 1]].map((number) => number.toFixed(2));
+  console.log(`${name}: minimum ${min}, median ${median}, maximum ${max} ${unit}`);
+}
+
+const service = await PushService.start();
+const cluster = await startNodes(['one'], { delay: '3' });
+const node = cluster.nodes.get('one');
+
+/** Sends private messages until `isOver`. @param {() => boolean} isOver @returns {Promise<number>} p99 of the time until each is stored, ms */
+async function chat(isOver) {
+  const times = [];
+  while (!isOver()) {
+    const start = performance.now();
+    await say(node, 'ann', 'bo', 'hello');
+    times.push(performance.now() - start);
+    await sleep(10);
+  }
+  return times.sort((a, b) => a - b)[Math.floor(times.length * 0.99)];
+}
+
+try {
+  const bo = await Device.connect(node, 'bo');
+  const idleEnd = Date.now() + 2000;
+  const idle = await chat(() => Date.now() > idleEnd);
+  /** @type {any[]} */
+  const subscriptions = [];
+  const waiting = users.values();
+  await Promise.all(Array.from({ length: 64 }, async () => {
+    for (const user of waiting) subscriptions.push(await absent(node, service, user));
+  }));
+  for (let n = 0; n < users.length; n += 1000) await call(node, 'group/join', { groupId: 'all', groupName: 'All', userId: users.slice(n, n + 1000) });
+  const [seconds, ratios] = [/** @type {number[]} */ ([]), /** @type {number[]} */ ([])];
+  for (let round = 0; round < Number(values.rounds); round += 1) {
+    const start = Date.now();
+    await say(node, 'ann', { group: 'all' }, `round ${round}`);
+    const isOver = () => subscriptions.every((one) => one.requests.length > round) || Date.now() > start + 60_000;
+    ratios.push((await chat(isOver)) / idle);
+    await until(() => subscriptions.every((one) => one.requests.length === round + 1), 'each member has one notification more');
+    seconds.push((subscriptions.reduce((last, one) => Math.max(last, one.requests[round].at), 0) - start) / 1000);
+    const { body } = subscriptions[0].open(subscriptions[0].requests[round]);
+    if (body !== `ann: round ${round}`) throw new Error(`the notification says: ${body}`);
+  }
+  bo.close();
+  report(`until all ${users.length} members are notified`, seconds, 's');
+  report(`p99 of a chat meanwhile, relative to ${idle.toFixed(2)} ms without push`, ratios, 'times');
+} finally {
+  service.stop();
+  await cluster.stop();
+}

@@ -1,0 +1,82 @@
+/**
+ * Shows Hongyan's push notifications, and opens the conversation after a click.
+ *
+ * This is a classic script for a service worker. Register it, or import it into your own:
+ *
+ *     self.hongyanPush = { icon: '/icon.png' }; // optional: defaults for showNotification
+ *     importScripts('https://im.example.com/sdk/push-worker.js');
+ */
+
+(() => {
+  /** The types of service workers cannot be loaded together with those of pages. @type {any} */
+  const worker = globalThis;
+
+  /** How long a tab may take to say that it has opened the conversation, ms. */
+  const TAB_WAIT = 300;
+
+  /**
+   * @typedef {{title: string, body: string, user: string, tag?: string, kind?: number, target?: string, unread?: number, badge?: number,
+   *   at?: number, data?: string, url?: string}} Payload
+   */
+
+  /** @param {any} data of a push event @returns {Payload | null} null: it is from another sender */
+  function read(data) {
+    try {
+      const payload = data.json();
+      return typeof payload.user === 'string' && typeof payload.body === 'string' ? payload : null;
+    } catch {
+      return null;
+    }
+  }
+
+  /** @param {Payload} payload */
+  async function show(payload) {
+    const { title, body, kind, target, unread = 0, badge, at } = payload;
+    const tag = payload.tag ?? (target === undefined ? 'hongyan' : `${kind}:${target}`);
+    const options = { ...worker.hongyanPush, body, tag, renotify: true, timestamp: at, data: { hongyan: payload } };
+    await worker.registration.showNotification(unread > 1 ? `${title} (${unread > 999 ? '999+' : unread})` : title, options);
+    if (badge !== undefined) await worker.navigator.setAppBadge?.(badge).catch(() => {});
+  }
+
+  /** The page to open. It has the origin of this worker. @param {Payload} payload */
+  function pageOf({ url }) {
+    const { scope } = worker.registration;
+    const page = new URL(url ?? scope.replace(/sdk\/$/, ''), scope);
+    return page.origin === new URL(scope).origin ? page : new URL('/', scope);
+  }
+
+  /** @param {any} tab @param {Payload} payload @returns {Promise<boolean>} whether its user is the receiver */
+  function offer(tab, { user, kind, target, data }) {
+    return new Promise((resolve) => {
+      const { port1, port2 } = new MessageChannel();
+      port1.onmessage = () => resolve(true);
+      setTimeout(resolve, TAB_WAIT, false);
+      tab.postMessage({ type: 'hongyan:notificationclick', user, kind, target, data }, [port2]);
+    });
+  }
+
+  /** @param {Payload} payload */
+  async function open(payload) {
+    const page = pageOf(payload);
+    const tabs = await worker.clients.matchAll({ type: 'window', includeUncontrolled: true });
+    const samePage = tabs.filter((/** @type {{url: string}} */ tab) => new URL(tab.url).pathname === page.pathname);
+    // Browsers allow a new window only for a short time after the click.
+    for (const tab of [...new Set([...samePage, ...tabs])].slice(0, 3)) {
+      if (await offer(tab, payload)) return tab.focus();
+    }
+    if (payload.target !== undefined) page.searchParams.set('hongyan_open', `${payload.kind}:${payload.target}`);
+    return worker.clients.openWindow(page.href);
+  }
+
+  worker.addEventListener('push', (/** @type {any} */ event) => {
+    const payload = read(event.data);
+    if (payload) event.waitUntil(show(payload));
+  });
+
+  worker.addEventListener('notificationclick', (/** @type {any} */ event) => {
+    const payload = event.notification.data?.hongyan;
+    if (!payload) return;
+    event.notification.close();
+    event.waitUntil(open(payload));
+  });
+})();

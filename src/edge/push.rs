@@ -1,0 +1,50 @@
+//! The frames for push notifications.
+
+use super::{
+    errors::{ClientError, Code},
+    protocol::{PushRequest, Response, ServerFrame},
+    session::Session,
+};
+use crate::{
+    push::{Ended, Registration, providers::Invalid},
+    replica::Answer,
+};
+use std::sync::Arc;
+
+pub(super) async fn answer(session: Arc<Session>, request: PushRequest) -> Result<Response, ClientError> {
+    let (push, user, device) = (&session.edge.services.push, &session.client.user, &session.client.device);
+    match request {
+        PushRequest::Key => return Ok(Response::PushKey(push.public_key().await?)),
+        PushRequest::Register(given) => {
+            let valid = push.validate(user.app(), Registration { device: device.clone(), ..*given }).await;
+            let valid = valid.map_err(|invalid| match invalid {
+                Invalid::Field(name, why) => ClientError::field(name, why),
+                Invalid::NotConfigured(_) => ClientError::new(Code::NotSupported, invalid.to_string()),
+                Invalid::Store(error) => error.into(),
+            })?;
+            push.register(user, valid).await?;
+        }
+        PushRequest::Unregister(which) => push.unregister(user, device, which).await?,
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
+impl Session {
+    /// Tells a session that has begun of its device's dead registrations.
+    pub(super) fn report_ended_registrations(&self) {
+        if !self.edge.services.push.may_have_ended(&self.client.user) {
+            return;
+        }
+        let Some(session) = self.edge.registry.get(self.id) else { return };
+        self.edge.tracker.spawn(async move {
+            let tell = |ended: &Ended| session.send(&ServerFrame::PushEnded(ended));
+            // After a failure, the next session is told.
+            let _ = session
+                .edge
+                .services
+                .push
+                .take_ended(&session.client.user, &session.client.device, tell)
+                .await;
+        });
+    }
+}

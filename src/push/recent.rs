@@ -1,0 +1,30 @@
+//! A map of bounded size.
+
+use std::{collections::HashMap, hash::Hash};
+
+/// Keeps at least the `SIZE` entries that were written last, and at most twice as many.
+pub(super) struct RecentMap<K, V, const SIZE: usize> {
+    new: HashMap<K, V>,
+    old: HashMap<K, V>,
+}
+
+impl<K, V, const SIZE: usize> Default for RecentMap<K, V, SIZE> {
+    fn default() -> Self {
+        Self { new: HashMap::new(), old: HashMap::new() }
+    }
+}
+
+impl<K: Hash + Eq, V: Default, const SIZE: usize> RecentMap<K, V, SIZE> {
+    pub fn get(&self, key: &K) -> Option<&V> {
+        self.new.get(key).or_else(|| self.old.get(key))
+    }
+
+    /// The value of `key`, or a default that is added for it.
+    pub fn entry(&mut self, key: K) -> &mut V {
+        let earlier = self.old.remove(&key);
+        if self.new.len() >= SIZE && !self.new.contains_key(&key) {
+            self.old = std::mem::take(&mut self.new);
+        }
+        self.new.entry(key).or_insert_with(|| earlier.unwrap_or_default())
+    }
+}

@@ -1,0 +1,313 @@
+//! Registrations: where a user's devices get notifications.
+//!
+//! An address belongs to the user who has registered it last. The registration of an earlier user stays in the store, but is not
+//! [`active`]. A user's records have at most 256 different names, because a removed record leaves a mark.
+
+use super::{ADDRESSES, ENDED, Push, REGISTRATIONS, providers::base64};
+use crate::{
+    hub::NotRegistered,
+    log::{Fact, FactKey, FactValue, Table},
+    model::{DeviceId, Timestamp, UserId, UserKey},
+    read::{
+        View,
+        records::{self, Record},
+    },
+    replica::Refused,
+    store::StoreError,
+};
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+use std::{fmt, sync::Arc};
+
+/// Registrations that a user can have.
+pub const MAX_REGISTRATIONS: usize = 20;
+
+/// A way to reach a device.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Service {
+    /// The push service of a browser, or UnifiedPush.
+    #[default]
+    WebPush,
+    /// Apple's service.
+    Apns,
+    /// Google's service.
+    Fcm,
+    /// A gateway with Matrix's API.
+    Gateway,
+}
+
+impl Service {
+    /// All services.
+    pub const ALL: [Self; 4] = [Self::WebPush, Self::Apns, Self::Fcm, Self::Gateway];
+
+    /// Its name in frames and metrics.
+    #[must_use]
+    pub const fn word(self) -> &'static str {
+        match self {
+            Self::WebPush => "webpush",
+            Self::Apns => "apns",
+            Self::Fcm => "fcm",
+            Self::Gateway => "gateway",
+        }
+    }
+
+    /// The field of a frame that has the address.
+    #[must_use]
+    pub const fn field(self) -> &'static str {
+        match self {
+            Self::WebPush => "endpoint",
+            Self::Apns | Self::Fcm | Self::Gateway => "token",
+        }
+    }
+}
+
+/// Where and how a device gets notifications. Texts that do not apply are empty.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Registration {
+    /// The service.
+    pub service: Service,
+    /// The endpoint of Web Push, or the device token. A secret.
+    pub address: String,
+    /// Web Push: the device's public key.
+    pub p256dh: String,
+    /// Web Push: the device's authentication secret.
+    pub auth: String,
+    /// Web Push: the public key of the cluster with which the device has subscribed.
+    pub key: String,
+    /// Web Push: the page that a click opens.
+    pub url: String,
+    /// The id of the application at the gateway, or its package name.
+    pub app_id: String,
+    /// APNs: whether the token is of the development environment.
+    pub sandbox: bool,
+    /// Whether notifications show neither names nor text.
+    pub hide_preview: bool,
+    /// The language of texts such as `[Image]`.
+    pub language: String,
+    /// The device that has registered.
+    pub device: DeviceId,
+}
+
+impl fmt::Debug for Registration {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Registration").field("service", &self.service).finish_non_exhaustive()
+    }
+}
+
+/// A registration that its push service has declared dead.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Ended {
+    /// Its service.
+    pub service: Service,
+    /// Its endpoint or token.
+    pub address: String,
+    /// The device that has registered.
+    pub device: DeviceId,
+}
+
+/// Which registrations a client removes.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Removal {
+    /// That with this endpoint or token, even if it is of another user of the app.
+    Address(String),
+    /// Those of the client's device.
+    Device,
+    /// All of the user.
+    All,
+}
+
+type Write = (FactKey, Option<FactValue>);
+
+fn write<T: Serialize>(key: FactKey, value: &T) -> Write {
+    (key, serde_json::to_string(value).ok().map(|json| FactValue::Text(json.into())))
+}
+
+fn key(table: Table, user: &UserKey, name: &str) -> FactKey {
+    FactKey::Record(table, user.clone(), name.into())
+}
+
+fn address_key(user: &UserKey, address: &str) -> FactKey {
+    key(ADDRESSES, &UserKey::of_app(user.app()), &base64(&Sha256::digest(address)[..18]))
+}
+
+/// The names for the record of an address, in the order of preference. Two nodes rarely choose the same for different addresses.
+fn names(address: &str) -> impl Iterator<Item = String> + use<> {
+    let first = Sha256::digest(address)[0];
+    (0..=u8::MAX).map(move |step| format!("{:02x}", first.wrapping_add(step)))
+}
+
+/// A user's registrations: the active ones, and those that another user has taken or whose tokens were revoked.
+fn all(view: View<'_>, user: &UserKey) -> Result<[Vec<Record<Registration>>; 2], StoreError> {
+    let found = records::of::<Registration>(view, REGISTRATIONS, user)?;
+    let [mut active, mut stale] = [Vec::new(), Vec::new()];
+    if found.is_empty() {
+        return Ok([active, stale]);
+    }
+    let mut keys: Vec<_> = found.iter().map(|record| address_key(user, &record.value.address)).collect();
+    keys.push(FactKey::TokensBefore(user.clone()));
+    let mut facts = view.store.facts_of(&keys)?;
+    let revoked = facts.pop().flatten().as_ref().and_then(Fact::time).unwrap_or(Timestamp::ZERO);
+    let id = UserId::of(user).short();
+    for (record, holder) in found.into_iter().zip(facts) {
+        if record.at >= revoked && holder.as_ref().and_then(records::value::<u64>) == Some(id) {
+            active.push(record);
+        } else {
+            stale.push(record);
+        }
+    }
+    Ok([active, stale])
+}
+
+/// The registrations to which a user's notifications go.
+pub(super) fn active(view: View<'_>, user: &UserKey) -> Result<Vec<Record<Registration>>, StoreError> {
+    all(view, user).map(|[active, _]| active)
+}
+
+impl Push {
+    async fn lock(&self, user: &UserKey) -> tokio::sync::MutexGuard<'_, ()> {
+        self.locks[UserId::of(user).short() as usize % self.locks.len()].lock().await
+    }
+
+    async fn stored(
+        &self,
+        user: &UserKey,
+    ) -> Result<([Vec<Record<Registration>>; 2], Vec<Record<Ended>>), StoreError> {
+        let user = user.clone();
+        self.hub.read(move |view| Ok((all(view, &user)?, records::of(view, ENDED, &user)?))).await
+    }
+
+    async fn commit(&self, writes: Vec<Write>) -> Result<(), NotRegistered> {
+        if writes.is_empty() { Ok(()) } else { self.hub.set(writes).await }
+    }
+
+    /// The services of a user's registrations.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn services_of(&self, user: &UserKey) -> Result<Vec<Service>, StoreError> {
+        let ([active, _], _) = self.stored(user).await?;
+        Ok(active.iter().map(|record| record.value.service).collect())
+    }
+
+    /// Stores a registration that [`Self::validate`] has accepted. It replaces the device's earlier one with the same service.
+    /// Repeating it writes nothing.
+    ///
+    /// # Errors
+    /// If the user has [`MAX_REGISTRATIONS`] others, or the store fails.
+    pub async fn register(&self, user: &UserKey, new: Registration) -> Result<(), NotRegistered> {
+        let _lock = self.lock(user).await;
+        let ([active, stale], ended) = self.stored(user).await?;
+        // Each tab of a browser is a device, and all have the same subscription.
+        let is_same = |old: &Registration| match new.service {
+            Service::WebPush => new == Registration { device: new.device.clone(), ..old.clone() },
+            _ => new == *old,
+        };
+        if active.iter().any(|record| is_same(&record.value)) {
+            return Ok(());
+        }
+        let is_replaced = |service: Service, address: &str, device: &DeviceId| {
+            address == new.address || (service == new.service && *device == new.device)
+        };
+        let (replaced, kept): (Vec<_>, Vec<_>) = active
+            .into_iter()
+            .partition(|old| is_replaced(old.value.service, &old.value.address, &old.value.device));
+        let free = names(&new.address).find(|name| kept.iter().all(|other| *other.name != **name));
+        let Some(name) = free.filter(|_| kept.len() < MAX_REGISTRATIONS) else {
+            return Err(Refused::Full { what: "push registrations of a user", max: MAX_REGISTRATIONS }.into());
+        };
+        let mut writes = vec![
+            write(address_key(user, &new.address), &UserId::of(user).short()),
+            write(key(REGISTRATIONS, user, &name), &new),
+        ];
+        let removed = replaced.iter().chain(&stale).filter(|old| *old.name != *name);
+        writes.extend(removed.map(|old| (key(REGISTRATIONS, user, &old.name), None)));
+        let told =
+            ended.iter().filter(|old| is_replaced(old.value.service, &old.value.address, &old.value.device));
+        writes.extend(told.map(|old| (key(ENDED, user, &old.name), None)));
+        self.commit(writes).await?;
+        self.registered.add(user);
+        Ok(())
+    }
+
+    /// Removes registrations. It is no error if there is none.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn unregister(
+        &self,
+        user: &UserKey,
+        device: &str,
+        which: Removal,
+    ) -> Result<(), NotRegistered> {
+        let _lock = self.lock(user).await;
+        let ([active, stale], ended) = self.stored(user).await?;
+        let matches = |address: &str, by: &str| match &which {
+            Removal::Address(wanted) => wanted == address,
+            Removal::Device => by == device,
+            Removal::All => true,
+        };
+        let removed =
+            active.iter().filter(|old| matches(&old.value.address, &old.value.device)).chain(&stale);
+        let mut writes: Vec<Write> = removed.map(|old| (key(REGISTRATIONS, user, &old.name), None)).collect();
+        let told = ended.iter().filter(|old| matches(&old.value.address, &old.value.device));
+        writes.extend(told.map(|old| (key(ENDED, user, &old.name), None)));
+        if let Removal::Address(address) = &which {
+            let holder = address_key(user, address);
+            let wanted = holder.clone();
+            if self
+                .hub
+                .read(move |view| view.store.fact(&wanted))
+                .await?
+                .is_some_and(|fact| fact.value.is_some())
+            {
+                writes.push((holder, None));
+            }
+        }
+        self.commit(writes).await
+    }
+
+    /// Removes a registration that its service has declared dead, and remembers this for the client.
+    pub(super) async fn end(&self, user: &UserKey, dead: &Record<Registration>) -> Result<(), NotRegistered> {
+        let _lock = self.lock(user).await;
+        if self.hub.record::<Registration>(REGISTRATIONS, user, &dead.name).await?.as_ref()
+            != Some(&dead.value)
+        {
+            return Ok(());
+        }
+        let Registration { service, address, device, .. } = dead.value.clone();
+        let ended = write(key(ENDED, user, &dead.name), &Ended { service, address, device });
+        self.ended.add(user);
+        self.commit(vec![ended, (key(REGISTRATIONS, user, &dead.name), None)]).await
+    }
+
+    /// Whether [`Self::take_ended`] may find something. It reads no store.
+    #[must_use]
+    pub fn may_have_ended(&self, user: &UserKey) -> bool {
+        self.ended.is_used() && self.ended.may_have(UserId::of(user))
+    }
+
+    /// Passes the dead registrations of which a device has to learn to `tell`. A browser's subscription is shared by its tabs, so all
+    /// devices learn of those of Web Push, until the one that has registered does.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn take_ended(
+        &self,
+        user: &UserKey,
+        device: &Arc<str>,
+        tell: impl Fn(&Ended),
+    ) -> Result<(), NotRegistered> {
+        let mut writes = Vec::new();
+        for Record { name, value: ended, .. } in self.hub.records::<Ended>(ENDED, user).await? {
+            if ended.device == *device {
+                writes.push((key(ENDED, user, &name), None));
+            }
+            if ended.device == *device || ended.service == Service::WebPush {
+                tell(&ended);
+            }
+        }
+        self.commit(writes).await
+    }
+}

@@ -1,0 +1,161 @@
+/** APNs, FCM and a gateway, as local HTTP/2 servers that verify what the real ones document. */
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { generateKeyPairSync, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createSecureServer } from 'node:http2';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, describe, test } from 'node:test';
+import { Device, binary, call, register, say, startNodes, until, verifyToken } from './support/push.js';
+
+const skip = spawnSync('openssl', ['version']).status !== 0 && 'openssl is not installed';
+
+describe('services of vendors', { skip, concurrency: true }, () => {
+  const directory = mkdtempSync(join(tmpdir(), 'hongyan-push-'));
+  const file = (name) => join(directory, name);
+  const apple = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  const google = generateKeyPairSync('rsa', { modulusLength: 2048 });
+  /** By device token: its requests, and the answers for the next ones. */
+  const devices = new Map();
+  const grants = [];
+  let cluster, node, server, url;
+
+  function answer({ url: path, headers }, text) {
+    if (path === '/token') {
+      grants.push({ form: new URLSearchParams(text), token: randomBytes(16).toString('hex') });
+      return [200, { access_token: grants.at(-1).token, expires_in: 3599, token_type: 'Bearer' }];
+    }
+    const body = JSON.parse(text);
+    const device = devices.get(body.message?.token ?? body.notification?.devices[0].pushkey ?? path.split('/').at(-1));
+    device.requests.push({ path, headers, body, bytes: Buffer.byteLength(text), at: Date.now() });
+    return device.answers.shift() ?? [200, {}];
+  }
+
+  before(async () => {
+    const subject = ['-subj', '/CN=mock', '-addext', 'subjectAltName=IP:127.0.0.1', '-addext', 'basicConstraints=CA:FALSE'];
+    const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-nodes', '-keyout', file('tls.key')];
+    assert.equal(spawnSync('openssl', ['req', '-x509', '-days', '2', ...key, ...subject, '-out', file('tls.pem')]).status, 0);
+    // Without allowHTTP1, it speaks only HTTP/2.
+    server = createSecureServer({ key: readFileSync(file('tls.key')), cert: readFileSync(file('tls.pem')) }, async (request, response) => {
+      const [code, body, headers] = answer(request, Buffer.concat(await request.toArray()).toString());
+      response.writeHead(code, headers).end(JSON.stringify(body));
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    url = `https://127.0.0.1:${server.address().port}`;
+    const pem = ({ privateKey }) => privateKey.export({ type: 'pkcs8', format: 'pem' });
+    writeFileSync(file('apple.p8'), pem(apple));
+    const account = { project_id: 'chat', client_email: 'push@chat.example', private_key_id: 'k1', private_key: pem(google), token_uri: `${url}/token` };
+    writeFileSync(file('google.json'), JSON.stringify(account));
+    const apns = { apns_key: file('apple.p8'), apns_key_id: 'KEY1234567', apns_team_id: 'TEAM123456', apns_topic: 'com.example.chat', apns_url: url };
+    cluster = await startNodes(['one'], { ...apns, fcm_credentials: file('google.json'), fcm_url: url, gateway_url: url, ca: file('tls.pem'), allow_hosts: '' });
+    node = cluster.nodes.get('one');
+    await call(node, 'user/getToken', { userId: 'ann', name: 'Ann' });
+  });
+
+  after(async () => {
+    await cluster?.stop();
+    server.close();
+    rmSync(directory, { recursive: true });
+  });
+
+  async function device(user, service, answers = [], more = {}) {
+    const one = { token: randomBytes(32).toString('hex'), requests: [], answers };
+    one.next = () => until(() => one.requests.length > 0, 'a request arrives').then(() => one.requests.shift());
+    devices.set(one.token, one);
+    await register(node, user, { t: 'push_register', service, token: one.token, ...more });
+    return one;
+  }
+
+  /** Waits until a connecting device is told of its dead registration. */
+  async function told(user, service, { token }) {
+    await until(async () => {
+      const phone = await Device.connect(node, user);
+      await new Promise((done) => setTimeout(done, 500));
+      await phone.ok({ t: 'unread' });
+      phone.close();
+      return phone.frames.some((frame) => frame.t === 'push_ended' && frame.service === service && frame.token === token);
+    }, 'the device is told');
+  }
+
+  test('APNs gets a signed token, which is reused until it has expired', async () => {
+    const bo = await device('bo', 'apns', [[200, {}], [403, { reason: 'ExpiredProviderToken' }]]);
+    await say(node, 'ann', 'bo', 'hello', { pushData: 'extra' });
+    const { path, headers, body } = await bo.next();
+    assert.equal(path, `/3/device/${bo.token}`);
+    const { header, claims } = verifyToken(headers.authorization.replace(/^bearer /, ''), apple.publicKey);
+    assert.deepEqual([header, claims.iss], [{ alg: 'ES256', kid: 'KEY1234567' }, 'TEAM123456']);
+    assert.ok(Math.abs(claims.iat - Date.now() / 1000) < 600);
+    assert.deepEqual([headers['apns-topic'], headers['apns-push-type'], headers['apns-priority']], ['com.example.chat', 'alert', '10']);
+    assert.deepEqual([body.aps.alert, body.aps.badge, body.hongyan.target, body.hongyan.data], [{ title: 'Ann', body: 'hello' }, 1, 'ann', 'extra']);
+    await say(node, 'ann', 'bo', '😀'.repeat(5000));
+    const [expired, renewed] = [await bo.next(), await bo.next()];
+    assert.equal(expired.headers.authorization, headers.authorization);
+    assert.notEqual(renewed.headers.authorization, headers.authorization);
+    assert.ok(renewed.bytes <= 4096 && renewed.headers['apns-collapse-id'] === headers['apns-collapse-id']);
+  });
+
+  test('APNs ends dead tokens, but not those of a wrong topic', async () => {
+    const cy = await device('cy', 'apns', [[400, { reason: 'DeviceTokenNotForTopic' }], [410, { reason: 'Unregistered', timestamp: Date.now() + 600_000 }]]);
+    for (const text of ['one', 'two']) {
+      await say(node, 'ann', 'cy', text);
+      assert.equal((await cy.next()).body.aps.alert.body, text);
+    }
+    await told('cy', 'apns', cy);
+  });
+
+  test('an announcement has the fields of its platform', async () => {
+    const di = await device('di', 'apns');
+    const ios = { alert: 'for iOS', badge: 7, category: 'news', 'thread-id': 't', 'apns-collapse-id': 'a\r\nb', extras: { id: 1 } };
+    await call(node, 'push/user', { userIds: ['di'], notification: { title: 'News', pushContent: 'for all', ios } });
+    const { body: { aps, hongyan }, headers } = await di.next();
+    assert.deepEqual([aps.alert, aps.badge, aps.category, aps['thread-id'], hongyan.data], [{ title: 'News', body: 'for iOS' }, 7, 'news', 't', '{"id":1}']);
+    assert.match(headers['apns-collapse-id'], /^[\w-]{32}$/);
+  });
+
+  test('FCM gets an access token for a signed assertion, and a new one after a 401', async () => {
+    const unregistered = { error: { status: 'NOT_FOUND', details: [{ errorCode: 'UNREGISTERED' }] } };
+    const ed = await device('ed', 'fcm', [[401, { error: { status: 'UNAUTHENTICATED' } }], [503, {}, { 'retry-after': '1' }], [200, {}], [404, {}], [404, unregistered]]);
+    await say(node, 'ann', 'ed', 'hello');
+    const requests = [await ed.next(), await ed.next(), await ed.next()];
+    assert.deepEqual(requests.map(({ headers }) => headers.authorization), [0, 1, 1].map((n) => `Bearer ${grants[n].token}`));
+    assert.equal(grants[0].form.get('grant_type'), 'urn:ietf:params:oauth:grant-type:jwt-bearer');
+    const { header, claims } = verifyToken(grants[0].form.get('assertion'), google.publicKey);
+    assert.deepEqual([header.alg, claims.iss, claims.aud, claims.exp - claims.iat], ['RS256', 'push@chat.example', `${url}/token`, 3600]);
+    assert.equal(claims.scope, 'https://www.googleapis.com/auth/firebase.messaging');
+    const { path, body: { message } } = requests[2];
+    assert.deepEqual([path, message.notification, message.android.notification.tag], ['/v1/projects/chat/messages:send', { title: 'Ann', body: 'hello' }, '1:ann']);
+    assert.ok(message.data.badge === '1' && Object.values(message.data).every((value) => typeof value === 'string'));
+    for (const text of ['wrong project', 'dead']) {
+      await say(node, 'ann', 'ed', text);
+      assert.equal((await ed.next()).body.message.notification.body, text);
+    }
+    await told('ed', 'fcm', ed);
+  });
+
+  test('a gateway gets the form of Matrix, and can reject a key', async () => {
+    const fay = await device('fay', 'gateway', [], { app_id: 'com.example.huawei' });
+    fay.answers = [[502, {}], [200, { rejected: [fay.token] }]];
+    await say(node, 'ann', 'fay', 'hello');
+    await fay.next();
+    const { path, body: { notification } } = await fay.next();
+    assert.equal(path, '/_matrix/push/v1/notify');
+    const { sender_display_name: name, content, counts, devices: [{ app_id: app }] } = notification;
+    assert.deepEqual([name, content.body, counts, app], ['Ann', 'hello', { unread: 1 }, 'com.example.huawei']);
+    await told('fay', 'gateway', fay);
+  });
+
+  test('hongyan check names wrong credentials, also those of one app', () => {
+    writeFileSync(file('apps.toml'), `[shop]\nfcm_credentials = "${file('apple.p8')}"\n`);
+    for (const [setting, problem] of [
+      [`push.apns_key=${file('apple.p8')}`, /APNs also needs push.apns_key_id, push.apns_team_id, push.apns_topic/],
+      [`push.per_app=${file('apps.toml')}`, /\[shop\].*is not the JSON file of a service account/],
+    ]) {
+      const { status, stderr } = spawnSync(binary, ['check', '--set', setting], { cwd: directory, encoding: 'utf8' });
+      assert.notEqual(status, 0);
+      assert.match(stderr, problem);
+    }
+  });
+});

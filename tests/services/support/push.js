@@ -1,0 +1,219 @@
+/** A push service on loopback, and clients that register with it. */
+
+import assert from 'node:assert/strict';
+import { createECDH, createHash, createPublicKey, randomBytes, verify } from 'node:crypto';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { join, resolve } from 'node:path';
+import ece from 'http_ece';
+import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
+import { Cluster } from '../../../sdk/js/test/support/cluster.js';
+import { environment } from '../../../sdk/js/test/support/real-node.js';
+import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
+
+export const binary = resolve(process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../../target/debug/hongyan'));
+
+export const until = (condition, what) => untilWithin(condition, what, 60_000);
+export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));
+
+/** Starts nodes with these `push` settings. */
+export async function startNodes(names, settings = {}) {
+  for (const name of Object.keys(environment)) if (name.startsWith('HONGYAN_PUSH_')) delete environment[name];
+  const all = { allow_hosts: '127.0.0.1', delay: '0.5', ...settings };
+  for (const [key, value] of Object.entries(all)) environment[`HONGYAN_PUSH_${key.toUpperCase()}`] = value;
+  const cluster = new Cluster(binary, names);
+  try {
+    await cluster.start();
+    for (const node of cluster.nodes.values()) await until(async () => (await status(node)).level >= 2, 'feature level 2');
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+  return cluster;
+}
+
+export async function status(node) {
+  return (await fetch(`${node.admin}/status`)).json();
+}
+
+/** The value of a metric with its labels, or 0. */
+export async function metric(node, name) {
+  const lines = (await (await fetch(`${node.admin}/metrics`)).text()).split('\n');
+  return Number(lines.find((line) => line.startsWith(`${name} `))?.split(' ').at(-1) ?? 0);
+}
+
+/** Runs `action`, and waits until the nodes have counted `outcome` once more. */
+export async function expectOutcome(nodes, outcome, action) {
+  const name = `hongyan_push_notifications_total{outcome="${outcome}"}`;
+  const count = async () => (await Promise.all([nodes].flat().map((node) => metric(node, name)))).reduce((a, b) => a + b);
+  const before = await count();
+  await action();
+  await until(async () => (await count()) > before, `the outcome is ${outcome}`);
+}
+
+/** Calls the server API with a JSON body. */
+export async function callJson(node, path, body) {
+  const [key, secret] = environment.HONGYAN_APPS.split(':');
+  const timestamp = `${Date.now()}`;
+  const signature = createHash('sha1').update(`${secret}7${timestamp}`).digest('hex');
+  const headers = { 'App-Key': key, Nonce: '7', Timestamp: timestamp, Signature: signature, 'content-type': 'application/json' };
+  return (await fetch(`${node.url}/${path}.json`, { method: 'POST', headers, body: JSON.stringify(body) })).json();
+}
+
+/** The same for a call that has to succeed. */
+export async function call(node, path, body) {
+  const answer = await callJson(node, path, body);
+  assert.equal(answer.code, 200, JSON.stringify(answer));
+  return answer;
+}
+
+/** Sends a text through the server API. `to` is a user, or `{group}`. */
+export function say(node, from, to, text, more = {}) {
+  const message = { fromUserId: from, objectName: 'RC:TxtMsg', content: { content: text }, ...more };
+  return to.group ? call(node, 'message/group/publish', { ...message, toGroupId: to.group }) : call(node, 'message/private/publish', { ...message, toUserId: to });
+}
+
+/** Verifies the signature of a JSON Web Token. */
+export function verifyToken(token, key) {
+  const parts = token.split('.');
+  const signed = Buffer.from(`${parts[0]}.${parts[1]}`);
+  assert.ok(verify('sha256', signed, { key, dsaEncoding: 'ieee-p1363' }, Buffer.from(parts[2], 'base64url')), 'the signature is valid');
+  const [header, claims] = parts.slice(0, 2).map((part) => JSON.parse(Buffer.from(part, 'base64url')));
+  return { header, claims };
+}
+
+/** A browser's subscription, and what its push service has received for it. */
+class Subscription {
+  keys = createECDH('prime256v1');
+  auth = randomBytes(16);
+  requests = [];
+  /** Answers for the next requests: `[status, headers]`, or `hang`. After these: 201. */
+  answers = [];
+
+  constructor(endpoint) {
+    this.endpoint = endpoint;
+    this.keys.generateKeys();
+  }
+
+  frame(more = {}) {
+    const keys = { p256dh: this.keys.getPublicKey('base64url'), auth: this.auth.toString('base64url') };
+    return { t: 'push_register', service: 'webpush', endpoint: this.endpoint, ...keys, ...more };
+  }
+
+  /** Verifies and decrypts a request. */
+  open({ headers, body, at }) {
+    const [, token, key] = /^vapid t=(\S+), k=(\S+)$/.exec(headers.authorization);
+    const point = Buffer.from(key, 'base64url');
+    const [x, y] = [point.subarray(1, 33), point.subarray(33)].map((part) => part.toString('base64url'));
+    const { claims } = verifyToken(token, createPublicKey({ key: { kty: 'EC', crv: 'P-256', x, y }, format: 'jwk' }));
+    assert.equal(claims.aud, new URL(this.endpoint).origin);
+    assert.ok(claims.exp > Date.now() / 1000 && claims.exp <= Date.now() / 1000 + 86_400);
+    assert.match(claims.sub, /^(mailto|https):/);
+    assert.equal(headers['content-encoding'], 'aes128gcm');
+    assert.match(headers.topic, /^[\w-]{32}$/);
+    assert.ok(Number(headers.ttl) > 0 && body.length <= 4096);
+    const payload = JSON.parse(ece.decrypt(body, { version: 'aes128gcm', privateKey: this.keys, authSecret: this.auth }));
+    return { ...payload, topic: headers.topic, key, received: at };
+  }
+
+  /** Takes the oldest notification. */
+  async next() {
+    await until(() => this.requests.length > 0, 'a notification arrives');
+    return this.open(this.requests.shift());
+  }
+}
+
+export class PushService {
+  #subscriptions = new Map();
+  /** Requests to unknown paths. */
+  strays = 0;
+
+  #server = createServer(async (request, response) => {
+    const body = Buffer.concat(await request.toArray().catch(() => []));
+    const subscription = this.#subscriptions.get(request.url);
+    if (!subscription) this.strays += 1;
+    subscription?.requests.push({ headers: request.headers, body, at: Date.now() });
+    const answer = subscription?.answers.shift() ?? [201];
+    if (answer !== 'hang') response.writeHead(...answer).end();
+  });
+
+  static async start() {
+    const service = new PushService();
+    await once(service.#server.listen(0, '127.0.0.1'), 'listening');
+    service.url = `http://127.0.0.1:${service.#server.address().port}`;
+    return service;
+  }
+
+  subscribe() {
+    const path = `/push/${randomBytes(12).toString('hex')}`;
+    this.#subscriptions.set(path, new Subscription(this.url + path));
+    return this.#subscriptions.get(path);
+  }
+
+  stop() {
+    this.#server.close();
+    this.#server.closeAllConnections();
+  }
+}
+
+/** A client that speaks the protocol itself. It acknowledges all entries, unless `acknowledges` is false. */
+export class Device {
+  frames = [];
+  acknowledges = true;
+  #socket;
+  #answers = new Map();
+
+  static async connect(node, user, { device = 'phone', name = user } = {}) {
+    const { token } = await call(node, 'user/getToken', { userId: user, name });
+    const one = new Device();
+    one.#socket = new TinyWebSocket(`${node.url.replace('http', 'ws')}/v1/ws`);
+    await new Promise((live, failed) => {
+      one.#socket.onopen = () => one.send({ t: 'hello', v: 1, token, device });
+      one.#socket.onclose = (event) => failed(new Error(`closed: ${JSON.stringify([event, one.frames])}`));
+      one.#socket.onmessage = ({ data }) => {
+        for (const frame of [JSON.parse(data)].flat()) {
+          one.frames.push(frame);
+          if (frame.t === 'live') live();
+          if (frame.t === 'cursor') one.cursor = frame.cursor;
+          if (frame.t === 'cursor' && one.acknowledges) one.send({ t: 'ack', n: frame.n });
+          one.#answers.get(frame.r)?.(frame);
+        }
+      };
+    });
+    return one;
+  }
+
+  send(frame) {
+    this.#socket.send(JSON.stringify(frame));
+  }
+
+  /** @returns the `ok` or `err` frame */
+  ask(frame) {
+    const r = this.#answers.size + 1;
+    this.send({ ...frame, r });
+    return new Promise((answer) => this.#answers.set(r, answer));
+  }
+
+  async ok(frame) {
+    const answer = await this.ask(frame);
+    assert.equal(answer.t, 'ok', JSON.stringify(answer));
+    return answer;
+  }
+
+  close() {
+    this.#socket.close();
+  }
+}
+
+/** Registers a device of `user`, which then goes offline. */
+export async function register(node, user, frame, options) {
+  const device = await Device.connect(node, user, options);
+  await device.ok(frame).finally(() => device.close());
+}
+
+/** A user who is offline and has a subscription. */
+export async function absent(node, service, user, fields, options) {
+  const subscription = service.subscribe();
+  await register(node, user, subscription.frame(fields), options);
+  return subscription;
+}
