@@ -12,6 +12,7 @@ mod history;
 #[cfg(test)]
 mod limits;
 mod memberships;
+pub mod permissions;
 pub mod records;
 mod rows;
 mod summaries;

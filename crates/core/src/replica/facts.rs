@@ -7,6 +7,7 @@ use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
     log::{Fact, FactKey, GroupSetting, MemberSetting},
     model::{Conversation, NodeId, Timestamp, UserId},
+    read::permissions::DEACTIVATED,
     store::Result,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -92,7 +93,7 @@ impl Replica {
         let is_connected = |id: &str| self.sessions.users.contains_key(&UserId::in_app(key.user().app(), id));
         match key {
             FactKey::Banned(user) | FactKey::Conversation(_, user, ..) => is_connected(user.id()),
-            FactKey::Blocked(_, other) => is_connected(other),
+            FactKey::Blocked(_, other) | FactKey::Record(DEACTIVATED, _, other) => is_connected(other),
             FactKey::Attribute(room, _)
             | FactKey::Group(GroupSetting::Created, room)
             | FactKey::Member(MemberSetting::Banned | MemberSetting::Stays, room, _) => {
@@ -121,6 +122,11 @@ impl Replica {
             FactKey::Banned(_) => {
                 if let Some(until) = fact.time().filter(|until| *until > turn.now) {
                     self.sessions.kick(turn, user, Kick::Banned(until));
+                }
+            }
+            FactKey::Record(DEACTIVATED, app, id) => {
+                if fact.value.is_some() {
+                    self.sessions.kick(turn, UserId::in_app(app.app(), id), Kick::Banned(Timestamp::MAX));
                 }
             }
             FactKey::Conversation(setting, _, kind, target) => {

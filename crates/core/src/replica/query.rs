@@ -180,9 +180,9 @@ pub struct Opened {
 /// What has to be known before a message is sent or recalled.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct MessageState {
-    /// The receiver has blocked the sender.
+    /// The receiver has blocked the sender, has a white list without the sender, or is deactivated.
     pub blocked: bool,
-    /// The sender is muted in the group.
+    /// The sender is muted in the group, or in private conversations.
     pub muted: bool,
     /// Messages of the chatroom's members are discarded.
     pub stopped: bool,
@@ -294,8 +294,10 @@ fn open(
     now: Timestamp,
     limits: GroupLimits,
 ) -> Result<Opened> {
-    let keys = [FactKey::Banned, FactKey::TokensBefore, FactKey::Name, FactKey::Portrait]
-        .map(|key| key(user.clone()));
+    let own = [FactKey::Banned, FactKey::TokensBefore, FactKey::Name, FactKey::Portrait];
+    let keys: Vec<_> = std::iter::once(read::permissions::deactivation(user))
+        .chain(own.map(|key| key(user.clone())))
+        .collect();
     let facts = view.store.facts_of(&keys)?;
     let facts = keys.into_iter().zip(facts).filter_map(|(key, fact)| Some((key, fact?))).collect();
     let (catch_up, why, groups) = CatchUp::begin_with_groups(view, user, cursor, now, limits)?;
@@ -330,7 +332,8 @@ fn message(
     let (mut blocked, mut muted, mut stopped) = (false, false, false);
     if let Ok(to) = from.sibling(to) {
         match kind {
-            Kind::Private | Kind::System => {
+            Kind::Private => (blocked, muted) = read::permissions::private(view, from, &to, now)?,
+            Kind::System => {
                 let fact = view.store.fact(&FactKey::Blocked(to, from.id().into()))?;
                 blocked = fact.is_some_and(|fact| fact.value.is_some());
             }

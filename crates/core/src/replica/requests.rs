@@ -114,7 +114,8 @@ impl Replica {
     fn serve(&mut self, turn: &mut Turn, id: SessionId) {
         loop {
             let Some(session) = self.sessions.all.get_mut(&id).filter(|of| !of.has_ended()) else { return };
-            let Some(user) = self.sessions.users.get(&session.user) else { return };
+            let Some(user) = self.sessions.users.get_mut(&session.user) else { return };
+            user.follow_receivers(self.sessions.receiver_changes);
             // The device has items that this node lacks. Its requests may depend on them.
             if !self.writer.stored.includes_latest(&session.known)
                 && turn.steady.since(session.started) < MAX_WAIT

@@ -38,7 +38,12 @@ impl Replica {
         }
         match state? {
             MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
-            MessageState { muted: true, .. } => Some(Refused::Muted { group: to.clone() }),
+            // A back end that asks for blocks does not ask for private mutes.
+            MessageState { muted: true, .. }
+                if kind != Kind::Private || matches!(caller, Caller::Session(..)) =>
+            {
+                Some(Refused::Muted { group: to.clone() })
+            }
             _ => None,
         }
     }

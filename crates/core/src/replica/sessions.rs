@@ -16,7 +16,7 @@ use crate::{
     hash::{Map, map},
     log::{Body, FactKey, Item, Vector},
     model::{Conversation, ConversationId, DeviceId, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
-    read::{CatchUp, Entry, Page},
+    read::{CatchUp, Entry, Page, permissions::DEACTIVATED},
     store::{Result, Seq},
 };
 use std::{
@@ -93,6 +93,8 @@ pub(super) struct Sessions {
     window_bytes: usize,
     pub all: Map<SessionId, Session>,
     pub users: Map<UserId, User>,
+    /// Counts the changes of receivers that concern all senders, such as a new white list.
+    pub receiver_changes: u64,
     /// Members of groups who are connected here.
     members: Map<ConversationId, BTreeSet<UserId>>,
     /// Covers all items that have been processed.
@@ -110,6 +112,7 @@ impl Sessions {
             window_bytes,
             all: map(),
             users: map(),
+            receiver_changes: 0,
             members: map(),
             vector,
             seq,
@@ -203,6 +206,7 @@ impl Sessions {
         let mut welcome = Welcome { name: "".into(), portrait: "".into(), why: opened.why };
         for (key, fact) in opened.facts {
             let refused = match (&key, fact.time()) {
+                (FactKey::Record(DEACTIVATED, ..), _) if fact.value.is_some() => Kick::Banned(Timestamp::MAX),
                 (FactKey::Banned(_), Some(until)) if until > turn.now => Kick::Banned(until),
                 (FactKey::TokensBefore(_), Some(before)) if session.token_issued < before => {
                     Kick::TokenRevoked

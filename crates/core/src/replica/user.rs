@@ -32,6 +32,8 @@ pub(super) struct User {
     allowed: VecDeque<(Kind, Arc<str>)>,
     /// Counts the changes of blocks and mutes that concern the user.
     pub changes: u64,
+    /// The count of [`Self::follow_receivers`].
+    receiver_changes: u64,
     /// The newest read marks since the user connected, by conversation.
     read: VecDeque<(ConversationId, Read)>,
 }
@@ -53,6 +55,7 @@ impl User {
             left: 0,
             allowed: VecDeque::new(),
             changes: 0,
+            receiver_changes: 0,
             read: VecDeque::new(),
         }
     }
@@ -127,6 +130,13 @@ impl User {
     pub fn check_again(&mut self, kind: Kind, to: Option<&str>) {
         self.changes += 1;
         self.allowed.retain(|(of, allowed)| *of != kind || to.is_some_and(|to| **allowed != *to));
+    }
+
+    /// Drops the permissions for private messages if a receiver has changed for all senders. `count` is the number of such changes.
+    pub fn follow_receivers(&mut self, count: u64) {
+        if std::mem::replace(&mut self.receiver_changes, count) != count {
+            self.check_again(Kind::Private, None);
+        }
     }
 
     /// Whether the user has already read everything that this mark covers.

@@ -6,7 +6,10 @@ use super::Sessions;
 use crate::{
     log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership},
     model::{Kind, UserId},
-    read::Memberships,
+    read::{
+        Memberships,
+        permissions::{DEACTIVATED, WHITE_LISTS},
+    },
     replica::{Fault, Kick, Turn, rooms::Rooms},
 };
 
@@ -58,7 +61,9 @@ impl Sessions {
     fn fact(&mut self, key: &FactKey, fact: &Fact, rooms: &Rooms) {
         let sibling = |id: &str| UserId::in_app(key.user().app(), id);
         match key {
-            FactKey::Blocked(owner, other) => {
+            FactKey::Record(WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
+            FactKey::Record(DEACTIVATED, ..) => self.receiver_changes += 1,
+            FactKey::Blocked(owner, other) | FactKey::Record(WHITE_LISTS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
             }
             FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, user) => {
