@@ -1,7 +1,13 @@
 //! The apps of the service, by key. Each app is a tenant with its own secret and users.
 
+pub mod cluster;
+pub mod differences;
+pub mod routes;
+mod stored;
+
 use crate::{
-    model::{BadId, check_id},
+    model::{BadId, Timestamp, check_id},
+    token::{self, Claims, TokenError},
     webhooks,
 };
 use parking_lot::RwLock;
@@ -38,6 +44,8 @@ pub struct App {
     pub key: Arc<str>,
     /// Signs requests to the server API, and user tokens. Must not be empty.
     pub secret: Secret,
+    /// Earlier secrets that are still valid.
+    pub previous: Vec<Secret>,
     /// Whether its requests and tokens are refused.
     pub disabled: bool,
     /// Where its events are sent.
@@ -51,9 +59,15 @@ impl App {
         Self {
             key: key.into(),
             secret: secret.into(),
+            previous: Vec::new(),
             disabled: false,
             webhooks: webhooks::Settings::default(),
         }
+    }
+
+    /// All valid secrets, beginning with the current one.
+    pub fn secrets(&self) -> impl Iterator<Item = &Secret> {
+        std::iter::once(&self.secret).chain(&self.previous)
     }
 }
 
@@ -120,6 +134,34 @@ impl Apps {
     #[must_use]
     pub fn secret(&self, key: &str) -> Option<Arc<str>> {
         self.get(key).filter(|app| !app.disabled).map(|app| app.secret.0.clone())
+    }
+
+    /// Whether the app with this key is enabled, and this is one of its valid secrets.
+    #[must_use]
+    pub fn accepts(&self, key: &str, secret: &Secret) -> bool {
+        self.get(key).is_some_and(|app| !app.disabled && app.secrets().any(|valid| valid == secret))
+    }
+
+    /// Verifies a user's token with all valid secrets of its app. Returns the one that has signed it.
+    ///
+    /// # Errors
+    /// If the token is invalid or has expired.
+    pub fn verify(&self, text: &str, now: Timestamp) -> Result<(Claims, Secret), TokenError> {
+        let mut number = 0;
+        loop {
+            let secret =
+                |key: &str| self.get(key).filter(|app| !app.disabled)?.secrets().nth(number).cloned();
+            match token::verify(text, now, |key| secret(key).map(|secret| secret.0)) {
+                Ok(claims) => {
+                    let secret = secret(claims.user.app()).ok_or(TokenError::UnknownApp)?;
+                    return Ok((claims, secret));
+                }
+                Err(TokenError::BadSignature) => {}
+                Err(TokenError::UnknownApp) if number > 0 => return Err(TokenError::BadSignature),
+                Err(error) => return Err(error),
+            }
+            number += 1;
+        }
     }
 
     /// All apps, in no particular order.

@@ -1,8 +1,8 @@
 //! The features beside chat, which edge, server API and admin server share.
 
 use crate::{
-    apps::SharedApps, calls::PeerCalls, config::Config, files::Files, hub::Hub, push::Push,
-    webhooks::Webhooks,
+    apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls, config::Config, files::Files, hub::Hub,
+    message_logs::MessageLogs, push::Push, webhooks::Webhooks, words::Words,
 };
 use axum::Router;
 use std::sync::Arc;
@@ -22,6 +22,12 @@ pub struct Services {
     pub webhooks: Arc<Webhooks>,
     /// Push notifications.
     pub push: Arc<Push>,
+    /// Sensitive words.
+    pub words: Arc<Words>,
+    /// Messages to all users.
+    pub broadcasts: Arc<Broadcasts>,
+    /// Hourly logs of messages.
+    pub message_logs: Arc<MessageLogs>,
 }
 
 impl Services {
@@ -33,7 +39,20 @@ impl Services {
         let files = Files::new(config, hub, apps, &calls)?;
         let webhooks = Webhooks::new(config, hub, apps, &calls);
         let push = Push::new(config, hub, apps, &calls)?;
-        Ok(Arc::new(Self { hub: hub.clone(), apps: apps.clone(), calls, files, webhooks, push }))
+        let words = Words::new(hub, config.api.max_words, config.limits.content);
+        let broadcasts = Broadcasts::new(config, hub);
+        let message_logs = MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60);
+        Ok(Arc::new(Self {
+            hub: hub.clone(),
+            apps: apps.clone(),
+            calls,
+            files,
+            webhooks,
+            push,
+            words,
+            broadcasts,
+            message_logs,
+        }))
     }
 
     /// Starts their background work. It is aborted after the state machine has stopped.
@@ -41,11 +60,13 @@ impl Services {
         tasks.spawn(self.files.clone().run());
         tasks.spawn(self.webhooks.clone().run());
         tasks.spawn(self.push.clone().run());
+        tasks.spawn(self.words.clone().run());
+        tasks.spawn(self.broadcasts.clone().run());
     }
 
     /// Their routes on the address for clients.
     pub fn routes(self: &Arc<Self>) -> Router {
-        Router::new()
+        Router::new().merge(self.message_logs.routes())
     }
 
     /// Their routes on the admin address. Requests other than `GET` are refused if they come from a browser.

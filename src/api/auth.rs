@@ -44,8 +44,9 @@ pub fn admit<'a>(
     if crate::webhooks::is_reserved(nonce, timestamp) {
         return Err(ApiError::new(Code::Signature, "the nonce is reserved for the requests of webhooks."));
     }
-    let wanted = signature(app.secret.reveal(), nonce, timestamp);
-    let matches = hex(given).is_some_and(|given| given.ct_eq(&wanted).into());
+    let matches = hex(given).is_some_and(|given| {
+        app.secrets().any(|secret| given.ct_eq(&signature(secret.reveal(), nonce, timestamp)).into())
+    });
     if !matches {
         return Err(ApiError::new(Code::Signature, "the signature is wrong."));
     }

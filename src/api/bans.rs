@@ -169,20 +169,22 @@ impl Run for Blocks {
 
 impl Blocks {
     fn select(&self, all: &[Arc<str>]) -> Fields {
-        let from = self.after.as_ref().map_or(0, |token| {
-            all.iter().position(|user| **user == *token.user).map_or(token.place, |at| at + 1)
-        });
-        let rest = all.get(from..).unwrap_or_default();
-        let size = self.size.map_or(MAX_PAGE, |size| size.0) as usize;
-        let page = &rest[..rest.len().min(size)];
-        let users: Vec<&str> = page.iter().map(|user| &**user).collect();
-        let fields = Fields::none().with("users", users);
-        match page.last() {
-            Some(last) if page.len() < rest.len() => {
-                fields.with("next", format!("{}.{last}", from + page.len()))
-            }
-            _ => fields,
-        }
+        page_of_users(all, self.after.as_ref(), self.size.map(|size| size.0))
+    }
+}
+
+/// The fields `users` and `next` of the page after `after`.
+pub(super) fn page_of_users(all: &[Arc<str>], after: Option<&PageToken>, size: Option<u64>) -> Fields {
+    let from = after.map_or(0, |token| {
+        all.iter().position(|user| **user == *token.user).map_or(token.place, |at| at + 1)
+    });
+    let rest = all.get(from..).unwrap_or_default();
+    let page = &rest[..rest.len().min(size.unwrap_or(MAX_PAGE) as usize)];
+    let users: Vec<&str> = page.iter().map(|user| &**user).collect();
+    let fields = Fields::none().with("users", users);
+    match page.last() {
+        Some(last) if page.len() < rest.len() => fields.with("next", format!("{}.{last}", from + page.len())),
+        _ => fields,
     }
 }
 

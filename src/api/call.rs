@@ -186,6 +186,8 @@ pub(super) struct Context {
     pub(super) services: Arc<crate::services::Services>,
     /// Settings.
     pub(super) options: Arc<Options>,
+    /// The URL at which the caller reaches this node.
+    pub(super) base: crate::public::BaseUrl,
     /// The app that calls.
     pub(super) app: App,
     /// Recent calls with `msgRandom`.

@@ -16,7 +16,7 @@ use crate::{
 
 /// The kind of a conversation: 1 private, 2 discussion, 3 group, 6 system.
 #[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct ListedKind(Kind);
+pub(super) struct ListedKind(pub Kind);
 
 impl Parameter for ListedKind {
     fn schema() -> Schema {

@@ -29,11 +29,13 @@ pub enum Code {
     BodyTooLarge,
     /// The chatroom is not kept open. The only error with a status of 200.
     NotKeptOpen,
+    /// The app would have too many sensitive words.
+    TooManyWords,
 }
 
 impl Code {
     /// All codes that callers can see.
-    pub const ALL: [Self; 11] = [
+    pub const ALL: [Self; 12] = [
         Self::NotFound,
         Self::Internal,
         Self::UnknownApp,
@@ -45,6 +47,7 @@ impl Code {
         Self::RateLimited,
         Self::BodyTooLarge,
         Self::NotKeptOpen,
+        Self::TooManyWords,
     ];
 
     /// The `code` of the response, its HTTP status, and the code as a text for metrics.
@@ -62,6 +65,7 @@ impl Code {
             Self::RateLimited => (1008, 429, "1008"),
             Self::BodyTooLarge => (1508, 400, "1508"),
             Self::NotKeptOpen => (1015, 200, "1015"),
+            Self::TooManyWords => (1019, 400, "1019"),
         }
     }
 
@@ -82,12 +86,13 @@ impl Code {
                 "`Signature` is wrong, a header is missing, or the timestamp differs by more than `api.timestamp_skew`."
             }
             Self::TooLong => "A parameter is too long.",
-            Self::AppDisabled => "The app is disabled in the configuration.",
+            Self::AppDisabled => "The app is disabled.",
             Self::RateLimited => "The app makes more calls than `api.calls_per_second` allows.",
             Self::BodyTooLarge => {
                 "The body exceeds 1 MiB, or three times `limits.content` plus 512 KiB if that is more."
             }
             Self::NotKeptOpen => "The chatroom is not in the list of `chatroom/keepalive/query`.",
+            Self::TooManyWords => "The app would have more sensitive words than `api.max_words` allows.",
         }
     }
 }

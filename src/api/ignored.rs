@@ -75,6 +75,16 @@ pub(super) const IGNORED: &[Ignored] = &[
         paths: &[PRIVATE_STATUS, GROUP_STATUS],
         why: "Status messages are not stored or counted, and their sender gets no copy.",
     },
+    Ignored {
+        names: &["os"],
+        paths: &["message/broadcast"],
+        why: "All devices get the message and its notification.",
+    },
+    Ignored {
+        names: &["pushExt", "contentAvailable", "expansion", "extraContent", "disableUpdateLastMsg"],
+        paths: &["message/private/publish_template", "message/system/publish_template"],
+        why: "Messages from templates have no such options.",
+    },
     Ignored { names: &["verifyBlacklist"], paths: &[GROUP_STATUS], why: "Blocks do not apply to groups." },
 ];
 

@@ -98,11 +98,11 @@ pub(super) struct MessageUid(pub Option<MessageId>);
 
 impl Parameter for MessageUid {
     fn schema() -> Schema {
-        Schema::Text(26)
+        Schema::Text(MAX_ID)
     }
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        Ok(params.text(name)?.map(|uid| Self(uid.trim().parse().ok())))
+        Ok(params.short(name, MAX_ID)?.map(|uid| Self(uid.trim().parse().ok())))
     }
 }
 

@@ -7,13 +7,16 @@
 //! Every response has the same envelope, errors included. Invalid requests never result in a status of 500 or above. After a 200
 //! response, the changes are on disk. Secrets, tokens and contents are never logged.
 
+mod accounts;
 mod amendments;
 pub mod auth;
 mod bans;
 mod batch;
 pub mod body;
+mod broadcasts;
 mod call;
 mod charset;
+mod conversation_tags;
 mod conversations;
 pub mod error;
 mod files;
@@ -23,11 +26,15 @@ mod groups;
 mod ignored;
 mod joined_ids;
 mod joins;
+mod message_logs;
 mod message_parameters;
+mod message_queries;
 mod messages;
 mod multipart;
+mod objects;
 mod parameter;
 pub mod params;
+mod private_rules;
 mod push;
 mod push_parameters;
 mod push_settings;
@@ -44,8 +51,10 @@ mod rooms;
 mod routes;
 mod settings;
 mod streams;
+mod templates;
 pub mod time;
 mod users;
+mod words;
 
 use crate::{
     apps::{App, SharedApps},
@@ -211,14 +220,20 @@ impl Api {
     async fn respond(&self, parts: &Parts, mut body: Body, call: Option<Call>) -> Result<Fields, ApiError> {
         let options = &self.gate.options;
         let admitted = call
-            .filter(|_| parts.method == Method::POST)
+            .filter(|call| {
+                parts.method == Method::POST
+                    || parts.method == Method::GET && conversation_tags::BY_GET.contains(&call.paths[0])
+            })
             .ok_or_else(|| ApiError::new(Code::NotFound, "there is no such call. See /docs."))
             .and_then(|call| Ok((call, self.gate.admit(&parts.headers, self.hub.now())?)));
         let (call, app) = match admitted {
             Ok(admitted) => admitted,
             Err(error) => {
                 drain(body, options.body_timeout).await;
-                return Err(error);
+                // A node that is catching up may not have the app or its newest secret yet.
+                let is_unsure =
+                    matches!(error.code, Code::UnknownApp | Code::Signature) && !self.hub.is_ready();
+                return Err(if is_unsure { Refused::Busy(Duration::from_secs(1)).into() } else { error });
             }
         };
         let attached = files::Attached::take(&call, parts, &mut body);
@@ -227,6 +242,7 @@ impl Api {
         let context = Context {
             hub,
             services: self.services.clone(),
+            base: crate::public::Caller::of(&parts.extensions).base,
             options: options.clone(),
             app,
             repeats: self.repeats.clone(),

@@ -40,6 +40,8 @@ pub(super) enum Schema {
     Users(usize),
     /// At most this many texts.
     Texts(usize),
+    /// At most this many JSON objects.
+    Objects(usize),
 }
 
 impl<T: Parameter> Parameter for Option<T> {

@@ -184,6 +184,37 @@ impl<'a> Params<'a> {
         Ok(items)
     }
 
+    /// The items of a list in which positions matter. Empty ones are `None`. Objects are JSON text.
+    ///
+    /// # Errors
+    /// If there are more than `max`, or one is a list or not a valid text.
+    pub fn items(&self, name: &str, max: usize) -> Result<Vec<Option<Cow<'_, str>>>, ApiError> {
+        let mut items = Vec::new();
+        for value in self.values(name)? {
+            let json = match value {
+                Value::Json(raw) if matches!(raw.get(), "null" | r#""""#) => continue,
+                Value::Json(raw) => raw.get(),
+                Value::Text(text) if text.starts_with('[') && elements(text).is_some() => &**text,
+                Value::Text(text) => {
+                    items.push((!text.is_empty()).then_some(Cow::Borrowed(&**text)));
+                    continue;
+                }
+                Value::NotUtf8 => return Err(ApiError::not_text(name)),
+            };
+            for item in elements(json).unwrap_or_else(|| vec![json]) {
+                // PHP encodes an empty map as an empty list.
+                if item.starts_with('[') && item != "[]" {
+                    return Err(ApiError::parameter(name, "contains a nested list"));
+                }
+                items.push(scalar(name, item)?);
+            }
+        }
+        if items.len() > max {
+            return Err(ApiError::parameter(name, format!("has {} items, the limit is {max}", items.len())));
+        }
+        Ok(items)
+    }
+
     /// The pairs of a map: `name[key]=value`, or a JSON object. The key is everything between the first `[` and the last `]`. Values
     /// can be empty.
     ///

@@ -78,7 +78,8 @@ fn page(root: &str) -> String {
     paragraphs(
         &mut out,
         "Your back end uses this API to register users, get tokens for them and send messages. The calls on this page are compatible with \
-         RongCloud's. Its other calls return the error 404.\n\nOpenAPI document: `/docs/openapi.json`.",
+         RongCloud's. Its calls for ultra groups, hosted groups, friends, profiles, bots, agents and SMS are not supported, and return \
+         the error 404.\n\nOpenAPI document: `/docs/openapi.json`.",
     );
     out.push_str("<h2 id=\"requests\">Requests</h2>");
     paragraphs(
@@ -185,6 +186,7 @@ fn values(schema: Schema) -> String {
         Schema::Map => "names, by id".into(),
         Schema::Users(max) => format!("up to {} ids", grouped(max as u64)),
         Schema::Texts(max) => format!("up to {} texts", grouped(max as u64)),
+        Schema::Objects(max) => format!("up to {} objects", grouped(max as u64)),
     }
 }
 
@@ -270,6 +272,9 @@ fn operation(subject: &str, path: &str, call: &Call) -> Value {
             }
             Schema::OneOf(numbers) => json!({"type": "integer", "enum": numbers}),
             Schema::Map => json!({"type": "object", "additionalProperties": {"type": "string"}}),
+            Schema::Objects(max) => {
+                json!({"type": "array", "items": {"type": "object"}, "minItems": 1, "maxItems": max})
+            }
             Schema::Users(max) | Schema::Texts(max) => {
                 json!({"type": "array", "items": {"type": "string"}, "minItems": 1, "maxItems": max})
             }

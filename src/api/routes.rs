@@ -17,12 +17,19 @@ macro_rules! calls {
 pub(super) const CALLS: &[(&str, &[Call])] = calls! {
     "Users" {
         users: GetToken, Update, Info, IsOnline, RevokeTokens;
+        accounts: Registered, Deactivate, Deactivated, Reactivate, Delete;
     }
     "Bans" {
         bans: Ban, Unban, Bans;
     }
     "Blocked users" {
         bans: Block, Unblock, Blocks;
+    }
+    "White lists and private mutes" {
+        private_rules: Allow, Disallow, Allowed, SetWhiteLists, WhiteLists, Mute, Muted;
+    }
+    "Sensitive words" {
+        words: Add, AddAll, Remove, RemoveAll, List;
     }
     "Groups" {
         groups: Create, Join, Quit, Dismiss, Rename;
@@ -47,6 +54,7 @@ pub(super) const CALLS: &[(&str, &[Call])] = calls! {
     }
     "Settings of conversations" {
         conversations: SetNotifications, Notifications, Pin;
+        conversation_tags: SetTags, DeleteTags, Tags, Add, Remove, Conversations, Attributes;
     }
     "Files" {
         files: Upload, List, Delete;
@@ -59,7 +67,11 @@ pub(super) const CALLS: &[(&str, &[Call])] = calls! {
     "Messages" {
         messages: SendPrivate, SendGroup, SendDiscussion, SendRoom, SendRooms, SendPrivateStatus,
             SendGroupStatus, SendSystem;
+        templates: SendPrivate, SendSystem;
+        broadcasts: ToAll, ToOnline, Recall;
         recall: Recall;
+        message_queries: Private, Group, Room;
+        message_logs: Link, Delete;
     }
     "Changes of messages" {
         amendments: EditPrivate, EditGroup, SetExpansion, RemoveExpansion, Expansion, Clear;

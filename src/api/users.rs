@@ -36,6 +36,7 @@ call! {
 
 impl Run for GetToken {
     async fn run(self, context: Context) -> Outcome {
+        context.check_active(&self.user).await?;
         let portrait = self.portrait.map(|portrait| portrait.0);
         context.hub.register(&self.user, Some(self.name.0), portrait).await?;
         let issued = context.hub.now();

@@ -1,16 +1,42 @@
-//! `hongyan app`: create and list apps.
+//! `hongyan app`: create, list and change apps.
+
+mod node;
 
 use super::output;
-use crate::config::{App, Config, apps_file};
+use crate::{
+    apps::{cluster::Change, routes::Listing},
+    config::{App, Config, apps_file},
+};
+use anyhow::Context as _;
 use clap::{Args, Subcommand};
+use std::path::{Path, PathBuf};
 
 /// Subcommands of `hongyan app`.
 #[derive(Debug, Subcommand)]
 pub(super) enum Command {
-    /// Create an app. A running node loads it within seconds
+    /// Create an app. A running node loads it within seconds, and so does its cluster
     Create(CreateArguments),
-    /// List the apps of this node
+    /// List the apps of this node and of its cluster
     List(ListArguments),
+    /// Change the name or the settings of an app on all nodes
+    Update(UpdateArguments),
+    /// Refuse the users and back ends of an app on all nodes. Its data is kept
+    Disable(Key),
+    /// Accept the users and back ends of a disabled app again
+    Enable(Key),
+    /// Give an app a new secret on all nodes. The old one stays valid for a while
+    Rotate(RotateArguments),
+    /// Store a configured app of this node in the cluster. It replaces the configured ones of all nodes
+    Share(Key),
+    /// Remove an app from the cluster. Nodes that have it in their configuration use that again
+    Unshare(Key),
+}
+
+/// The app that a command changes.
+#[derive(Debug, Args)]
+pub(super) struct Key {
+    /// App key
+    key: String,
 }
 
 /// Options of `hongyan app create`.
@@ -22,9 +48,15 @@ pub(super) struct CreateArguments {
     /// App key [default: random]
     #[arg(long)]
     key: Option<String>,
+    /// File with the secret [default: a random secret]
+    #[arg(long, value_name = "FILE")]
+    secret_file: Option<PathBuf>,
     /// Print the generated secret
     #[arg(long)]
     show_secret: bool,
+    /// Create it on this node only
+    #[arg(long)]
+    local: bool,
 }
 
 /// Options of `hongyan app list`.
@@ -35,30 +67,142 @@ pub(super) struct ListArguments {
     show_secret: bool,
 }
 
+/// Options of `hongyan app update`.
+#[derive(Debug, Args)]
+pub(super) struct UpdateArguments {
+    /// App key
+    key: String,
+    /// Display name
+    #[arg(long, required_unless_present = "file")]
+    name: Option<String>,
+    /// TOML file with the app's table. It replaces all settings except the secret and disabled
+    #[arg(long, value_name = "FILE")]
+    file: Option<PathBuf>,
+}
+
+/// Options of `hongyan app rotate`.
+#[derive(Debug, Args)]
+pub(super) struct RotateArguments {
+    /// App key
+    key: String,
+    /// How long earlier secrets and their tokens stay valid, such as 90s, 30m, 12h or 7d. 0 ends them at once
+    #[arg(long, value_name = "TIME", default_value = "7d", value_parser = seconds)]
+    overlap: u64,
+    /// File with the new secret [default: a random secret]
+    #[arg(long, value_name = "FILE")]
+    secret_file: Option<PathBuf>,
+    /// Print the new secret
+    #[arg(long)]
+    show_secret: bool,
+}
+
+/// Parses a duration. A number without a unit counts seconds.
+fn seconds(text: &str) -> Result<u64, &'static str> {
+    let units = [('s', 1), ('m', 60), ('h', 3_600), ('d', 86_400)];
+    let found = units.into_iter().find_map(|(unit, seconds)| Some((text.strip_suffix(unit)?, seconds)));
+    let (number, unit) = found.unwrap_or((text, 1));
+    let number: u32 = number.parse().map_err(|_| "must be a whole number with the unit s, m, h or d")?;
+    Ok(u64::from(number) * unit)
+}
+
 pub(super) fn run(command: Command, config: &Config) -> anyhow::Result<()> {
-    match command {
-        Command::Create(arguments) => create(&arguments, config),
-        Command::List(arguments) => list(arguments.show_secret, config),
+    let set = |disabled| Change::Update { name: None, disabled, settings: None };
+    let (key, change, done) = match command {
+        Command::Create(arguments) => return create(&arguments, config),
+        Command::List(arguments) => return list(arguments.show_secret, config),
+        Command::Rotate(arguments) => return rotate(&arguments, config),
+        Command::Update(UpdateArguments { key, name, file }) => {
+            let settings = file.map(|file| apps_file::settings(&file, &key).map(Box::new)).transpose()?;
+            (key, Change::Update { name, disabled: None, settings }, "is changed")
+        }
+        Command::Disable(Key { key }) => (key, set(Some(true)), "is disabled"),
+        Command::Enable(Key { key }) => (key, set(Some(false)), "is enabled"),
+        Command::Share(Key { key }) => (key, set(None), "is stored in the cluster"),
+        Command::Unshare(Key { key }) => (key, Change::Unshare, "is removed from the cluster"),
+    };
+    node::change(config, &key, &change)?;
+    Ok(output::line(&format!("The app {key} {done}."))?)
+}
+
+/// The configured apps, and those of the cluster if a node is running.
+pub(super) fn all(config: &Config) -> anyhow::Result<Vec<App>> {
+    Ok(combined(config.all_apps()?, &listing(config).stored))
+}
+
+/// What the running node knows, if it can be asked.
+fn listing(config: &Config) -> Listing {
+    let listing = node::listing(config);
+    listing
+        .inspect_err(|error| eprintln!("The apps of the cluster are not known: {error:#}"))
+        .ok()
+        .flatten()
+        .unwrap_or_default()
+}
+
+fn combined(mut apps: Vec<App>, stored: &[App]) -> Vec<App> {
+    for app in stored {
+        match apps.iter_mut().find(|configured| configured.key == app.key) {
+            Some(configured) => configured.clone_from(app),
+            None => apps.push(app.clone()),
+        }
     }
+    apps
+}
+
+fn read_secret(file: &Path) -> anyhow::Result<String> {
+    let text = hongyan_pem::read_text(file).with_context(|| format!("cannot read {}", file.display()))?;
+    Ok(text.trim().to_owned())
 }
 
 fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
-    let is_configured = |key: &&String| config.apps.iter().any(|app| app.key == **key);
-    if let Some(key) = arguments.key.as_ref().filter(is_configured) {
+    let known = listing(config);
+    let is_taken = |key: &&String| {
+        config.apps.iter().chain(&known.stored).any(|app| app.key == **key)
+            || !arguments.local && known.is_cluster && known.taken.contains(*key)
+    };
+    if let Some(key) = arguments.key.as_ref().filter(is_taken) {
         return Err(apps_file::AppsFileError::Exists(key.clone()).into());
     }
-    let app = apps_file::create(&config.data, arguments.key.as_deref(), None, &arguments.name)?;
+    let secret = arguments.secret_file.as_deref().map(read_secret).transpose()?;
+    let app = apps_file::create(&config.data, arguments.key.as_deref(), secret.as_deref(), &arguments.name)?;
     let secret = if arguments.show_secret {
-        app.secret
+        app.secret.clone()
     } else {
         format!("in {}", apps_file::path(&config.data).display())
     };
     output::line(&format!("App key     {}\nApp secret  {secret}", app.key))?;
+    if !arguments.local && (known.is_cluster || config.is_cluster()) {
+        let key = app.key.clone();
+        if let Err(error) = node::change(config, &key, &Change::Create(Box::new(app))) {
+            eprintln!(
+                "Only this node has the app: {error:#}.\nGive it to the others with: hongyan app share {key}"
+            );
+        }
+    }
     Ok(())
 }
 
+fn rotate(arguments: &RotateArguments, config: &Config) -> anyhow::Result<()> {
+    let secret = match &arguments.secret_file {
+        Some(file) => read_secret(file)?,
+        None => apps_file::random_secret()?,
+    };
+    node::change(
+        config,
+        &arguments.key,
+        &Change::Rotate { secret: secret.clone(), overlap: arguments.overlap },
+    )?;
+    let secret = if arguments.show_secret { &secret } else { "see: hongyan app list --show-secret" };
+    let old = match arguments.overlap {
+        0 => "invalid, and so are its tokens".to_owned(),
+        seconds => format!("valid for {seconds} s, and so are its tokens"),
+    };
+    Ok(output::line(&format!("App key     {}\nApp secret  {secret}\nOld secret  {old}", arguments.key))?)
+}
+
 fn list(show_secrets: bool, config: &Config) -> anyhow::Result<()> {
-    let apps = config.all_apps()?;
+    let (configured, stored) = (config.all_apps()?, listing(config).stored);
+    let apps = combined(configured, &stored);
     if apps.is_empty() {
         eprintln!("No apps found. Create one with: hongyan app create");
         return Ok(());
@@ -75,5 +219,12 @@ fn list(show_secrets: bool, config: &Config) -> anyhow::Result<()> {
     let header = row("KEY", "STATE", "SECRET", "NAME");
     let rows: Vec<_> = std::iter::once(header).chain(apps.iter().map(app_row)).collect();
     output::line(&rows.join("\n"))?;
+    if !stored.is_empty() {
+        let keys: Vec<_> = stored.iter().map(|app| app.key.as_str()).collect();
+        eprintln!(
+            "Stored in the cluster, so that the configuration has no effect on them: {}",
+            keys.join(", ")
+        );
+    }
     Ok(())
 }

@@ -12,6 +12,7 @@ use crate::{
 use hongyan_store::{Inspection, Schema};
 
 pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
+    crate::apps::cluster::check(&loaded.config)?;
     let apps = loaded.config.all_apps()?;
     let mut problems = config::mistakes(&loaded.config, &apps);
     problems.extend(start::obstacles(&loaded.config));

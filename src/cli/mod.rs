@@ -47,7 +47,7 @@ enum Command {
     Serve(serve::Arguments),
     /// Run a cluster of several nodes on this machine, to try it out
     Demo(demo::Arguments),
-    /// Create and list apps
+    /// Create, list and change apps
     #[command(subcommand)]
     App(app::Command),
     /// Create a user token for tests

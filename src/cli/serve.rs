@@ -42,7 +42,9 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
     logging::start(&config.log)?;
     let apps = load_apps(&config)?;
     if apps.is_empty() {
-        warn!("no apps found, so clients cannot connect. Create one with: hongyan app create");
+        warn!(
+            "no apps found in the configuration. Unless the cluster has one, create one with: hongyan app create"
+        );
     }
     for problem in config::mistakes(&config, &apps) {
         error!(problem, "the configuration has a mistake");

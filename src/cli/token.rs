@@ -36,7 +36,7 @@ pub(super) struct Arguments {
 }
 
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
-    let apps = config.all_apps()?;
+    let apps = super::app::all(config)?;
     let app = select_app(&apps, arguments.app.as_deref())?;
     let user =
         UserKey::new(&app.key, &arguments.user).map_err(|error| UsageError(format!("--user {error}")))?;

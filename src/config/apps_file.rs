@@ -46,6 +46,9 @@ pub enum AppsFileError {
     /// Another app has the same key.
     #[error("an app with the key {0} already exists")]
     Exists(String),
+    /// The file does not have the app.
+    #[error("{} has no [[apps]] with this key", .0.display())]
+    Missing(PathBuf),
 }
 
 /// Path of the file in the data directory `data`.
@@ -78,6 +81,27 @@ pub fn load(data: &Path) -> Result<Vec<App>, AppsFileError> {
     } else {
         Err(Problems(problems).into())
     }
+}
+
+/// Reads the app with this key from any file with `[[apps]]`. It need not have a secret.
+///
+/// # Errors
+/// If the file cannot be read, is invalid, or does not have the app.
+pub fn settings(path: &Path, key: &str) -> Result<App, AppsFileError> {
+    let parsed = source::file(path);
+    if !parsed.problems.is_empty() {
+        return Err(Problems(parsed.problems).into());
+    }
+    let mut apps = parsed.apps.into_iter().flatten().map(|(app, _)| app);
+    apps.find(|app| app.key == key).ok_or_else(|| AppsFileError::Missing(path.into()))
+}
+
+/// A new secret for an app.
+///
+/// # Errors
+/// If the system provides no random bytes.
+pub fn random_secret() -> io::Result<String> {
+    random(32)
 }
 
 /// Adds an app to the file. Creates the data directory (mode 0700) and the file (mode 0600) if they do not exist. Several

@@ -135,6 +135,12 @@ impl Default for Config {
 }
 
 impl Config {
+    /// Whether other nodes can have the same data: the node has a mesh or a shared store.
+    #[must_use]
+    pub const fn is_cluster(&self) -> bool {
+        self.mesh.listen.is_some() || !self.store.url.is_empty()
+    }
+
     /// Whether the chat page allows logins with a name only. By default, it does so in local mode on a loopback address.
     #[must_use]
     pub fn dev_login_on(&self) -> bool {

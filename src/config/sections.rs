@@ -241,11 +241,13 @@ pub struct ApiConfig {
     pub timestamp_skew: Duration,
     /// Average number of requests that an app can send per second. 0..=1,000,000, 0: no limit.
     pub calls_per_second: u32,
+    /// Largest number of sensitive words of an app. 0..=1,000,000.
+    pub max_words: usize,
 }
 
 impl Default for ApiConfig {
     fn default() -> Self {
-        Self { timezone: 8, timestamp_skew: Duration::ZERO, calls_per_second: 0 }
+        Self { timezone: 8, timestamp_skew: Duration::ZERO, calls_per_second: 0, max_words: 100_000 }
     }
 }
 
@@ -266,6 +268,8 @@ pub struct StoreConfig {
     pub journal_size: usize,
     /// Free disk space that the store does not use, in MiB. Below it, the node refuses messages. 16..=1,048,576.
     pub reserve: usize,
+    /// File with the key that encrypts the apps of the cluster in the store. Empty: they are not encrypted.
+    pub key_file: PathBuf,
 }
 
 impl Default for StoreConfig {
@@ -277,6 +281,7 @@ impl Default for StoreConfig {
             cache_size: 64,
             journal_size: 256,
             reserve: 1_024,
+            key_file: PathBuf::new(),
         }
     }
 }

@@ -51,6 +51,8 @@ pub enum Code {
     Internal,
     /// The message could overtake an earlier one that was refused.
     OutOfOrder,
+    /// The message contains a word that the app does not allow.
+    Sensitive,
 }
 
 impl Code {
@@ -122,6 +124,7 @@ impl Code {
             Self::TooMany => ("too_many", 4429, 429),
             Self::Internal => ("internal", 1011, 500),
             Self::OutOfOrder => ("out_of_order", 4400, 400),
+            Self::Sensitive => ("sensitive_word", 4403, 403),
         }
     }
 }

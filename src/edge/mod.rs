@@ -156,7 +156,7 @@ impl Edge {
         &self.peers
     }
 
-    /// Replaces all apps, and ends the sessions whose tokens are no longer valid: those of apps that have another secret, were disabled or
+    /// Replaces all apps, and ends the sessions whose tokens are no longer valid: their secret has ended, or their app was disabled or
     /// removed.
     pub fn replace_apps(&self, apps: Apps) {
         let old = self.apps.now();
@@ -164,7 +164,8 @@ impl Edge {
         let new = self.apps.now();
         for session in self.registry.all() {
             let app = session.client.user.app();
-            if old.secret(app) != new.secret(app) {
+            let secret = session.secret.get().or_else(|| Some(&old.get(app)?.secret));
+            if !secret.is_some_and(|secret| new.accepts(app, secret)) {
                 session.end(End::Code(Code::BadToken), "the app has a new secret or was disabled");
             }
         }

@@ -10,7 +10,7 @@ use super::{
 };
 use crate::{
     replica::{Input, Open},
-    token::{self, TokenError},
+    token::TokenError,
 };
 use bytes::Bytes;
 use std::{net::IpAddr, sync::Arc};
@@ -56,11 +56,10 @@ pub async fn open_with(
     };
     let Hello { token, device, cursor, delivered, cursor_deltas, parts, amendments, streams, .. } = hello;
     let apps = edge.apps.now();
-    let claims =
-        token::verify(&token, edge.hub.now(), |app| apps.secret(app)).map_err(|error| match error {
-            TokenError::Expired { .. } => ClientError::new(Code::TokenExpired, error.to_string()),
-            _ => ClientError::new(Code::BadToken, error.to_string()),
-        })?;
+    let (claims, secret) = apps.verify(&token, edge.hub.now()).map_err(|error| match error {
+        TokenError::Expired { .. } => ClientError::new(Code::TokenExpired, error.to_string()),
+        _ => ClientError::new(Code::BadToken, error.to_string()),
+    })?;
     let user = claims.user;
     let client = Client {
         user: user.clone(),
@@ -77,6 +76,7 @@ pub async fn open_with(
     };
     let window = if tap.is_some() { Open::HELD } else { window };
     let session = Session::with_tap(edge, client, tap);
+    let secret = session.secret.get_or_init(|| secret).clone();
     session.quota.frames.lock().open().map_err(|wait| {
         ClientError::new(Code::RateLimited, "the user opens too many sessions").retry_after(wait)
     })?;
@@ -85,10 +85,7 @@ pub async fn open_with(
     edge.hub.metrics().sessions_opened.get(transport.word()).inc();
     // If the client disconnects while `open` waits for the full queue, this future is dropped, and the guard closes the session.
     let guard = CloseOnDrop(Some(session.clone()));
-    let newest = edge.apps.now();
-    if !Arc::ptr_eq(&apps, &newest)
-        && token::verify(&token, edge.hub.now(), |app| newest.secret(app)).is_err()
-    {
+    if !edge.apps.now().accepts(user.app(), &secret) {
         // The token has become invalid before `Edge::replace_apps` could find the session.
         return Err(ClientError::new(Code::Busy, "the apps have changed; connect again"));
     }

@@ -226,8 +226,8 @@ pub fn is_genuine(sid: &str, apps: &Apps) -> bool {
     };
     let Ok(signature) = u64::from_str_radix(signature, 16) else { return false };
     let is_signed = |app: &App| {
-        let signer = signer(app.secret.reveal(), text);
-        signer.verify_truncated_left(&signature.to_be_bytes()).is_ok()
+        let mut signers = app.secrets().map(|secret| signer(secret.reveal(), text));
+        signers.any(|signer| signer.verify_truncated_left(&signature.to_be_bytes()).is_ok())
     };
     apps.iter().any(|app| !app.disabled && is_signed(app))
 }

@@ -21,6 +21,7 @@ use crate::{
     model::{Conversation, Flags, Kind, MessageId, UserKey, class_flags},
     read::Direction,
     replica::{Caller, Input, Outgoing, Request},
+    words::Verdict,
 };
 use std::sync::{Arc, atomic::Ordering};
 
@@ -171,7 +172,7 @@ fn process_one(session: &Arc<Session>, frame: ClientFrame) -> Option<Input> {
 /// Checks a request and converts it for the state machine. `None` if a task answers it.
 fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Option<Request>, ClientError> {
     Ok(Some(match request {
-        ClientRequest::Send(message) => Request::Send(outgoing(session, message)?),
+        ClientRequest::Send(message) => Request::Send(filtered(session, outgoing(session, message)?)?),
         ClientRequest::Read { conversation, upto, newest, removed } => {
             Request::Read { conversation: supported(conversation)?, upto, newest, removed }
         }
@@ -386,6 +387,29 @@ fn users(session: &Session, field: &str, ids: &[Arc<str>], max: usize) -> Result
     ids.iter()
         .map(|id| session.client.user.sibling(id).map_err(|bad| ClientError::field(field, bad)))
         .collect()
+}
+
+/// Applies the sensitive words of the app.
+fn filtered(session: &Session, mut message: Outgoing) -> Result<Outgoing, ClientError> {
+    fn apply<T>(verdict: Verdict<T>, checked: &mut T) -> Result<(), ClientError> {
+        match verdict {
+            Verdict::Pass => {}
+            Verdict::Replaced(new) => *checked = new,
+            Verdict::Blocked => {
+                return Err(ClientError::new(
+                    Code::Sensitive,
+                    "the message contains a word that is not allowed",
+                ));
+            }
+        }
+        Ok(())
+    }
+    let (words, app) = (&session.edge.services.words, session.client.user.app());
+    apply(words.check(app, &message.class, &message.content), &mut message.content)?;
+    if let Some(push) = &mut message.push {
+        apply(words.check_text(app, &push.text), &mut push.text)?;
+    }
+    Ok(message)
 }
 
 fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientError> {

@@ -132,6 +132,8 @@ pub struct Session {
     /// Its client.
     pub client: Client,
     pub(super) edge: Arc<Edge>,
+    /// The secret that has signed its token.
+    pub(super) secret: std::sync::OnceLock<crate::apps::Secret>,
     state: Mutex<State>,
     /// Gets the frames instead of the outbox.
     tap: Option<Arc<Tap>>,
@@ -173,6 +175,7 @@ impl Session {
             client,
             edge: edge.clone(),
             tap,
+            secret: std::sync::OnceLock::new(),
             state: Mutex::new(State {
                 outbox: Outbox::new(edge.outgoing.clone()),
                 welcomed: false,

@@ -13,6 +13,7 @@ use super::{
 };
 use crate::{
     admin::Operations,
+    apps::differences::Differences,
     config::Config,
     edge::{Edge, peers::Report},
     hub::{Hub, HubStatus},
@@ -52,6 +53,7 @@ pub(super) struct Collector {
     skew: Mutex<ClockSkew>,
     names: Mutex<Names>,
     store: Storage,
+    apps: Arc<Differences>,
     data: PathBuf,
     disk_hangs: AtomicBool,
     database: Mutex<Option<Database>>,
@@ -65,6 +67,7 @@ impl Collector {
         services: &Arc<Services>,
         mesh: Option<&MeshHandle>,
         store: &Storage,
+        apps: &Arc<Differences>,
     ) -> Self {
         Self {
             lifecycle: lifecycle.clone(),
@@ -79,6 +82,7 @@ impl Collector {
             skew: Mutex::default(),
             names: Mutex::default(),
             store: store.clone(),
+            apps: apps.clone(),
             data: config.data.clone(),
             disk_hangs: AtomicBool::new(false),
             database: Mutex::default(),
@@ -164,6 +168,7 @@ impl Collector {
         let wrong_clock = self.skew.lock().update(hub.skewed, Instant::now());
         status.problems.extend(problems(&status, wrong_clock));
         status.problems.extend(status.push.iter().flat_map(crate::push::PushStatus::problems));
+        status.problems.extend(self.apps.problems(&self.node, |node| names.get(node)));
         let metrics = self.hub.metrics();
         let certificates = [
             ("tls.certificate", &metrics.tls_certificate_expires),

@@ -20,8 +20,9 @@ pub use lifecycle::Drain;
 pub(crate) use storage::Storage;
 
 use crate::{
-    admin, api,
-    apps::{App, Apps, SharedApps},
+    admin::{self, access::AccessFile},
+    api,
+    apps::{App, Apps, SharedApps, cluster::ClusterApps, differences::Differences, routes::AppRoutes},
     calls::PeerCalls,
     config::{self, Config, apps_file},
     edge::{Edge, peers::PeerLinks},
@@ -84,6 +85,7 @@ impl Node {
     /// If a file or address cannot be used, or the clock is wrong.
     pub async fn bind(config: Config) -> anyhow::Result<Self> {
         let apps = SharedApps::new(runtime_apps(config.all_apps()?)?);
+        crate::apps::cluster::check(&config)?;
         let listener = listen::bind("listen", config.listen).await?;
         let admin = match config.admin_listen {
             Some(address) => Some(listen::bind("admin_listen", address).await?),
@@ -191,6 +193,10 @@ impl Node {
         let background = CancellationToken::new();
         let links = peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn PeerLinks>);
         let edge = Edge::new(services.clone(), config.clone(), tracker.clone(), links);
+        let sessions = edge.clone();
+        let all_apps = ClusterApps::start(&config, &hub, move |apps| sessions.replace_apps(apps)).await?;
+        let differences = Differences::new(&all_apps, &services.calls);
+        services.words.load().await?;
         let options = api::Options::from_config(&config);
         let api = api::router(api::ApiState {
             hub: hub.clone(),
@@ -219,7 +225,13 @@ impl Node {
         }
         helpers.spawn(crate::streams::run(hub.clone()));
         helpers.spawn(retention::run(hub.clone(), config.retention.messages, config.retention.unsent));
-        helpers.spawn(reload_apps(config.clone(), reloaded.subscribe(), edge.clone(), background.clone()));
+        helpers.spawn(reload_apps(
+            config.clone(),
+            reloaded.subscribe(),
+            all_apps.clone(),
+            background.clone(),
+        ));
+        helpers.spawn(all_apps.clone().run());
         if let Some(tls) = tls {
             helpers.spawn(tls.watch(reloaded.subscribe()));
         }
@@ -231,10 +243,18 @@ impl Node {
             mesh_task.spawn(run_mesh(mesh, stop_mesh.clone()));
             helpers.spawn(peers.run(events, hub.clone(), edge.clone()));
             helpers.spawn(edge.clone().report(background.clone()));
+            helpers.spawn(differences.clone().run());
             handle
         });
-        let collector =
-            Arc::new(collector::Collector::new(&config, &lifecycle, &edge, &services, mesh.as_ref(), &store));
+        let collector = Arc::new(collector::Collector::new(
+            &config,
+            &lifecycle,
+            &edge,
+            &services,
+            mesh.as_ref(),
+            &store,
+            &differences,
+        ));
         // The monitor enforces `store.max_size`, so a database needs it even without an admin address.
         if admin.is_some() || store.shared_id().is_some() {
             helpers.spawn(monitor::run(hub.clone(), collector.clone(), store.clone()));
@@ -242,6 +262,16 @@ impl Node {
         if let Some(admin) = admin {
             let mut routes = admin::router(metrics, collector.clone())
                 .merge(admin::without_browsers(services.admin_routes()));
+            match admin.local_addr().and_then(|address| AccessFile::write(&config.data, address)) {
+                Ok(access) => {
+                    let (access, is_cluster) = (Arc::new(access), config.is_cluster());
+                    routes =
+                        routes.merge(AppRoutes { apps: all_apps, differences, access, is_cluster }.router());
+                }
+                Err(error) => {
+                    warn!(%error, "cannot write to the data directory, so `hongyan app` cannot reach this node")
+                }
+            }
             if admin.local_addr().is_ok_and(|address| address.ip().is_loopback()) {
                 routes = routes.layer(axum::middleware::from_fn(admin::only_local_names));
             }
@@ -364,27 +394,18 @@ fn runtime_apps(apps: Vec<config::App>) -> anyhow::Result<Apps> {
 async fn reload_apps(
     mut config: Config,
     mut reloaded: watch::Receiver<Config>,
-    edge: Arc<Edge>,
+    apps: Arc<ClusterApps>,
     stop: CancellationToken,
 ) {
     loop {
         config.apps.clone_from(&reloaded.borrow_and_update().apps);
         tokio::select! {
-            () = watch_apps(config.clone(), edge.clone(), stop.clone()) => return,
+            () = watch_apps(config.clone(), apps.clone(), stop.clone()) => return,
             Ok(()) = reloaded.changed() => {}
         }
     }
 }
 
-async fn watch_apps(config: Config, edge: Arc<Edge>, stop: CancellationToken) {
-    apps_file::watch(config.data, config.apps, stop, move |all| match runtime_apps(all) {
-        Ok(new) => edge.replace_apps(new),
-        Err(error) => {
-            error!(
-                error = format!("{error:#}"),
-                "cannot load the changed apps. The previous ones stay valid"
-            );
-        }
-    })
-    .await;
+async fn watch_apps(config: Config, apps: Arc<ClusterApps>, stop: CancellationToken) {
+    apps_file::watch(config.data, config.apps, stop, move |all| apps.configure(all)).await;
 }

@@ -1,0 +1,150 @@
+//! The history of a conversation, as one of its users sees it.
+
+use super::{
+    call::{Context, Outcome, Run, call, parameters},
+    parameter::Number,
+    reply::Fields,
+};
+use crate::{
+    access::Reader,
+    log::{GroupKey, Item},
+    model::{Conversation, Flags, Kind, MessageId, Timestamp, UserKey},
+    read::{self, Direction, View},
+    store::StoreError,
+};
+use serde_json::{Value, json};
+
+type Time = Number<0, { Timestamp::MAX.millis() }>;
+
+/// Messages and bytes that are read at a time.
+const STEP: (usize, usize) = (100, 1 << 20);
+
+parameters! {
+    /// A period of a conversation.
+    Period {
+        /// The user. The response has the messages that this user sees.
+        user: UserKey = "userId",
+        /// The other user, the group or the chatroom.
+        target: UserKey = "targetId",
+        /// Where the page begins, in milliseconds since 1970. For the next page, use the last `msgTime` and `includeStart` 0.
+        start: Time = "startTime",
+        /// Where the period ends, inclusive. If it is not later than `startTime`, the newest messages come first.
+        end: Time = "endTime",
+        /// Whether messages at `startTime` are included. Default: 0.
+        include_start: Option<bool> = "includeStart",
+        /// Messages per page. Default: 10. A page has more if further messages have the same time as its last one.
+        size: Option<Number<1, 100>> = "pageSize",
+    }
+}
+
+impl Period {
+    async fn query(self, context: &Context, kind: Kind) -> Outcome {
+        let now = context.hub.now();
+        Ok(Fields::none().with("data", context.hub.read(move |view| self.messages(view, kind, now)).await?))
+    }
+
+    fn messages(&self, view: View<'_>, kind: Kind, now: Timestamp) -> Result<Vec<Value>, StoreError> {
+        let mut access = None;
+        if !kind.is_between_two() {
+            access = read::readable(view, &GroupKey::new(kind, self.target.clone()), self.user.id(), now)?;
+            if access.is_none() {
+                return Ok(Vec::new());
+            }
+        }
+        let reader = Reader::new(&self.user, access.as_ref());
+        let conversation = Conversation { kind, target: self.target.id().into() }.id(&self.user);
+        let (start, end, is_backward) = (self.start.0, self.end.0, self.end.0 <= self.start.0);
+        let is_after_start = self.include_start.unwrap_or(false) == is_backward;
+        let boundary = MessageId::at(Timestamp::from_millis(start + u64::from(is_after_start)));
+        let mut next = Some(if is_backward { boundary } else { MessageId(boundary.0.saturating_sub(1)) });
+        let is_beyond = |time: u64| if is_backward { time < end } else { time > end };
+        let size = self.size.map_or(10, |size| size.0 as usize);
+        let (mut messages, mut last) = (Vec::new(), None);
+        while let Some(from) = next.filter(|from| *from == boundary || !is_beyond(from.time().millis())) {
+            let direction = if is_backward { Direction::Before(from) } else { Direction::After(from) };
+            let mut page =
+                read::history(view, conversation, reader, direction, STEP.0.min(size + 1), STEP.1)?;
+            if is_backward {
+                page.messages.reverse();
+            }
+            for item in &page.messages {
+                let time = item.concerned().message.time().millis();
+                // The next page begins at a time, so this one cannot end within a millisecond.
+                if is_beyond(time) || messages.len() >= size && last != Some(time) {
+                    return Ok(messages);
+                }
+                if let Some(message) = describe(item, self.target.id()) {
+                    messages.push(message);
+                    last = Some(time);
+                }
+            }
+            next = page.next;
+        }
+        Ok(messages)
+    }
+}
+
+/// `None` for a message that was recalled.
+fn describe(item: &Item, target: &str) -> Option<Value> {
+    let message = item.message().filter(|message| !message.flags.has(Flags::RECALLED))?;
+    let id = item.concerned().message;
+    let expansion = item.amended().into_iter().flat_map(|amended| &amended.expansion);
+    let expansion: Value =
+        expansion.map(|(key, (value, at))| (&**key, json!({"v": value, "ts": at.millis()}))).collect();
+    let has_expansion = expansion.as_object().is_some_and(|keys| !keys.is_empty());
+    Some(json!({
+        "targetId": target,
+        "fromUserId": message.from.id(),
+        "messageUID": id.to_string(),
+        "msgTime": id.time().millis(),
+        "objectName": message.class,
+        "content": message.content.text(),
+        "expansion": has_expansion,
+        "extraContent": if has_expansion { expansion.to_string() } else { String::new() },
+    }))
+}
+
+call! {
+    /// Returns messages of a private conversation, without recalled ones.
+    Private("v3/message/private/query") {
+        /// The period.
+        period: Period,
+    }
+    response: r#"{"data":[{"targetId":"bo","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
+}
+
+impl Run for Private {
+    async fn run(self, context: Context) -> Outcome {
+        self.period.query(&context, Kind::Private).await
+    }
+}
+
+call! {
+    /// Returns messages of a group, without recalled ones. A user who never was a member sees none.
+    Group("v3/message/group/query") {
+        /// The period.
+        period: Period,
+    }
+    response: r#"{"data":[{"targetId":"club","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
+}
+
+impl Run for Group {
+    async fn run(self, context: Context) -> Outcome {
+        self.period.query(&context, Kind::Group).await
+    }
+}
+
+call! {
+    /// Returns messages of a chatroom, without recalled ones. A closed chatroom has none.
+    Room("v3/message/chatroom/query") {
+        /// The period.
+        period: Period,
+    }
+    response: r#"{"data":[{"targetId":"live-1","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
+}
+
+impl Run for Room {
+    async fn run(self, context: Context) -> Outcome {
+        self.period.query(&context, Kind::Chatroom).await
+    }
+}

@@ -1,0 +1,233 @@
+//! Carries out broadcasts and their recalls without delaying chat.
+//!
+//! The runner has one small batch in flight, rests as long as the batch took, and waits for linked nodes that fall behind. Apps take
+//! turns. The jobs of one app run in order.
+
+use super::{JOBS, Job, PROGRESS, Progress, Task, receivers};
+use crate::{
+    hub::{Hub, NotRegistered},
+    log::RecallMarks,
+    model::{Content, Flags, Kind, MessageId, NodeId, Push, Timestamp, UserKey},
+    read::records::{self, Record},
+    replica::{Outgoing, Refused, Request},
+};
+use bytes::Bytes;
+use std::{
+    collections::HashSet,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tokio::time::{sleep, timeout};
+use tracing::{info, warn};
+
+/// Largest number of messages in a batch.
+const BATCH: usize = 128;
+/// Largest size of the contents in a batch, unless it has one message.
+const BATCH_BYTES: usize = 64 << 10;
+/// The next batch waits while a linked node lacks more than this many batches, because chat would queue behind them.
+const MAX_LAG: usize = 4;
+/// Longest wait for such a node.
+const MAX_LAG_WAIT: Duration = Duration::from_secs(1);
+const LAG_INTERVAL: Duration = Duration::from_millis(10);
+/// Pause after a failure, and while the node is starting.
+const RETRY: Duration = Duration::from_millis(500);
+/// Shortest time between two warnings.
+const WARN_INTERVAL: Duration = Duration::from_secs(60);
+/// How often the runner checks whether the node of another job was forgotten.
+const TAKEOVER_INTERVAL: Duration = Duration::from_secs(2);
+
+pub(super) struct Runner {
+    hub: Hub,
+    node: NodeId,
+    is_alone: bool,
+    /// The jobs that have certainly sent nothing beyond their recorded progress, by app and name.
+    in_step: HashSet<(UserKey, Arc<str>)>,
+}
+
+/// What a round has found.
+enum Round {
+    Worked,
+    /// Only other nodes have jobs.
+    Others,
+    Nothing,
+}
+
+impl Runner {
+    pub fn new(hub: Hub, node: NodeId, is_alone: bool) -> Self {
+        Self { hub, node, is_alone, in_step: HashSet::new() }
+    }
+
+    pub async fn run(mut self) {
+        let mut changes = self.hub.changes(JOBS);
+        let mut warned: Option<Instant> = None;
+        loop {
+            while !self.hub.is_ready() {
+                sleep(RETRY).await;
+            }
+            while changes.try_next().is_some() {}
+            match self.round().await {
+                Ok(Round::Worked) => {}
+                Ok(Round::Others) => drop(timeout(TAKEOVER_INTERVAL, changes.next()).await),
+                Ok(Round::Nothing) => drop(changes.next().await),
+                Err(error) => {
+                    if warned.is_none_or(|at| at.elapsed() > WARN_INTERVAL) {
+                        warned = Some(Instant::now());
+                        warn!(%error, "a broadcast has paused. It continues by itself");
+                    }
+                    sleep(RETRY).await;
+                }
+            }
+        }
+    }
+
+    /// Processes one page of each app's first job.
+    async fn round(&mut self) -> Result<Round, NotRegistered> {
+        let mut jobs = self.hub.read(|view| records::page::<Job>(view, JOBS, None, None, usize::MAX)).await?;
+        self.in_step.retain(|(owner, name)| jobs.iter().any(|job| job.owner == *owner && job.name == *name));
+        if jobs.is_empty() {
+            return Ok(Round::Nothing);
+        }
+        if !self.is_alone && jobs.iter().any(|job| job.value.node != self.node) {
+            let status = self.hub.status().await.unwrap_or_default();
+            // All nodes that are not forgotten select the same successor, even if they are not linked.
+            let is_successor = status.backlog.iter().all(|(other, _)| self.node < *other);
+            let is_forgotten = |node| status.forgotten.iter().any(|(forgotten, _)| *forgotten == node);
+            jobs.retain(|job| job.value.node == self.node || is_successor && is_forgotten(job.value.node));
+        }
+        jobs.dedup_by(|later, first| later.owner == first.owner);
+        let round = if jobs.is_empty() { Round::Others } else { Round::Worked };
+        for job in jobs {
+            self.page(job).await?;
+        }
+        Ok(round)
+    }
+
+    async fn page(&mut self, record: Record<Job>) -> Result<(), NotRegistered> {
+        let Record { owner, name, at, value: job } = record;
+        let progress = self.hub.record::<Progress>(PROGRESS, &owner, &name).await?;
+        // A recall can be repeated. A broadcast that has ended only lacks the removal of its job.
+        let is_send = matches!(job.task, Task::Send { .. });
+        if !(is_send && progress.as_ref().is_some_and(|progress| progress.ended.is_some())) {
+            let key = (owner.clone(), name.clone());
+            let is_in_step = self.in_step.remove(&key);
+            let after = progress.map_or_else(|| "".into(), |progress| progress.after);
+            let (next, found_none) = self.process(&job, &name, at, after, is_in_step).await?;
+            let ended = next.is_none().then(|| self.hub.new_id().time());
+            let progress = Progress { from: job.from.clone(), after: next.unwrap_or_default(), ended };
+            self.hub.set_record(PROGRESS, &owner, &name, Some(&progress)).await?;
+            if found_none {
+                self.in_step.insert(key);
+            }
+            if ended.is_none() {
+                return Ok(());
+            }
+        }
+        self.hub.set_record::<Job>(JOBS, &owner, &name, None).await?;
+        info!(app = owner.app(), id = &*name, "broadcast complete");
+        Ok(())
+    }
+
+    /// Processes the page after the user `after`. Returns where the next one begins, and whether none of its users had the message.
+    ///
+    /// * `accepted`: the time of the job.
+    async fn process(
+        &self,
+        job: &Job,
+        name: &str,
+        accepted: Timestamp,
+        after: Arc<str>,
+        is_in_step: bool,
+    ) -> Result<(Option<Arc<str>>, bool), NotRegistered> {
+        let from = job.from.clone();
+        match &job.task {
+            Task::Send { class, content, flags, push, audience } => {
+                let Ok(broadcast) = name.parse::<MessageId>() else { return Ok((None, true)) };
+                let audience = audience.clone();
+                let page = self.hub.read(move |view| {
+                    let page = receivers::registered(view, from.app(), &after, accepted)?;
+                    let selected = receivers::select(view, page.users, &audience)?;
+                    let mut users = Vec::with_capacity(selected.len());
+                    for user in &selected {
+                        if is_in_step || receivers::sent(view, &from, broadcast, user)?.is_none() {
+                            users.push(user.clone());
+                        }
+                    }
+                    // An empty page says nothing about the next one.
+                    let found_none = is_in_step || !users.is_empty() && users.len() == selected.len();
+                    Ok((users, page.next, found_none))
+                });
+                let (users, next, found_none) = page.await?;
+                let content = Content::trusted(Bytes::copy_from_slice(content.get().as_bytes()));
+                let size = (BATCH_BYTES / content.json().len().max(1)).clamp(1, BATCH);
+                for users in users.chunks(size) {
+                    let time = self.hub.new_id().time();
+                    let request = |to: &UserKey| {
+                        Request::Send(Outgoing {
+                            cid: receivers::cid(broadcast, to, time),
+                            kind: Kind::System,
+                            to: to.id().into(),
+                            class: class.clone(),
+                            content: content.clone(),
+                            // A message to the sender has only one copy, which must be delivered.
+                            flags: flags
+                                .with(Flags::NO_SENDER_COPY, *to != job.from)
+                                .with(Flags::FROM_SERVER, true),
+                            push: push.clone().map(|(push, options)| Box::new(Push { options, ..*push })),
+                            only: Arc::default(),
+                            check_allowed: false,
+                            again: false,
+                            follows: None,
+                        })
+                    };
+                    self.batch(&job.from, users.iter().map(request).collect(), size).await?;
+                }
+                Ok((next, found_none))
+            }
+            Task::Recall { broadcast, extra, admin, delete } => {
+                let Ok(broadcast) = broadcast.parse::<MessageId>() else { return Ok((None, true)) };
+                let page = self.hub.read(move |view| {
+                    let page = receivers::registered(view, from.app(), &after, Timestamp::MAX)?;
+                    let mut messages = Vec::new();
+                    for user in page.users {
+                        if let Some((id, false)) = receivers::sent(view, &from, broadcast, &user)? {
+                            messages.push((user, id));
+                        }
+                    }
+                    Ok((messages, page.next))
+                });
+                let (messages, next) = page.await?;
+                let marks = RecallMarks { admin: *admin, delete: *delete };
+                let size = (BATCH_BYTES / extra.len().max(1)).clamp(1, BATCH);
+                for messages in messages.chunks(size) {
+                    let request = |(to, id): &(UserKey, MessageId)| Request::Recall {
+                        kind: Kind::System,
+                        to: to.id().into(),
+                        id: *id,
+                        extra: extra.clone(),
+                        marks,
+                    };
+                    self.batch(&job.from, messages.iter().map(request).collect(), size).await?;
+                }
+                Ok((next, true))
+            }
+        }
+    }
+
+    /// Sends a batch, then waits until the next one may follow. `size` is that of a full batch.
+    async fn batch(&self, from: &UserKey, requests: Vec<Request>, size: usize) -> Result<(), Refused> {
+        let started = Instant::now();
+        let requests = requests.into_iter().map(|request| (from.clone(), request)).collect();
+        for answer in self.hub.call_all(requests).await {
+            answer?;
+        }
+        sleep(started.elapsed()).await;
+        let waiting = Instant::now();
+        while waiting.elapsed() < MAX_LAG_WAIT
+            && let Some(status) = self.hub.status().await
+            && status.lag.iter().any(|(_, lag)| *lag > MAX_LAG * size)
+        {
+            sleep(LAG_INTERVAL).await;
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,48 @@
+//! Requests of `hongyan app` to the running node that uses the data directory.
+
+use crate::{
+    admin::access::{self, Access},
+    apps::{cluster::Change, routes::Listing},
+    cli::http,
+    config::Config,
+};
+use anyhow::{Context as _, bail};
+use std::{io, time::Duration};
+
+/// The node responds after a write to its store.
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// The apps that the node knows. `None` if no node is running.
+pub(super) fn listing(config: &Config) -> anyhow::Result<Option<Listing>> {
+    request(config, &[])
+}
+
+/// Changes an app in the whole cluster.
+pub(super) fn change(config: &Config, key: &str, change: &Change) -> anyhow::Result<()> {
+    let change = serde_json::to_string(change)?;
+    let changed = request(config, &[("key", key), ("change", &change)]);
+    changed.with_context(|| format!("cannot change the app {key}"))?.map(drop).with_context(|| {
+        format!(
+            "no node with admin_listen is running in the data directory {}. Start it, or name its directory with --data or --config",
+            config.data.display()
+        )
+    })
+}
+
+fn request(config: &Config, form: &[(&str, &str)]) -> anyhow::Result<Option<Listing>> {
+    let access = Access::read(&config.data);
+    let access = access.with_context(|| format!("cannot read admin.json in {}", config.data.display()))?;
+    let Some(access) = access else { return Ok(None) };
+    let address = http::connect_address(access.address);
+    let response =
+        match http::post_within(Some(TIMEOUT), address, "/apps", &[(access::HEADER, &access.token)], form) {
+            Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => return Ok(None),
+            response => response.with_context(|| format!("cannot reach the node at {address}"))?,
+        };
+    match response.status {
+        200 => Ok(Some(serde_json::from_str(&response.body).ok().context("the node's response is invalid")?)),
+        // The node has crashed, and another program has its address.
+        403 | 404 => Ok(None),
+        _ => bail!("{}", response.body.trim()),
+    }
+}

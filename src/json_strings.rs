@@ -1,0 +1,72 @@
+//! Changes the strings of a JSON text and keeps all its other bytes.
+
+use std::borrow::Cow;
+
+/// A string of a JSON text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Found<'a> {
+    /// The string, without quotes and escapes.
+    pub text: &'a str,
+    /// Whether it is the name of a member.
+    pub is_name: bool,
+    /// The member of the outermost object that contains it. Empty if there is none.
+    pub member: &'a str,
+    /// The last name before it, at any depth. Empty if there is none.
+    pub name: &'a str,
+}
+
+/// Passes each string of the well-formed text `json` to `change`, which returns a replacement or `None`. The result is `None` if
+/// nothing was replaced.
+///
+/// # Errors
+/// The first error of `change`.
+pub fn rewrite<E>(
+    json: &str,
+    mut change: impl FnMut(Found<'_>) -> Result<Option<String>, E>,
+) -> Result<Option<String>, E> {
+    let bytes = json.as_bytes();
+    let (mut out, mut copied) = (String::new(), 0);
+    let (mut member, mut name) = (Cow::Borrowed(""), Cow::Borrowed(""));
+    let (mut at, mut depth) = (0, 0_usize);
+    while let Some(byte) = bytes.get(at) {
+        let start = at;
+        at += 1;
+        match byte {
+            b'{' | b'[' => depth += 1,
+            b'}' | b']' => depth = depth.saturating_sub(1),
+            b'"' => {
+                let Some((text, end)) = string_at(json, start) else { break };
+                at = end;
+                let is_name = bytes[end..].trim_ascii_start().starts_with(b":");
+                if let Some(new) = change(Found { text: &text, is_name, member: &member, name: &name })? {
+                    out.push_str(&json[copied..start]);
+                    out.push_str(&serde_json::Value::String(new).to_string());
+                    copied = end;
+                }
+                if is_name {
+                    if depth == 1 {
+                        member.clone_from(&text);
+                    }
+                    name = text;
+                }
+            }
+            _ => {}
+        }
+    }
+    Ok((copied > 0).then(|| out + &json[copied..]))
+}
+
+/// The string whose opening quote is at `start`, and the position after its closing quote.
+fn string_at(json: &str, start: usize) -> Option<(Cow<'_, str>, usize)> {
+    let (mut end, mut has_escapes) = (start + 1, false);
+    loop {
+        end += json.as_bytes().get(end..)?.iter().position(|byte| matches!(byte, b'"' | b'\\'))?;
+        if json.as_bytes()[end] == b'"' {
+            break;
+        }
+        (end, has_escapes) = (end + 2, true);
+    }
+    let raw = &json[start + 1..end];
+    let decoded = has_escapes.then(|| serde_json::from_str::<String>(&json[start..=end]).ok()).flatten();
+    Some((decoded.map_or(Cow::Borrowed(raw), Cow::Owned), end + 1))
+}

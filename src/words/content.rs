@@ -1,0 +1,76 @@
+//! Which parts of a message are checked: the texts that clients display. Pictures, links and the classes of applications are
+//! not, because their encoded data can contain any word by chance.
+
+use super::Verdict;
+use crate::{
+    json_strings::{self, Found},
+    model::Content,
+};
+use serde::de::IgnoredAny;
+
+/// A word blocks the message.
+struct Blocked;
+
+/// The members of a class's content that clients display as text.
+fn displayed(class: &str) -> &'static [&'static str] {
+    match class {
+        "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
+        "RC:ImgTextMsg" => &["title", "content"],
+        "RC:FileMsg" => &["name"],
+        "RC:LBSMsg" => &["poi"],
+        "RC:InfoNtf" | "RC:ContactNtf" | "RC:GrpNtf" => &["message"],
+        _ => &[],
+    }
+}
+
+/// Whether a string is the text of the message that a reply quotes. If that is a picture, the member has its thumbnail.
+fn is_quote(found: Found<'_>) -> bool {
+    const THUMBNAIL: usize = 200;
+    let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=\r\n".contains(&byte);
+    (found.member, found.name) == ("referMsg", "content")
+        && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
+}
+
+/// Checks a content with `check_text`. A result of more than `max` bytes is blocked.
+pub(super) fn check(
+    class: &str,
+    content: &Content,
+    max: usize,
+    check_text: impl Fn(&str) -> Verdict<String>,
+) -> Verdict {
+    let members = displayed(class);
+    if members.is_empty() {
+        return Verdict::Pass;
+    }
+    let Ok(json) = std::str::from_utf8(content.json()) else { return Verdict::Blocked };
+    match rewrite(json, members, &check_text) {
+        Ok(None) => Verdict::Pass,
+        Ok(Some(json)) if json.len() <= max => Verdict::Replaced(Content::trusted(json.into())),
+        Ok(Some(_)) | Err(Blocked) => Verdict::Blocked,
+    }
+}
+
+fn rewrite(
+    json: &str,
+    members: &[&str],
+    check_text: &dyn Fn(&str) -> Verdict<String>,
+) -> Result<Option<String>, Blocked> {
+    let is_object = json.trim_start().starts_with('{');
+    json_strings::rewrite(json, |found| {
+        if found.is_name || is_object && !members.contains(&found.member) && !is_quote(found) {
+            return Ok(None);
+        }
+        // Clients parse a content that is a string.
+        if !is_object
+            && found.text.trim_start().starts_with('{')
+            && serde_json::from_str::<IgnoredAny>(found.text).is_ok()
+        {
+            return rewrite(found.text, members, check_text);
+        }
+        match check_text(found.text) {
+            Verdict::Pass => Ok(None),
+            Verdict::Replaced(text) => Ok(Some(text)),
+            Verdict::Blocked => Err(Blocked),
+        }
+    })
+}

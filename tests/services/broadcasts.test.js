@@ -1,0 +1,102 @@
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { test } from 'node:test';
+import { Cluster } from '../../sdk/js/test/support/cluster.js';
+import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
+import { Backend, SETTINGS, binary, eventually, history } from './support/backend.js';
+
+const SYSTEM = 6;
+const OTHER = 'other:another-test-secret';
+const news = (content, more) => ({ fromUserId: 'news', objectName: 'RC:TxtMsg', content: { content }, ...more });
+const users = (count) => Array.from({ length: count }, (_, i) => `u${String(i).padStart(5, '0')}`);
+
+async function start(t) {
+  const node = new RealNode(binary, { ...SETTINGS, HONGYAN_APPS: `${environment.HONGYAN_APPS},${OTHER}` });
+  const backend = new Backend(node);
+  t.after(() => backend.close().then(() => node.remove()));
+  await node.start();
+  return backend;
+}
+
+/** The receivers of all messages in the logs since `begin`. */
+async function receivers(backend, begin) {
+  const hour = (time) => new Date(time + 8 * 3_600_000).toISOString().replace(/\D/g, '').slice(0, 10);
+  const script = 'import io,json,sys,zipfile; z=zipfile.ZipFile(io.BytesIO(sys.stdin.buffer.read())); [print(json.loads(l)["targetId"]) for l in z.open(z.namelist()[0])]';
+  let all = '';
+  for (const date of new Set([hour(begin), hour(Date.now())])) {
+    const { url } = await backend.call('message/history', { date });
+    if (url) all += execFileSync('python3', ['-c', script], { input: Buffer.from(await (await fetch(url)).arrayBuffer()) });
+  }
+  return all.split('\n').filter(Boolean).sort();
+}
+
+test('a broadcast reaches the registered users of its app once, and can be recalled', async (t) => {
+  const backend = await start(t);
+  const other = new Backend(backend.node, OTHER);
+  t.after(() => other.close());
+  const [ann, stranger, token] = [await backend.connect('ann'), await other.connect('ann'), await backend.token('bo')];
+  const sent = [];
+  for (const n of [1, 2, 3, 4]) sent.push(await backend.call('message/broadcast', news(`${n}`, { msgRandom: n })));
+  const late = await backend.connect('late');
+  assert.equal((await backend.call('message/broadcast', news('1', { msgRandom: 1 }))).messageUID, sent[0].messageUID);
+  await eventually(() => ann.texts().length === 4);
+  const bo = await backend.connect('bo', token);
+  assert.deepEqual(await history(bo, SYSTEM, 'news'), ['1', '2', '3', '4']);
+  assert.equal(await bo.unread(), 4);
+
+  await backend.call('message/broadcast/recall', { fromUserId: 'somebody else', messageUID: sent[3].messageUID });
+  await backend.call('message/broadcast/recall', { fromUserId: 'news', messageUID: sent[0].messageUID });
+  await backend.call('message/broadcast/recall', { fromUserId: 'news', messageUID: (await ann.history(SYSTEM, 'news')).messages[1].id });
+  await backend.call('message/broadcast', { fromUserId: 'news', objectName: 'RC:RcCmd', content: { messageUId: sent[2].messageUID, conversationType: 6, isAdmin: 1 } });
+  await eventually(() => ann.log.filter(([name]) => name === 'recall').length === 3);
+  assert.deepEqual(await history(bo, SYSTEM, 'news'), ['(recalled)', '(recalled)', '(recalled)', '4']);
+  assert.deepEqual([await history(late, SYSTEM, 'news'), await history(stranger, SYSTEM, 'news')], [[], []]);
+});
+
+test('a broadcast to those online is not stored', async (t) => {
+  const backend = await start(t);
+  const [ann, token] = [await backend.connect('ann'), await backend.token('bo')];
+  for (const words of ['now', 'now', 'end']) await backend.call('message/online/broadcast', news(words, { msgRandom: words }));
+  await eventually(() => ann.texts().includes('end'));
+  const bo = await backend.connect('bo', token);
+  assert.deepEqual([ann.texts(), await history(ann, SYSTEM, 'news'), await history(bo, SYSTEM, 'news'), bo.texts()], [['now', 'end'], [], [], []]);
+});
+
+test('a broadcast continues after crashes, and nobody gets it twice', async (t) => {
+  const backend = await start(t);
+  const [all, begin] = [users(2_400), Date.now()];
+  await backend.register(all);
+  const watchers = [await backend.connect(all[100]), await backend.connect(all[2_000])];
+  const last = await backend.connect(all.at(-1));
+  // A large content makes the batches small.
+  await backend.call('message/broadcast', news('x'.repeat(1_500)));
+  for (const watcher of watchers) {
+    await eventually(() => watcher.texts().length > 0);
+    await backend.node.kill();
+    await backend.node.start();
+  }
+  await eventually(() => last.texts().length > 0);
+  assert.deepEqual(await receivers(backend, begin), all);
+});
+
+test('another node completes the broadcast of a forgotten one', async (t) => {
+  const cluster = new Cluster(binary, ['east', 'west']);
+  let west;
+  t.after(async () => {
+    await west?.close();
+    await cluster.stop();
+  });
+  await cluster.start();
+  const east = new Backend(cluster.nodes.get('east'));
+  west = new Backend(cluster.nodes.get('west'));
+  const [all, begin] = [users(80), Date.now()];
+  await east.register(all);
+  const [first, last] = [await west.connect(all[0], await east.token(all[0])), await west.connect(all.at(-1), await east.token(all.at(-1)))];
+  await east.call('message/broadcast', news('x'.repeat(70_000)));
+  await eventually(() => first.texts().length > 0);
+  await east.node.kill();
+  assert.deepEqual(last.texts(), []);
+  await eventually(async () => (await fetch(`${west.node.admin}/forget?nodes=east`, { method: 'POST' })).ok);
+  await eventually(() => last.texts().length > 0);
+  assert.deepEqual(await receivers(west, begin), all);
+});
