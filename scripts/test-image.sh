@@ -6,6 +6,7 @@
 #
 #     --binary FILE  use this program instead of compiling one
 #     --bootstrap    make the base image with mmdebstrap, instead of pulling it
+#     BASE           another base image, with ca-certificates
 #     ENGINE         the command for Docker or Podman, with its options. Default: the first that works
 set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -15,7 +16,7 @@ while [ $# -gt 0 ]; do
     case $1 in
         --binary) binary=$2; shift 2 ;;
         --bootstrap) bootstrap=1; shift ;;
-        *) sed -n '5,9s/^#//p' "$0" >&2; exit 2 ;;
+        *) sed -n '5,10s/^#//p' "$0" >&2; exit 2 ;;
     esac
 done
 if [ -z "${ENGINE:-}" ]; then
@@ -24,6 +25,9 @@ fi
 read -ra command <<<"$ENGINE"
 engine() { "${command[@]}" "$@"; }
 engine info >/dev/null || { echo "$ENGINE does not work. Install Docker or Podman" >&2; exit 1; }
+
+# By default, Podman asks for higher limits than a machine may allow.
+run=(run --network none --ulimit nofile=4096:4096 --ulimit nproc=4096:4096)
 
 name=hongyan-test-$$
 image=localhost/$name
@@ -49,14 +53,15 @@ build() {
     if [ -n "$bootstrap" ]; then
         mmdebstrap --quiet --variant=apt --include=ca-certificates,passwd bookworm "$work/base.tar" http://deb.debian.org/debian
         engine import "$work/base.tar" "$image-base" >/dev/null
-        options+=(--build-arg "BASE=$image-base")
+        BASE=$image-base
     fi
+    [ -z "${BASE:-}" ] || options+=(--build-arg "BASE=$BASE")
     if [ -n "$binary" ]; then
         context=$work/context
         mkdir "$context"
         strip -o "$context/hongyan" "$binary"
         options+=(--build-arg PROGRAM=prebuilt)
-        [ -z "$bootstrap" ] || options+=(--network none)
+        [ -z "${BASE:-}" ] || options+=(--network none)
     fi
     engine build "${options[@]}" "$context"
 }
@@ -64,7 +69,7 @@ build() {
 # start OPTIONS...: replaces the container, and waits until it is healthy.
 start() {
     engine rm --force --volumes "$name" >/dev/null 2>&1 || true
-    engine run --detach --name "$name" --network none --env HONGYAN_STORE_RESERVE=16 "$@" "$image" >/dev/null
+    engine "${run[@]}" --detach --name "$name" --env HONGYAN_STORE_RESERVE=16 "$@" "$image" >/dev/null
     for _ in $(seq 100); do
         if inside hongyan health >/dev/null 2>&1; then return; fi
         sleep 0.3
@@ -122,12 +127,12 @@ engine stop "$name" >/dev/null
 [ "$(engine inspect --format '{{.State.ExitCode}}' "$name")" = 0 ] || fail "the node has not drained"
 
 echo "== the restored backup"
-tar -C "$work/backup" -c . | engine run --rm -i --network none --volume "$name-restored:/data" --entrypoint tar "$image" -C /data -x --no-overwrite-dir
+tar -C "$work/backup" -c . | engine "${run[@]}" --rm -i --volume "$name-restored:/data" --entrypoint tar "$image" -C /data -x --no-overwrite-dir
 start --volume "$name-restored:/data"
 ask "$bo" '{"t":"history","r":1,"kind":1,"target":"ann"}' kept
 
 echo "== an arbitrary user"
-start --user "${TEST_USER:-1000660000}:0"
+start --user 1000660000:0
 inside hongyan check >/dev/null
 
 echo "== a configuration file"
