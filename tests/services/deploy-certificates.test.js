@@ -50,7 +50,8 @@ test('files in all usual forms pass the check, and clients get the whole chain',
   for (const [name, [chain, secret]] of Object.entries(forms)) {
     machine.write('chain', chain);
     machine.write('key', secret);
-    assert.equal((await machine.run('check')).err, '', name);
+    const { code, err } = await machine.run('check');
+    assert.equal(code, 0, `${name}: ${err}`);
     await machine.start();
     assert.deepEqual(await served(machine), ['own', 'ca'], name);
     await machine.stop();

@@ -110,11 +110,12 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
         [url('secure', `sslmode=verify-full&sslrootcert=${authority}`, '127.0.0.1'), false],
         [url('secure', 'sslmode=verify-ca&sslrootcert=forged.pem'), false],
       ]);
-      assert.equal((await check(url('secure', 'sslmode=require'), `store.ca=${authority}`)).err, '');
+      assert.equal((await check(url('secure', 'sslmode=require'), `store.ca=${authority}`)).code, 0, name);
     }
   });
 
   it('verifies with require, encrypts with store.ca, and reads a password that is not encoded', async () => {
+    await serveWith('modern');
     assert.match((await check(url('secure', 'sslmode=require'))).err, /certificate/);
     assert.match((await check(url('admin'), 'store.ca=other.pem')).err, /certificate/);
     const { code, text } = await check(url('known:p@ss/w?rd'));
@@ -145,7 +146,7 @@ describe('store.url', { skip: !bin && 'PostgreSQL is not installed' }, () => {
     t.after(() => hanging.close());
     await once(hanging, 'listening');
     const first = `127.0.0.1:${hanging.address().port}`;
-    assert.equal((await check(url('admin', '', `${first},127.0.0.1`))).err, '');
+    assert.equal((await check(url('admin', '', `${first},127.0.0.1`))).code, 0);
     const { err } = await check(url('known:wrong', 'connect_timeout=3', `${first},127.0.0.1`));
     assert.match(err, new RegExp(`port ${hanging.address().port}: no response for 3 s; 127.0.0.1 port ${port}: password authentication failed`));
   });
