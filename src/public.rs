@@ -23,7 +23,7 @@ use std::{
 };
 
 /// The first segments of the node's own paths. If a sub-path begins with one of them, the proxy has to remove it.
-const OWN_SEGMENTS: [&str; 12] = [
+const OWN_SEGMENTS: &[&str] = &[
     "v1",
     "sdk",
     "docs",
@@ -36,6 +36,12 @@ const OWN_SEGMENTS: [&str; 12] = [
     "chatroom",
     "conversation",
     "push",
+    "sensitiveword",
+    "wordfilter",
+    "tag",
+    "file",
+    "v2",
+    "v3",
 ];
 
 /// Who has sent a request, and to which URL. Handlers can use it as an extractor.

@@ -12,7 +12,7 @@ use std::{
 /// * `file`: the configuration file.
 pub(super) fn exposed(config: &Config, file: Option<&Path>) -> Vec<PathBuf> {
     let has_secret = |path: &&Path| {
-        let text = fs::read_to_string(path).unwrap_or_default();
+        let text = hongyan_pem::read_text(path).unwrap_or_default();
         text.lines().any(|line| {
             !line.trim_start().starts_with('#') && (line.contains("secret") || line.contains("postgres"))
         })

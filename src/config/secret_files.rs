@@ -23,14 +23,12 @@ pub(super) fn read(name: &str, path: &str, variables: &[(&str, &OsString)]) -> R
     let shown = if path.contains(':') { "the file" } else { path };
     let text =
         hongyan_pem::read_text(Path::new(path)).map_err(|error| problem(format!("{shown}: {error}")))?;
-    let lines: Vec<_> = text.lines().map(str::trim).filter(|line| !line.is_empty()).collect();
+    let is_apps = target(name) == Some(APPS);
+    let is_value = |line: &&str| !(line.is_empty() || (is_apps && line.starts_with('#')));
+    let lines: Vec<_> = text.split(['\n', '\r']).map(str::trim).filter(is_value).collect();
     match lines[..] {
         [] => Err(problem(format!("{shown} is empty"))),
-        _ if target(name) == Some(APPS) => {
-            let apps =
-                lines.iter().filter(|line| !line.starts_with('#')).map(|line| line.trim_end_matches(','));
-            Ok(apps.collect::<Vec<_>>().join(","))
-        }
+        _ if is_apps => Ok(lines.iter().map(|line| line.trim_end_matches(',')).collect::<Vec<_>>().join(",")),
         [line] => Ok(line.to_owned()),
         _ => Err(problem(format!("{shown} has several lines, but has to contain only the value"))),
     }

@@ -9,6 +9,9 @@ pub(super) fn explain(text: &str, offset: usize, message: &str) -> String {
     let start = text.get(..offset).and_then(|before| before.rfind('\n')).map_or(0, |newline| newline + 1);
     let line = text.get(start..).and_then(|rest| rest.lines().next()).unwrap_or_default();
     let message = message.trim();
+    if line.trim_start().starts_with("```") {
+        return "this line is left over from Markdown. Remove it".into();
+    }
     // Texts in quotes and comments can contain any character.
     let outside: String = line.split(['"', '\'']).step_by(2).collect();
     if let Some(name) = outside.chars().take_while(|c| *c != '#').find_map(lookalike) {

@@ -68,7 +68,7 @@ impl SessionRegistry {
                 sessions.warned = Some(Instant::now());
                 tracing::warn!(
                     address = %network,
-                    "sessions are refused because of limits.sessions_per_address. If this is a reverse proxy, add it to proxy.trusted"
+                    "sessions are refused because of limits.sessions_per_address. If this is a reverse proxy, it has to be in proxy.trusted and to set proxy.header"
                 );
             }
             return Err(LimitExceeded::Address);

@@ -14,6 +14,7 @@ mod fuzz_short;
 mod hostile;
 mod kill9;
 mod message_logs;
+mod operator_input;
 mod operators;
 mod protocol_examples;
 mod push;

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
-import { Machine, binary, root, until } from './support/machine.js';
+import { Machine, binary, freePort, root, until } from './support/machine.js';
 
 const namespaces = { skip: spawnSync('unshare', ['--mount', '--net', 'true']).status !== 0 && 'needs root with namespaces' };
 const app = (key, secret = 'not-a-secret-but-a-test') => `[[apps]]\nkey = "${key}"\nsecret = "${secret}"\n`;
@@ -47,6 +47,7 @@ test('check names the cause of what cannot work', async (t) => {
   machine.write('file', '');
   for (const [line, cause] of [
     ['node\u00a0= "a"', /hongyan.toml:4: the line contains a no-break space \(U\+00A0\)/],
+    ['```', /left over from Markdown/],
     ['node ＝ "a"', /a full-width character/],
     ['node = "a\u200b"', /contains an invisible character \(U\+200B\)/],
     ['sessions.idle_timeout = "60s"', /Write only the number/],
@@ -79,6 +80,11 @@ test('check tells its own node from another program on the same port', async (t)
   await machine.start();
   await machine.output('check');
   assert.equal((await machine.run('check', '--set', 'node=second')).code, 1);
+  assert.match((await machine.run('check', '--admin-listen', 'off', '--data', 'second')).err, /address already in use/);
+  assert.match((await machine.run('check', '--admin-listen', 'off', '--listen', `127.0.0.1:${await freePort()}`)).err, /in use by another process/);
+  await machine.stop();
+  machine.write('data/db/format', '99\n');
+  assert.match((await machine.run('check')).err, /format 99/);
 });
 
 test('the secret of the examples is refused where others can connect', async (t) => {
@@ -97,7 +103,7 @@ test('the secret of the examples is refused where others can connect', async (t)
 
 test('secrets come from files, and a variable that overrides the file is logged', async (t) => {
   const machine = await Machine.create(t);
-  machine.environment = { HONGYAN_APPS_FILE: machine.write('apps', '\ufeffone:secret-one\r\n\r\ntwo:secret-two\r\n'), HONGYAN_STORE_RESERVE: '17' };
+  machine.environment = { HONGYAN_APPS_FILE: machine.write('apps', '\ufeffone:secret-one\r\n\r\ntwo:secret-two\r# a comment\r\n'), HONGYAN_STORE_RESERVE: '17' };
   assert.match(await machine.output('app', 'list', '--show-secret'), /one +enabled +secret-one\ntwo +enabled +secret-two$/);
   await machine.start();
   assert.match(machine.log, /HONGYAN_STORE_RESERVE overrides store.reserve in hongyan.toml:2[^]*HONGYAN_APPS_FILE overrides apps/);

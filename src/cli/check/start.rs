@@ -5,7 +5,9 @@ use crate::{
     cli::{http, local_node, status},
     config::Config,
     listen::BindError,
+    store::StoreError,
 };
+use hongyan_store::{check_format, is_open};
 use rustix::fs::{Access, access};
 use socket2::{Domain, Socket, Type};
 use std::{
@@ -29,6 +31,7 @@ pub(super) fn obstacles(config: &Config) -> Vec<String> {
     found.extend(addresses(config));
     if config.store.url.is_empty() {
         found.extend(data(config).err().map(|why| format!("data = {}: {why}", config.data.display())));
+        found.extend(other_node(config));
     }
     found
 }
@@ -85,8 +88,19 @@ fn is_running(config: &Config, key: &str) -> bool {
             status.node == config.node
                 && (key != "listen" || config.tls_files().is_some() || local_node::ping(config).is_ok())
         }
-        _ => key != "admin_listen" && local_node::ping(config).is_ok(),
+        _ => {
+            let has_store = !config.store.url.is_empty() || is_open(&config.store_directory());
+            key != "admin_listen" && has_store && local_node::ping(config).is_ok()
+        }
     }
+}
+
+/// The obstacle if a node with other addresses uses the data directory.
+fn other_node(config: &Config) -> Option<String> {
+    // A node on a free port cannot be recognised.
+    let is_other =
+        config.listen.port() != 0 && is_open(&config.store_directory()) && !is_running(config, "data");
+    is_other.then(|| StoreError::Locked { path: config.store_directory() }.to_string())
 }
 
 /// Checks that this user can create the data directory, or use everything in its store.
@@ -101,7 +115,8 @@ fn data(config: &Config) -> Result<(), String> {
         return Err(format!("{} is not a directory", nearest.display()));
     }
     if nearest == store {
-        usable_with_content(nearest)
+        usable_with_content(nearest)?;
+        check_format(nearest).map_err(|error| error.to_string())
     } else {
         usable(nearest, Access::WRITE_OK | Access::EXEC_OK)
     }

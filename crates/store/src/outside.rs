@@ -1,0 +1,22 @@
+//! What another process can learn about a store without opening it.
+
+use hongyan_core::store::Result;
+use std::{
+    fs::{File, TryLockError},
+    path::Path,
+};
+
+/// Checks that this program supports the format of the store in `directory`.
+///
+/// # Errors
+/// If a newer version has written the store, or its version cannot be read.
+pub fn check_format(directory: &Path) -> Result<()> {
+    crate::format::check(directory)
+}
+
+/// Whether a process has opened the store in `directory`. The engine tries again if this call holds its lock for a moment.
+#[must_use]
+pub fn is_open(directory: &Path) -> bool {
+    let lock = File::open(directory.join("lock"));
+    lock.is_ok_and(|file| matches!(file.try_lock_shared(), Err(TryLockError::WouldBlock)))
+}
