@@ -4,15 +4,16 @@
  */
 
 import { errorText, t } from './language.js';
-import { hasMembers, keyOf, KIND } from './model/conversation.js';
-import { EVERYBODY } from './model/mentions.js';
+import { hasMembers, keyOf, KIND, parseKey } from './model/conversation.js';
+import { EVERYBODY, matching } from './model/mentions.js';
 import { code } from './service/chat.js';
 import { devUsers } from './service/login.js';
 import { confirm } from './view/dialogs.js';
 import { toast } from './view/dom.js';
+import { Gallery } from './view/gallery.js';
 import { GroupInfo } from './view/group-info.js';
-import { hasInfo } from './view/header.js';
-import { addMembers, joinRoom, newChat, newGroup } from './view/new-chat.js';
+import { canWrite, hasInfo } from './view/header.js';
+import { addMembers, joinRoom, myGroups, newChat, newGroup } from './view/new-chat.js';
 import { showReaders } from './view/readers.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */
@@ -60,6 +61,35 @@ export class Actions {
     };
   }
 
+  /** The conversations to which the user can forward a message: recent ones, groups, and users that the search finds. */
+  get receivers() {
+    const { store } = this;
+    const keys = () => [...store.list().filter((c) => canWrite(store, c)), ...store.people.groups()].map((c) => c.key);
+    return {
+      ...this.#source,
+      suggest: async () => this.#choices(keys()),
+      find: async (/** @type {string} */ text) => {
+        const users = await this.search.find(text).catch(() => []); // the known conversations need no connection
+        return this.#choices([...matching(this.#choices(keys()), text).map((c) => c.id), ...users.map((p) => keyOf(KIND.private, p.id))]);
+      },
+    };
+  }
+
+  /** Conversations in the form that the dialogs list. @param {string[]} keys */
+  #choices(keys) {
+    return [...new Set(keys)].map((key) => {
+      const peer = this.store.people.peer(parseKey(key));
+      return { ...peer, id: key, peer };
+    });
+  }
+
+  #myGroups() {
+    const loaded = this.names.loadGroups();
+    const all = () => loaded.then(() => this.#choices(this.store.people.groups().map((g) => g.key)));
+    const source = { suggest: all, find: async (/** @type {string} */ text) => matching(await all(), text), hint: () => t('new.groups.none') };
+    myGroups({ ...this.#source, ...source, incomplete: () => false }, (key) => this.start(key));
+  }
+
   create() {
     newChat(this.#source, {
       write: (user) => this.write(user),
@@ -67,6 +97,7 @@ export class Actions {
         const key = await this.groups.create(name, users);
         return () => this.page.open(key, true);
       }),
+      groups: () => this.#myGroups(),
       room: () => joinRoom(async (name) => {
         const key = await this.rooms.join(name);
         return () => this.page.open(key, true);
@@ -76,9 +107,19 @@ export class Actions {
 
   /** Opens the chat with a user. @param {string} user */
   write(user) {
-    const { key } = this.store.conversation(KIND.private, user);
-    if (!this.store.conversations.get(key)?.last) this.store.touch(key, Date.now());
+    this.start(keyOf(KIND.private, user));
+  }
+
+  /** Opens a conversation, and adds it to the list. @param {string} key */
+  start(key) {
+    if (!this.conversation(key).last) this.store.touch(key, Date.now());
     this.page.open(key, true);
+  }
+
+  /** Creates the conversation in the store if it is not there. @param {string} key */
+  conversation(key) {
+    const { kind, target } = parseKey(key);
+    return this.store.conversation(kind, target);
   }
 
   // ---- groups ----
@@ -134,6 +175,8 @@ export class Actions {
     /** @type {import('./view/menu.js').Action[]} */
     const actions = [];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
+    const history = (/** @type {string | undefined} */ before) => this.page.client.history(c.kind, c.target, { before, limit: 100 });
+    actions.push({ label: t('gallery.title'), icon: 'image', run: () => new Gallery(history, store.people, explain) });
     if (c.kind === KIND.room) return [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
     actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
     actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.attempt(chat.setSettings(key, { dnd: !c.dnd })) });
@@ -153,6 +196,7 @@ export class Actions {
     const isRoom = c.kind === KIND.room;
     if (!isRoom && !(await confirm(t('group.leave.confirm', { name }), t('group.leave')))) return;
     const wasOpen = this.store.open === c.key;
+    this.page.memory.setDraft(c.key, '');
     await this.attempt(isRoom ? this.rooms.leave(c.target) : this.groups.leave(c.key));
     if (wasOpen && !this.store.open) this.page.close();
   }
@@ -163,6 +207,7 @@ export class Actions {
     if (!c) return;
     if (c.kind === KIND.room) return this.#leave(c);
     const wasOpen = this.store.open === key;
+    this.page.memory.setDraft(key, '');
     await this.attempt(this.chat.removeConversation(key).then(() => toast(t('list.removed'))));
     if (wasOpen && !this.store.open) this.page.close();
   }

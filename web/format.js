@@ -85,7 +85,7 @@ export function bytes(n) {
   if (!(n >= 0)) return '';
   if (n < 1024) return `${n} B`;
   if (n < 1024 * 1024) return `${Math.round(n / 1024)} KB`;
-  return `${(n / 1024 / 1024).toFixed(1)} MB`;
+  return n < 1024 ** 3 ? `${(n / 1024 ** 2).toFixed(1)} MB` : `${(n / 1024 ** 3).toFixed(1)} GB`;
 }
 
 /**
@@ -116,10 +116,12 @@ export function hue(id) {
   return ((hash ^ (hash >>> 15)) >>> 0) % HUES;
 }
 
-const LINK = /\bhttps?:\/\/[^\s<>"'\u3000-\u303f\uff00-\uffef]+/giu;
+const LINK = /(?:\bhttps?:\/\/|(?<![\w@./-])www\.(?=[\w-]+\.\w))[^\s<>"'\u2018-\u201f\u2026\u3000-\u303f\uff00-\uffef]+/iu;
+/** Chinese, Japanese and Korean sentences continue without a space. After a separator such as `/` or `=`, their characters belong to the link. */
+const SENTENCE = /(?<=[a-z\d)\]]|[a-z\d][.,;:!?])[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]|\p{Extended_Pictographic}/iu;
 
 /**
- * Splits a text into links and other parts. Only http and https addresses become links.
+ * Splits a text into links and other parts. Only http and https addresses become links, and those that begin with `www.`.
  *
  * @param {string} text
  * @returns {{text: string, href?: string}[]}
@@ -127,10 +129,13 @@ const LINK = /\bhttps?:\/\/[^\s<>"'\u3000-\u303f\uff00-\uffef]+/giu;
 export function linkParts(text) {
   const parts = [];
   let from = 0;
-  for (const match of text.matchAll(LINK)) {
-    let url = match[0].replace(/[.,;:!?)\]}'"]+$/u, '');
-    if (match[0][url.length] === ')' && url.includes('(')) url += ')';
-    const href = webAddress(url);
+  const links = new RegExp(LINK, 'giu');
+  for (let match; (match = links.exec(text));) {
+    const [found] = match[0].split(SENTENCE, 1);
+    links.lastIndex = match.index + found.length;
+    let url = found.replace(/[.,;:!?)\]}'"]+$/u, '');
+    if (found[url.length] === ')' && url.includes('(')) url += ')';
+    const href = webAddress(/^www/iu.test(url) ? `https://${url}` : url);
     if (!href) continue;
     if (match.index > from) parts.push({ text: text.slice(from, match.index) });
     parts.push({ text: url, href });
@@ -162,3 +167,12 @@ export function isJumbo(text) {
   const segments = new Intl.Segmenter('en', { granularity: 'grapheme' }).segment(clean);
   return [...segments].filter((s) => s.segment.trim()).length <= 3;
 }
+
+/** Maximum size of an id and of a search text, bytes. */
+export const ID_BYTES = 64;
+
+/** The longest beginning of a text that has at most this many bytes in UTF-8. @param {string} text @param {number} size */
+export const firstBytes = (text, size) => text.slice(0, new TextEncoder().encodeInto(text, new Uint8Array(size)).read);
+
+/** Whether the server accepts a text of this length as an id. @param {string} text */
+export const fitsId = (text) => firstBytes(text, ID_BYTES) === text;

@@ -3,6 +3,7 @@
  */
 
 import { tables } from './i18n.js';
+import { local } from './storage.js';
 
 /** @typedef {keyof typeof tables} Language */
 
@@ -41,12 +42,12 @@ class Texts extends EventTarget {
 
   /** Uses the stored language, or the preferred one of the browser. */
   start() {
-    this.#use(chooseLanguage(localStorage.getItem(STORED), navigator.languages ?? [navigator.language]));
+    this.#use(chooseLanguage(local.getItem(STORED), navigator.languages ?? [navigator.language]));
   }
 
   toggle() {
     this.#use(this.lang === 'en' ? 'zh' : 'en');
-    localStorage.setItem(STORED, this.lang);
+    local.setItem(STORED, this.lang);
     this.dispatchEvent(new Event('change'));
   }
 

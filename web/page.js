@@ -5,29 +5,37 @@
 import { Actions, explain } from './actions.js';
 import { countText, distinctId } from './format.js';
 import { t } from './language.js';
+import { messageActions } from './message-actions.js';
 import { preview } from './model/content.js';
 import { keyOf, KIND } from './model/conversation.js';
 import { Store } from './model/store.js';
+import { Alerts } from './service/alerts.js';
+import { Changes } from './service/changes.js';
 import { Chat, code } from './service/chat.js';
 import { Connection, ping } from './service/connection.js';
 import { Groups } from './service/groups.js';
+import { Memory } from './service/memory.js';
 import { Names } from './service/names.js';
 import { Presence } from './service/presence.js';
 import { Refresher } from './service/refresher.js';
 import { Rooms, STORED as ROOMS } from './service/rooms.js';
 import { Search } from './service/search.js';
+import { Uploads } from './service/uploads.js';
+import { session } from './storage.js';
 import { Banner } from './view/banner.js';
 import { Composer } from './view/composer.js';
 import { replacedDialog } from './view/dialogs.js';
 import { announce, avatar, byId, fill, setText, toast } from './view/dom.js';
 import { drawHeader } from './view/header.js';
+import { useClient } from './view/links.js';
 import { ListView } from './view/list.js';
-import { player } from './view/media.js';
 import { openMenu } from './view/menu.js';
+import { player } from './view/player.js';
+import { SettingsView } from './view/settings.js';
 import { ThreadView } from './view/thread.js';
 
-/** The key of the open conversation, so that a reloaded page opens it again. */
-const OPEN = 'hongyan.open';
+/** Pause after a failed request for the conversations, ms. */
+const RETRY = 3000;
 
 const narrow = matchMedia('(max-width: 719px)');
 
@@ -35,53 +43,118 @@ export class Page {
   store = new Store();
   root = byId('chat', HTMLElement);
   #queued = false;
+  #stopped = false;
+  /** The conversation to open as soon as the page has it: that of a notification, or the last one. */
+  #wanted = '';
   /** Parts of the store that have changed since the last rendering. @type {Set<string>} */
   #stale = new Set();
 
   /**
-   * @param {import('./model/types.js').Client & {node: {url: string} | null}} client
+   * @param {import('./model/types.js').Client} client
    * @param {import('./service/login.js').Login} account
-   * @param {(code?: string) => void} logout `code`: the error that has ended the session
+   * @param {object} owner
+   * @param {(user: string) => void} owner.accepted the server has accepted the token
+   * @param {() => void} owner.logout
+   * @param {(code: string) => void} owner.ended the server has ended the session
    */
-  constructor(client, account, logout) {
+  constructor(client, account, owner) {
     const { store } = this;
     this.client = client;
     this.account = account;
-    this.logout = logout;
+    this.owner = owner;
     this.chat = new Chat(client, store, () => this.#attention());
+    this.changes = new Changes(client, store);
     this.names = new Names(client, store);
     this.groups = new Groups(client, store, this.names);
-    this.rooms = new Rooms(client, store, sessionStorage);
+    this.rooms = new Rooms(client, store, session);
+    this.memory = new Memory(store, account);
+    this.uploads = new Uploads(client, store, this.chat);
+    this.alerts = new Alerts(client);
     this.presence = new Presence(client, store);
     this.search = new Search(client, store);
     this.connection = new Connection(client, () => ping(client.node?.url ?? ''));
     this.actions = new Actions(this);
     this.refresher = new Refresher({ ...this, visible: () => this.#attention() !== 'away' });
     client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
+    client.addEventListener('notificationclick', (e) => {
+      const { kind, target } = /** @type {CustomEvent} */ (e).detail;
+      if (target) this.#wanted = store.conversation(kind, target).key;
+      this.#openWanted();
+    });
+    useClient(client);
   }
 
-  /** Logs in and shows the page. Rejects if the server refuses the token. */
-  async start() {
-    await this.chat.start(this.account.token);
+  /**
+   * Logs in and shows the page. If there is a snapshot, it shows that at once. Rejects if the server refuses the token.
+   *
+   * @param {() => void} shown is called when the page is visible
+   */
+  async start(shown) {
+    const connected = this.chat.connect(this.account.token);
+    const early = this.memory.restoreSnapshot();
+    if (early) this.#show(shown);
+    await connected;
+    this.owner.accepted(this.store.people.me.id);
+    this.names.loadGroups();
+    await this.#load(early);
     await this.rooms.restore();
+    if (early) this.memory.restoreDrafts(); // those of chatrooms
+    else this.#show(shown);
+    this.#openWanted();
+    this.renderAll();
+    this.alerts.renew();
+    this.settings?.ask();
+  }
+
+  /** @param {boolean} patient whether to try again after an error */
+  async #load(patient) {
+    for (;;) {
+      try {
+        return await this.chat.refresh();
+      } catch (e) {
+        if (!patient || this.client.state === 'closed') throw e;
+        await new Promise((resolve) => setTimeout(resolve, RETRY));
+      }
+    }
+  }
+
+  /** @param {() => void} shown */
+  #show(shown) {
     this.#createViews();
     this.#listen();
     this.refresher.start();
+    const last = this.memory.start();
+    this.#wanted ||= last;
     this.root.hidden = false;
+    shown();
     this.renderAll();
-    const last = sessionStorage.getItem(OPEN);
-    if (last && this.store.conversations.has(last) && !narrow.matches) this.open(last);
+    this.#openWanted();
   }
 
-  /** Forgets what the next page would restore. */
-  static forget() {
-    for (const key of [OPEN, ROOMS]) sessionStorage.removeItem(key);
+  #openWanted() {
+    if (this.list && this.store.conversations.has(this.#wanted)) this.open(this.#wanted);
   }
 
-  async stop() {
+  /** Forgets what the next page would restore. @param {import('./service/login.js').Login} account */
+  static forget(account) {
+    session.removeItem(ROOMS);
+    Memory.forget(account);
+  }
+
+  /** @param {{logout?: boolean}} [options] `logout`: also end the notifications */
+  async stop({ logout = false } = {}) {
+    this.#stopped = true;
     this.refresher.stop();
     this.presence.stop();
+    this.changes.stop();
+    if (logout) await this.client.disablePush(); // also if the page has not been connected
     await this.chat.stop();
+  }
+
+  /** Sends a message to the open conversation, and scrolls to it. @param {string} type @param {object} content */
+  send(type, content) {
+    if (this.thread) this.thread.stuck = true;
+    this.chat.send(type, content);
   }
 
   #createViews() {
@@ -89,6 +162,7 @@ export class Page {
     this.banner = new Banner(this.connection);
     this.list = new ListView({ list: byId('list', HTMLElement), search: byId('search', HTMLInputElement) }, store, {
       open: (key) => this.open(key, true),
+      start: (key) => actions.start(key),
       remove: (key) => actions.hide(key),
       options: (key) => actions.options(key),
       create: () => actions.create(),
@@ -100,22 +174,17 @@ export class Page {
     this.thread = new ThreadView(store, {
       older: () => chat.loadOlder(),
       atEnd: () => this.#read(),
-      recall: (item) => actions.attempt(chat.recall(item)),
-      retry: (item) => chat.retry(item),
-      drop: (item) => store.dropPending(store.open, item.local ?? ''),
-      again: (text) => {
-        this.composer?.insert(text);
-        this.composer?.focus();
-      },
-      readers: (item) => actions.attempt(actions.readers(item)),
+      ...messageActions(this),
     });
+    this.settings = new SettingsView(this.alerts, explain);
     this.composer = new Composer({
-      send: (type, content) => {
+      send: (type, content) => this.send(type, content),
+      attach: (key, files) => {
         if (this.thread) this.thread.stuck = true;
-        chat.send(type, content);
+        for (const file of files) this.uploads.send(key, file);
       },
       typing: (what) => chat.sendTyping(what),
-      draft: (key, draft) => store.setDraft(key, draft),
+      draft: (key, draft) => this.memory.setDraft(key, draft),
       members: () => actions.mentionable(),
       loadMembers: () => this.groups.loadManyMembers(store.open).catch(() => {}),
       leave: () => this.close(),
@@ -127,7 +196,9 @@ export class Page {
     store.addEventListener('change', (e) => this.#later(/** @type {CustomEvent} */ (e).detail));
     client.addEventListener('kick', (e) => this.#kicked(code(/** @type {CustomEvent} */ (e).detail)));
     connection.addEventListener('change', () => store.people.setAway(connection.lost));
+    connection.addEventListener('change', () => this.#later({ part: 'thread', key: store.open })); // links to files name the node
     chat.addEventListener('slow', () => connection.check());
+    addEventListener('beforeunload', (e) => this.uploads.busy && !this.#stopped && e.preventDefault());
     addEventListener('offline', () => connection.check());
     chat.addEventListener('arrived', (e) => {
       const { message } = /** @type {CustomEvent} */ (e).detail;
@@ -140,7 +211,7 @@ export class Page {
       if (!store.open && this.root.dataset.screen === 'thread') this.#leaveThread();
     });
     byId('new', HTMLElement).addEventListener('click', () => actions.create());
-    byId('logout', HTMLElement).addEventListener('click', () => this.logout());
+    byId('logout', HTMLElement).addEventListener('click', () => this.owner.logout());
     byId('back', HTMLElement).addEventListener('click', () => this.close());
     byId('options', HTMLElement).addEventListener('click', (e) => openMenu(/** @type {Element} */ (e.currentTarget), actions.options(store.open), t('thread.options')));
     addEventListener('focus', () => this.#read());
@@ -178,11 +249,12 @@ export class Page {
     if (c && !c.unread) this.store.clearDivider(c.key);
   }
 
-  /** Announces a message to screen readers. @param {import('./model/types.js').Message} m */
+  /** Announces a message with a sound, and to screen readers. @param {import('./model/types.js').Message} m */
   #announce(m) {
     const { people, conversations } = this.store;
     const c = conversations.get(keyOf(m.kind, m.target));
     if (!c || (c.dnd && c.mention !== m.id)) return;
+    if (c.key !== this.store.open || this.#attention() !== 'reading') this.alerts.sound();
     const group = m.kind === KIND.private || m.kind === KIND.system ? '' : people.peer(c).name;
     announce(t(group ? 'arrived.group' : 'arrived', { name: people.name(m.from), group, text: preview(m, t, people) }));
   }
@@ -218,10 +290,17 @@ export class Page {
       const c = store.conversations.get(store.open);
       if (c) this.composer?.open(c.key, store.people.peer(c).name, c.draft);
     }
+    this.#drawLandmarks();
     const n = store.unread;
     const title = n ? `(${countText(n)}) ${t('app')}` : t('app');
     if (document.title !== title) document.title = title;
     this.#read();
+  }
+
+  /** A narrow window shows one pane. That one is the main part, and has the top heading. */
+  #drawLandmarks() {
+    byId('side', HTMLElement).role = narrow.matches ? 'main' : 'navigation';
+    byId('peer-name', HTMLElement).ariaLevel = narrow.matches ? '1' : null;
   }
 
   /** Renders everything, in the current language. */
@@ -247,7 +326,8 @@ export class Page {
     player().stop();
     this.list?.clearSearch();
     this.chat.openConversation(key);
-    sessionStorage.setItem(OPEN, key);
+    this.#wanted = '';
+    this.memory.setOpen(key);
     if (narrow.matches && this.root.dataset.screen !== 'thread') history.pushState({ screen: 'thread' }, '');
     this.root.dataset.screen = 'thread';
     this.#draw(new Set(['list', 'thread']));
@@ -264,7 +344,7 @@ export class Page {
   #leaveThread() {
     const key = this.store.open;
     this.root.dataset.screen = 'list';
-    sessionStorage.removeItem(OPEN);
+    this.memory.setOpen('');
     player().stop();
     this.store.setOpen('');
     this.#draw(new Set(['list', 'thread']));
@@ -273,7 +353,7 @@ export class Page {
 
   /** The server has ended the session. @param {string} why */
   #kicked(why) {
-    if (why !== 'replaced') return this.logout(why);
+    if (why !== 'replaced') return this.owner.ended(why);
     replacedDialog(async () => {
       try {
         await this.client.connect(this.account.token);

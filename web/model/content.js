@@ -9,8 +9,10 @@ import { changeText, discussionChange, groupChange } from './notices.js';
 
 /** @typedef {import('./types.js').Message} Message */
 
+/** @typedef {{from: string, text: string, id: string, type: string, content: unknown}} Quote the original of a reply */
+
 /**
- * @typedef {{as: 'text', text: string, rest?: string, mentioned: string[], quote?: {from: string, text: string}}
+ * @typedef {{as: 'text', text: string, rest?: string, mentioned: string[], quote?: Quote}
  *   | {as: 'image', data: string, url: string}
  *   | {as: 'voice', data: string, url: string, seconds: number}
  *   | {as: 'card', title: string, text: string, image: string, url: string}
@@ -58,7 +60,7 @@ export function describe(m) {
         as: 'text',
         ...folded(str(c.content)),
         mentioned: mentionedUsers(c),
-        quote: { from: str(c.referMsgUserId), text: str(object(c.referMsg).content ?? object(c.referMsg).title).slice(0, 200) },
+        quote: quoteOf(c),
       };
     case 'RC:ImgMsg':
       return { as: 'image', data: str(c.content), url: webAddress(c.imageUri) };
@@ -93,6 +95,13 @@ export function describe(m) {
   }
 }
 
+/** @param {Record<string, any>} c @returns {Quote} */
+function quoteOf({ referMsg, referMsgUserId, referMsgUid, objName }) {
+  const text = str(object(referMsg).content ?? object(referMsg).title).slice(0, 200);
+  const type = objName === 'RC:ReferenceMsg' ? '' : str(objName);
+  return { from: str(referMsgUserId), text, id: str(referMsgUid), type: type || 'RC:TxtMsg', content: referMsg };
+}
+
 /** @param {unknown} content */
 function textOf(content) {
   return typeof content === 'string' ? content : str(object(content).content);
@@ -119,6 +128,12 @@ export function usersIn(m) {
   if (d.as === 'text') return [m.from, ...d.mentioned, ...(d.quote ? [d.quote.from] : [])];
   return [m.from];
 }
+
+/** Users who are named for each reaction. The others are counted. */
+export const NAMED_REACTORS = 8;
+
+/** Ids of the users whose names the reactions of a message show. @param {Message} m */
+export const reactors = (m) => m.reactions?.flatMap(({ users }) => users.slice(0, NAMED_REACTORS)) ?? [];
 
 /**
  * One line for the list and for screen readers.

@@ -8,6 +8,9 @@ export const KIND = /** @type {const} */ ({ private: 1, discussion: 2, group: 3,
 /** @param {number} kind @param {string} target */
 export const keyOf = (kind, target) => `${kind}:${target}`;
 
+/** @param {string} key */
+export const parseKey = (key) => ({ kind: parseInt(key, 10), target: key.slice(key.indexOf(':') + 1) });
+
 /** Whether the conversation has members: a group or a discussion. @param {{kind: number}} conversation */
 export const hasMembers = ({ kind }) => kind === KIND.discussion || kind === KIND.group;
 

@@ -2,7 +2,7 @@
  * The users and groups that the page knows: names, pictures, online status, blocks, members. Pure.
  */
 
-import { hasMembers, keyOf, KIND } from './conversation.js';
+import { hasMembers, keyOf, KIND, parseKey } from './conversation.js';
 
 /** @typedef {import('./types.js').Person} Person */
 /** @typedef {import('./types.js').Group} Group */
@@ -12,6 +12,8 @@ export class People {
   blocked = /** @type {Set<string>} */ (new Set());
   /** @type {Map<string, Person>} */
   #known = new Map();
+  /** From a snapshot, so they are requested again. @type {Map<string, Person>} */
+  #remembered = new Map();
   /** @type {Map<string, Group>} by conversation key */
   #groups = new Map();
   /** Whether the list of groups is loaded, so that other groups are former ones. */
@@ -36,6 +38,11 @@ export class People {
     this.#changed();
   }
 
+  /** @param {Person[]} people */
+  remember(people) {
+    this.#remembered = new Map(people.map((p) => [p.id, p]));
+  }
+
   /** @param {string} id */
   knows(id) {
     return id === this.me.id || this.#known.has(id);
@@ -44,7 +51,7 @@ export class People {
   /** @param {string} id @returns {Person} */
   person(id) {
     if (id === this.me.id) return this.me;
-    return this.#known.get(id) ?? { id, name: id, portrait: '' };
+    return this.#known.get(id) ?? this.#remembered.get(id) ?? { id, name: id, portrait: '' };
   }
 
   /** @param {string} id */
@@ -122,6 +129,12 @@ export class People {
   /** @param {string} key */
   group(key) {
     return this.#groups.get(key);
+  }
+
+  /** The groups and discussions of which the user is a member, by name. */
+  groups() {
+    const keys = [...this.#groups].filter(([key, { member }]) => member && hasMembers(parseKey(key))).map(([key]) => key);
+    return keys.map((key) => ({ key, ...this.peer(parseKey(key)) })).sort((a, b) => a.name.localeCompare(b.name));
   }
 
   /** Whether the user has left this group or discussion, or was removed. @param {{key: string, kind: number}} conversation */

@@ -67,3 +67,21 @@ export function rowsOf(thread, conversation) {
   if (newest) newest.newest = true;
   return rows;
 }
+
+/**
+ * The range around a row that fits into a budget. It grows in both directions; its last row can exceed the budget.
+ *
+ * @param {number} length number of rows
+ * @param {number} middle index of the row
+ * @param {number} budget
+ * @param {(index: number) => number} cost is called once for each row of the range
+ * @returns {[number, number]} the first index, and the one after the last
+ */
+export function around(length, middle, budget, cost) {
+  let [from, to] = [Math.max(0, middle), Math.max(0, middle)];
+  for (let left = budget; left > 0 && to - from < length;) {
+    const down = to < length && (from === 0 || to - middle <= middle - from);
+    left -= cost(down ? to++ : --from);
+  }
+  return [from, to];
+}

@@ -72,13 +72,19 @@ export class Store extends EventTarget {
    */
   mergeConversation(s) {
     const c = this.conversation(s.kind, s.target);
-    const current = !c.last || !s.last || c.last.id <= s.last.id;
+    const current = !c.last || c.last.cached || !s.last || c.last.id <= s.last.id;
     if (current) c.last = s.last;
     if (s.peer_read > c.peerRead) c.peerRead = s.peer_read;
     Object.assign(c, { unread: s.unread, partial: s.unread_partial === true, firstUnread: s.first_unread ?? '' });
     Object.assign(c, { mention: s.mention ?? '', dnd: s.dnd === true, pinned: s.pinned === true });
     this.#bothChanged(c.key);
     return current;
+  }
+
+  /** Empties the conversations of a snapshot that the server has not listed. */
+  dropCached() {
+    for (const c of this.conversations.values()) if (c.last?.cached) Object.assign(c, { last: null, touched: 0 }, READ);
+    this.#changed('list');
   }
 
   /** @param {string} next see `nextConversations` */
@@ -198,6 +204,7 @@ export class Store extends EventTarget {
    */
   addHistory(key, messages, more, newest = false) {
     const t = this.thread(key);
+    t.items = t.items.filter((i) => !i.cached);
     for (const m of messages) if (isShown(m)) putMessage(t, m);
     sortThread(t);
     t.more = more;
@@ -302,6 +309,13 @@ export class Store extends EventTarget {
     this.#bothChanged(key);
   }
 
+  /** @param {string} key @param {string} local @param {Item['upload']} upload @param {object} [content] with the link to the file */
+  setUpload(key, local, upload, content) {
+    const item = this.thread(key).items.findLast((i) => i.local === local);
+    if (item) Object.assign(item, { upload }, content && { content });
+    this.#changed('thread', key);
+  }
+
   /** @param {string} key @param {string} local */
   dropPending(key, local) {
     const t = this.thread(key);
@@ -336,6 +350,36 @@ export class Store extends EventTarget {
     const c = this.conversations.get(key);
     if (c?.last?.id === id) c.last = { ...c.last, ...recalled };
     this.#bothChanged(key);
+  }
+
+  /**
+   * Changes or removes messages of a conversation.
+   *
+   * @param {string} key
+   * @param {(m: Message) => Message | null} change returns null to remove the message
+   */
+  amend(key, change) {
+    const c = this.conversations.get(key);
+    if (!c) return;
+    const t = this.thread(key);
+    t.items = t.items.filter((item) => {
+      const changed = item.id ? change(item) : item;
+      return changed && Object.assign(item, changed);
+    });
+    if (c.last) {
+      const last = change(c.last);
+      Object.assign(c, last ? { last } : { touched: c.last.time, last: t.items.findLast((i) => i.id && !i.unfinished) ?? null });
+    }
+    this.#bothChanged(key);
+  }
+
+  /** Shows a streamed message with its text so far. It counts as a message only when it is finished. @param {Message} m */
+  addUnfinished(m) {
+    const t = this.threads.get(keyOf(m.kind, m.target));
+    if (!t?.loaded || t.items.some((i) => i.id === m.id && !i.unfinished)) return;
+    putMessage(t, { ...m, unfinished: true });
+    sortThread(t);
+    this.#changed('thread', t.key);
   }
 
   /** Removes a message without a trace. @param {string} key @param {string} id */

@@ -29,7 +29,7 @@ export function putMessage(thread, m) {
     return;
   }
   const { recalled } = item; // a page of the history can be older than the recall
-  Object.assign(item, m, { state: 'sent', error: undefined });
+  Object.assign(item, m, { state: 'sent', error: undefined, cached: undefined, unfinished: m.unfinished });
   if (recalled) Object.assign(item, { recalled: true, content: {} });
 }
 
@@ -78,7 +78,7 @@ export function hasAllUnread({ items, more }, c) {
 }
 
 /** @param {Item} m */
-const isCounted = (m) => !m.mine && m.id !== '' && m.counted !== false && !m.recalled;
+const isCounted = (m) => !m.mine && m.id !== '' && m.counted !== false && !m.recalled && !m.unfinished;
 
 /**
  * The first of the newest `unread` messages from others, or ''.

@@ -22,6 +22,10 @@
  * @property {boolean} [mentioned]
  * @property {boolean} [recalled]
  * @property {boolean} [admin] an administrator has recalled it
+ * @property {number} [edited] when the content was last edited, microseconds
+ * @property {{emoji: string, users: string[]}[]} [reactions]
+ * @property {boolean} [unfinished] its text is still being streamed
+ * @property {boolean} [cached] it comes from a snapshot, and may be outdated
  * @property {boolean} [dropped] the chatroom had too many messages, and nobody receives this one
  */
 
@@ -38,6 +42,7 @@
  * @property {string} [after] only for failed messages: id of the message below which it is shown
  * @property {any} [again] content of a recalled message of the user, who can edit it
  * @property {Readers} [readers]
+ * @property {{loaded: number, total: number}} [upload] bytes of its file, until that is uploaded
  *
  * @typedef {Message & Extra} Item
  */
@@ -91,10 +96,20 @@
  *
  * @typedef {EventTarget & {
  *   state: string,
+ *   user: string | null,
+ *   node: {url: string} | null,
+ *   pushEnabled: boolean,
+ *   enablePush(options: {serviceWorker: string, language: string}): Promise<boolean>,
+ *   disablePush(): Promise<unknown>,
+ *   upload(blob: Blob, options: {name: string, onProgress(progress: {loaded: number, total: number}): void, signal: AbortSignal}): Promise<{url: string}>,
+ *   fileUrl(url: string): string,
  *   connect(token: string): Promise<{user: string, name: string, portrait: string}>,
  *   disconnect(): Promise<void> | void,
  *   send(m: {kind: number, target: string, type: string, content: any, status?: boolean, mentioned?: boolean}): Promise<Message>,
  *   read(kind: number, target: string, id?: string): Promise<unknown>,
+ *   edit(message: Message, content: object): Promise<unknown>,
+ *   react(message: Message, emoji: string, on: boolean): Promise<unknown>,
+ *   deleteForMe(message: Message): Promise<unknown>,
  *   recall(message: Message): Promise<unknown>,
  *   history(kind: number, target: string, options?: {before?: string, after?: string, limit?: number}): Promise<{messages: Message[], more: boolean}>,
  *   conversations(options?: {limit?: number, before?: string, preview?: boolean}): Promise<{conversations: any[], more: boolean, next?: string}>,

@@ -20,6 +20,8 @@ const PAGE = 30;
 const MAX_PAGE = 100;
 /** A conversation opens with at most this many messages, even if its first unread one is older. */
 const MAX_OPENED = 3000;
+/** A quote leads to its original through at most this many messages. */
+const MAX_REACHED = 10_000;
 /** Conversations per request, and how many are loaded until the user asks for more. */
 const LIST_PAGE = 200;
 const LIST_STEP = 1000;
@@ -79,6 +81,7 @@ export class Chat extends EventTarget {
       else store.recall(key, r.id, r.admin === true);
       if (r.delete || store.conversations.get(key)?.unread) this.#recount(key); // recalled messages do not count
     });
+    on('amended', (a) => (a.what === 'hide' || a.what === 'clear') && this.#recount(keyOf(a.kind, a.target)));
     on('room', (r) => r.missed && this.#gap(keyOf(KIND.room, r.target)));
     on('reset', () => this.#reset());
     on('state', (s) => {
@@ -89,10 +92,14 @@ export class Chat extends EventTarget {
 
   /** Logs in and loads the conversations. @param {string} token */
   async start(token) {
+    await this.connect(token);
+    await this.refresh();
+  }
+
+  /** @param {string} token */
+  async connect(token) {
     const who = await this.client.connect(token);
     this.store.people.me = { id: who.user, name: who.name || who.user, portrait: who.portrait || '' };
-    await this.refresh();
-    this.#started = true;
   }
 
   /** Loads conversations and blocked users. */
@@ -100,7 +107,9 @@ export class Chat extends EventTarget {
     const blocks = this.client.blocks();
     blocks.catch(() => {}); // awaited below, unless the list fails first
     await this.loadConversations();
+    this.store.dropCached();
     for (const user of await blocks) this.store.people.setBlocked(user, true);
+    this.#started = true;
   }
 
   /** Loads the newest conversations, or older ones. @param {string} [before] `nextConversations` of the store */
@@ -176,7 +185,7 @@ export class Chat extends EventTarget {
   /** @param {string} key @param {unknown} what */
   #showTyping(key, what) {
     clearTimeout(this.#typingTimers.get(key));
-    this.store.setTyping(key, what === 'RC:VcMsg' ? 'voice' : 'text');
+    this.store.setTyping(key, what === 'RC:VcMsg' || what === 'RC:HQVCMsg' ? 'voice' : 'text');
     this.#typingTimers.set(key, setTimeout(() => this.store.setTyping(key, null), TYPING_SHOWN));
   }
 
@@ -231,11 +240,30 @@ export class Chat extends EventTarget {
     if (!t.more || !before) return;
     this.store.setLoading(key, 'busy');
     try {
-      const { messages, more } = await this.client.history(c.kind, c.target, { before, limit: PAGE });
+      const { messages, more } = await this.client.history(c.kind, c.target, { before, limit: t.items.length > 5 * PAGE ? MAX_PAGE : PAGE });
       this.store.addHistory(key, messages, more);
     } catch {
       this.store.setLoading(key, 'failed');
     }
+  }
+
+  /**
+   * Loads older messages of the open conversation until it has this one.
+   *
+   * @param {string} id
+   * @returns {Promise<'found' | 'gone' | 'far'>} `far`: more than `MAX_REACHED` messages are newer
+   */
+  async reach(id) {
+    const { key, kind, target } = this.store.conversations.get(this.store.open) ?? {};
+    if (!key || !kind || !target) return 'gone';
+    const t = this.store.thread(key);
+    for (let before = t.items.find((i) => i.id)?.id; before && before > id && t.more && key === this.store.open;) {
+      if (t.items.length > MAX_REACHED) return 'far';
+      const { messages, more } = await this.client.history(kind, target, { before, limit: MAX_PAGE });
+      if (key === this.store.open && t.loaded) this.store.addHistory(key, messages, more);
+      before = messages[0]?.id;
+    }
+    return t.items.some((i) => i.id === id) ? 'found' : 'gone';
   }
 
   /** The user has read the open conversation to its end. */
@@ -269,19 +297,25 @@ export class Chat extends EventTarget {
   // ---- sending ----
 
   /**
-   * Sends a message to the open conversation. The thread shows it at once.
+   * Sends a message. The thread shows it at once.
    *
    * @param {string} type
    * @param {any} content
+   * @param {string} [key] default: the open conversation
    */
-  send(type, content) {
-    const c = this.store.conversations.get(this.store.open);
-    if (!c) return;
-    const mentioned = content.mentionedInfo ? { mentioned: true } : {};
-    const item = this.store.addPending({ kind: c.kind, target: c.target, type, content, ...mentioned, local: String(++this.#sent), time: Date.now() });
+  send(type, content, key = this.store.open) {
+    const item = this.addPending(key, type, content);
+    if (item) this.#deliver(key, item);
+  }
+
+  /** Shows a message without sending it. @param {string} key @param {string} type @param {any} content */
+  addPending(key, type, content) {
+    const c = this.store.conversations.get(key);
+    if (!c) return null;
     clearTimeout(this.#typingPause);
     this.#typingPause = undefined;
-    this.#deliver(c.key, item);
+    const mentioned = content.mentionedInfo ? { mentioned: true } : {};
+    return this.store.addPending({ kind: c.kind, target: c.target, type, content, ...mentioned, local: String(++this.#sent), time: Date.now() });
   }
 
   /** @param {Item} item */

@@ -1,8 +1,11 @@
 /**
  * The login: requests to the server, and what the browser stores.
  *
- * Each tab has its own login, so that two tabs can be two users. The last name is stored for all tabs.
+ * A login with a token is stored for all tabs, until the user logs out. A login by name belongs to its tab, so that two tabs can
+ * be two users.
  */
+
+import { local, session } from '../storage.js';
 
 const LOGIN = 'hongyan.login';
 const NOTICE = 'hongyan.notice';
@@ -39,7 +42,7 @@ async function ask(path, options) {
 
 /** `proxy`: the server allows logins by name, but not through the reverse proxy. @returns {Promise<{devLogin: boolean, proxy: boolean}>} */
 export async function fetchMode() {
-  const mode = await ask('/v1/mode');
+  const mode = await ask('/v1/mode', { credentials: 'same-origin' }); // like the preload in index.html, so that its response is used
   return { devLogin: mode.dev_login === true, proxy: mode.proxy === true };
 }
 
@@ -53,36 +56,51 @@ export async function devUsers() {
   return (await ask('/v1/dev/users')).users ?? [];
 }
 
-/** @typedef {{token: string, dev: boolean}} Login */
+/** @typedef {{token: string, dev: boolean, user?: string}} Login `dev`: by name; `user`: the id, once the server has accepted the token */
+
+/** A key of the storage. Services below different paths of one host have different keys. @param {string} key */
+export function scoped(key) {
+  const { pathname } = new URL('.', location.href);
+  return pathname === '/' ? key : `${key} ${pathname}`;
+}
+
+/** @param {Login} login */
+export const storageOf = (login) => (login.dev ? session : local);
 
 /** @returns {Login | null} */
 export function savedLogin() {
-  try {
-    const login = JSON.parse(sessionStorage.getItem(LOGIN) ?? 'null');
-    return typeof login?.token === 'string' ? login : null;
-  } catch {
-    return null;
-  }
+  return [session, local].map((storage) => storage.getJson(scoped(LOGIN))).find((login) => typeof login?.token === 'string') ?? null;
 }
 
-/** @param {Login | null} login */
+/** @param {Login} login */
 export function saveLogin(login) {
-  if (login) sessionStorage.setItem(LOGIN, JSON.stringify(login));
-  else sessionStorage.removeItem(LOGIN);
+  session.removeItem(scoped(LOGIN));
+  storageOf(login).setItem(scoped(LOGIN), JSON.stringify(login));
+}
+
+/** Leaves a newer login of another tab. @param {Login} login */
+export function removeLogin({ token }) {
+  for (const storage of [session, local]) if (storage.getJson(scoped(LOGIN))?.token === token) storage.removeItem(scoped(LOGIN));
+}
+
+/** @param {() => void} changed is called when another tab has logged in or out */
+export function watchLogin(changed) {
+  addEventListener('storage', ({ key }) => (key === null || key === scoped(LOGIN)) && changed());
+  addEventListener('pageshow', ({ persisted }) => persisted && changed());
 }
 
 /** Stores the code of an error that the login explains after a reload. @param {string} code */
 export function leaveNotice(code) {
-  sessionStorage.setItem(NOTICE, code);
+  session.setItem(NOTICE, code);
 }
 
 export function takeNotice() {
-  const code = sessionStorage.getItem(NOTICE) ?? '';
-  sessionStorage.removeItem(NOTICE);
+  const code = session.getItem(NOTICE) ?? '';
+  session.removeItem(NOTICE);
   return code;
 }
 
-export const lastName = () => localStorage.getItem(LAST_NAME) ?? '';
+export const lastName = () => local.getItem(LAST_NAME) ?? '';
 
 /** @param {string} name */
-export const rememberName = (name) => localStorage.setItem(LAST_NAME, name);
+export const rememberName = (name) => local.setItem(LAST_NAME, name);

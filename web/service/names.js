@@ -2,7 +2,7 @@
  * Requests the names of the users and groups that the page shows.
  */
 
-import { usersIn } from '../model/content.js';
+import { reactors, usersIn } from '../model/content.js';
 import { hasMembers, KIND } from '../model/conversation.js';
 
 /** Maximum number of users per request. */
@@ -12,7 +12,8 @@ export class Names {
   /** @type {Set<string>} ids of users and keys of groups that were requested */
   #requested = new Set();
   #queued = false;
-  #loadingGroups = false;
+  /** @type {Promise<void> | undefined} */
+  #loadingGroups;
   #groupsChanged = false;
 
   /**
@@ -45,16 +46,18 @@ export class Names {
         newGroup = true;
       }
     }
-    for (const item of store.threads.get(store.open)?.items ?? []) for (const user of usersIn(item)) users.add(user);
+    for (const item of store.threads.get(store.open)?.items ?? []) for (const user of [...usersIn(item), ...reactors(item)]) users.add(user);
     if (newGroup) this.loadGroups();
     this.load(users);
   }
 
   /** Loads the user's groups and discussions. The list can be long, so calls during a request lead to one more. */
-  async loadGroups() {
+  loadGroups() {
     this.#groupsChanged = true;
-    if (this.#loadingGroups) return;
-    this.#loadingGroups = true;
+    return (this.#loadingGroups ??= this.#loadGroups());
+  }
+
+  async #loadGroups() {
     try {
       while (this.#groupsChanged) {
         this.#groupsChanged = false;
@@ -65,7 +68,7 @@ export class Names {
     } catch {
       for (const c of this.store.conversations.values()) if (hasMembers(c)) this.#requested.delete(c.key);
     } finally {
-      this.#loadingGroups = false;
+      this.#loadingGroups = undefined;
     }
   }
 

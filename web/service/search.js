@@ -2,6 +2,7 @@
  * Finds users by name. If the server does not allow it, by their full id.
  */
 
+import { firstBytes, fitsId, ID_BYTES } from '../format.js';
 import { matching } from '../model/mentions.js';
 import { code } from './chat.js';
 
@@ -50,8 +51,8 @@ export class Search {
       try {
         const found = [];
         for (let pages = 1, after; ; pages++) {
-          const { users, more, next } = await this.client.searchUsers(query, { limit: LIMIT, after });
-          found.push(...users);
+          const { users, more, next } = await this.client.searchUsers(firstBytes(query, ID_BYTES), { limit: LIMIT, after });
+          found.push(...(fitsId(query) ? users : matching(users, query)));
           if (!more || turn !== this.#turn || found.length >= LIMIT || (found.length > 0 && pages >= PAGES)) return { found, more };
           after = next;
         }
@@ -60,6 +61,6 @@ export class Search {
         this.idsOnly = true;
       }
     }
-    return { found: [...(await this.client.users([query])).values()], more: false };
+    return { found: fitsId(query) ? [...(await this.client.users([query])).values()] : [], more: false };
   }
 }

@@ -2,44 +2,51 @@
  * The content of a bubble, by class of message.
  */
 
-import { h, icon, setText } from './dom.js';
-import { showPicture } from './dialogs.js';
+import { h, icon } from './dom.js';
 import { bytes, duration, isJumbo, linkParts } from '../format.js';
 import { tables } from '../i18n.js';
 import { t } from '../language.js';
+import { preview } from '../model/content.js';
 import { EVERYBODY, findMentions } from '../model/mentions.js';
-import { pictureSource, player, voiceState } from './media.js';
+import { downloadUrl, fileUrl, isOwnFile, outLink } from './links.js';
+import { pictureSource } from './media.js';
+import { voice } from './voice.js';
 
 /** @typedef {import('../model/content.js').Description} Description */
 /** @typedef {import('../model/people.js').People} People */
 
-/** @param {string} href @param {import('./dom.js').Props} props @param {...import('./dom.js').Child} children */
-function outLink(href, props, ...children) {
-  return h('a', { href, target: '_blank', rel: 'noopener noreferrer nofollow', ...props }, ...children);
-}
+/**
+ * @typedef {object} BubbleActions
+ * @property {(item: import('../model/types.js').Item) => void} view opens a photo or a video in the viewer
+ * @property {(id: string) => void} jump scrolls to a message
+ */
 
 /**
- * @param {Description} what
- * @param {string} key identifies the message in the player
+ * @param {import('../model/rows.js').Bubble} row
  * @param {People} people
+ * @param {BubbleActions} actions
  * @returns {{body: HTMLElement, kind: string}} `kind` becomes a CSS class of the bubble
  */
-export function bubbleBody(what, key, people) {
+export function bubbleBody({ what, key, item }, people, actions) {
+  const view = () => actions.view(item);
+  if (item.upload && !('data' in what && what.data)) {
+    return attachment(what.as === 'file' ? 'file' : 'image', what.as === 'file' ? what.name : t('image.alt'), [bytes(item.upload.total)], '');
+  }
   switch (what.as) {
-    case 'text': return text(what, people);
-    case 'image': return image(what);
-    case 'voice': return what.data ? voice(what, key) : remoteVoice(what);
+    case 'text': return text(what, people, item, actions);
+    case 'image': return image(what, view);
+    case 'voice': return voice(what, key);
     case 'card': return card(what);
-    case 'file': return attachment('file', what.name || t('file.name'), [what.size ? bytes(what.size) : '', what.url ? t('file.open') : t('file.none')], what.url);
-    case 'video': return video(what);
+    case 'file': return attachment('file', what.name || t('file.name'), [what.size ? bytes(what.size) : '', what.url ? t(isOwnFile(what.url) ? 'viewer.save' : 'file.open') : t('file.none')], what.url);
+    case 'video': return video(what, view);
     case 'place': return place(what);
     case 'bundle': return { kind: 'card', body: h('div', { class: 'card' }, h('strong', { class: 'card-title' }, t('bundle.title')), ...what.lines.map((l) => h('p', { class: 'card-text' }, l))) };
     default: return { kind: 'unknown', body: h('p', { class: 'text', title: what.as === 'unknown' ? what.type : null }, t('unsupported')) };
   }
 }
 
-/** @param {Extract<Description, {as: 'text'}>} what @param {People} people */
-function text({ text: value, rest, quote, mentioned }, people) {
+/** @param {Extract<Description, {as: 'text'}>} what @param {People} people @param {import('../model/types.js').Item} item @param {BubbleActions} actions */
+function text({ text: value, rest, quote, mentioned }, people, item, { jump }) {
   if (!quote && isJumbo(value)) return { kind: 'jumbo', body: h('p', { class: 'text', dir: 'auto' }, value.trim()) };
   const parts = linkParts(value).flatMap((p) => (p.href ? [outLink(p.href, {}, p.text)] : withMentions(p.text, mentioned, people)));
   const words = h('p', { class: 'text', dir: 'auto' }, ...parts);
@@ -48,7 +55,10 @@ function text({ text: value, rest, quote, mentioned }, people) {
     words.append(more);
   }
   if (!quote) return { kind: 'text', body: words };
-  const source = h('blockquote', { class: 'quote', dir: 'auto' }, quote.from && h('cite', {}, people.name(quote.from)), quote.text);
+  const inner = [quote.from && h('cite', {}, people.name(quote.from)), h('span', {}, preview({ ...item, type: quote.type, content: quote.content }, t, people) || quote.text)];
+  const source = quote.id
+    ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: t('quote.jump'), onclick: () => jump(quote.id) }, inner)
+    : h('blockquote', { class: 'quote', dir: 'auto' }, inner);
   return { kind: 'text', body: h('div', {}, source, words) };
 }
 
@@ -78,7 +88,7 @@ const loaded = new Set();
  * @param {() => HTMLElement} show
  */
 function remotePicture(url, show) {
-  if (loaded.has(url)) return show();
+  if (loaded.has(url) || isOwnFile(url)) return show();
   const { host } = new URL(url);
   const button = h('button', { type: 'button', class: 'attachment', title: t('image.load.why', { host }), onclick: () => {
     loaded.add(url);
@@ -87,69 +97,26 @@ function remotePicture(url, show) {
   return button;
 }
 
-/** @param {Extract<Description, {as: 'image'}>} what */
-function image({ data, url }) {
+/** @param {Extract<Description, {as: 'image'}>} what @param {() => void} view */
+function image({ data, url }, view) {
   const src = pictureSource(data) || url;
   const broken = () => h('span', { class: 'broken' }, icon('image'), t('image.broken'));
   if (!src) return { kind: 'broken', body: h('div', {}, broken()) };
   const photo = () => {
-    const img = h('img', { src, alt: t('image.alt'), loading: 'lazy', decoding: 'async', referrerpolicy: 'no-referrer', onerror: () => {
+    const img = h('img', { src: src === url ? fileUrl(url) : src, alt: t('image.alt'), loading: 'lazy', decoding: 'async', referrerpolicy: 'no-referrer', onerror: () => {
       button.closest('.bubble')?.classList.replace('bubble-image', 'bubble-broken');
       button.replaceWith(broken());
     } });
-    const button = h('button', { type: 'button', class: 'photo', 'aria-label': t('image.open'), onclick: () => showPicture(src, url) }, img);
+    const button = h('button', { type: 'button', class: 'photo', 'aria-label': t('image.open'), onclick: view }, img);
     return button;
   };
   return { kind: 'image', body: h('div', {}, src === url ? remotePicture(url, photo) : photo()) };
 }
 
-/** @param {Extract<Description, {as: 'voice'}>} what @param {string} key */
-function voice({ data, seconds }, key) {
-  const state = voiceState(data);
-  if (state !== 'playable') {
-    return { kind: 'broken', body: h('div', { class: 'broken' }, icon('mic'),
-      h('span', {}, h('strong', {}, duration(seconds)), ' ', t(state === 'amr' ? 'voice.amr' : 'voice.broken'))) };
-  }
-  const p = player();
-  const total = Math.max(1, Math.round(seconds));
-  const play = h('button', { type: 'button', class: 'voice-play', onclick: () => p.toggle(key, data) });
-  const bar = h('progress', { class: 'voice-bar', max: total, value: 0, 'aria-hidden': 'true' });
-  const time = h('span', { class: 'voice-time' }, duration(total));
-  const note = h('span', { class: 'voice-note', role: 'status' });
-  const body = h('div', { class: `voice voice-${Math.min(4, Math.floor(total / 8))}` }, play, bar, time, note);
-  let drawn = '';
-  const draw = () => {
-    const loaded = p.key === key;
-    const now = loaded && p.playing ? 'pause' : 'play';
-    if (now !== drawn) {
-      play.replaceChildren(icon(now));
-      const label = now === 'pause' ? t('voice.pause') : t('voice.play', { n: total });
-      play.setAttribute('aria-label', label);
-      play.title = label;
-      drawn = now;
-    }
-    bar.value = loaded ? Math.min(p.position, total) : 0;
-    setText(time, duration(loaded && p.position > 0 ? p.position : total));
-    setText(note, p.failed.has(key) ? t('voice.broken') : '');
-  };
-  draw();
-  const follow = () => {
-    if (body.isConnected) draw();
-    else p.removeEventListener('change', follow);
-  };
-  p.addEventListener('change', follow);
-  return { kind: 'voice', body };
-}
-
-/** @param {Extract<Description, {as: 'voice'}>} what */
-function remoteVoice({ url, seconds }) {
-  return attachment('mic', duration(seconds), [url ? t('voice.remote') : t('voice.broken')], url);
-}
-
 /** @param {keyof typeof import('./icons.js').drawings} name @param {string} title @param {string[]} facts @param {string} url */
-function attachment(name, title, facts, url) {
+export function attachment(name, title, facts, url) {
   const inner = attachmentParts(name, title, facts);
-  return { kind: 'file', body: url ? outLink(url, { class: 'attachment' }, ...inner) : h('div', { class: 'attachment' }, ...inner) };
+  return { kind: 'file', body: url ? outLink(downloadUrl(url), { class: 'attachment' }, ...inner) : h('div', { class: 'attachment' }, ...inner) };
 }
 
 /** @param {keyof typeof import('./icons.js').drawings} name @param {string} title @param {string[]} facts */
@@ -162,18 +129,22 @@ function attachmentParts(name, title, facts) {
 
 /** @param {Extract<Description, {as: 'card'}>} what */
 function card({ title, text: words, image: src, url }) {
-  const picture = () => h('img', { src, alt: '', loading: 'lazy', referrerpolicy: 'no-referrer', onerror: (/** @type {Event} */ e) => /** @type {Element} */ (e.target).remove() });
+  const picture = () => h('img', { src: fileUrl(src), alt: '', loading: 'lazy', referrerpolicy: 'no-referrer', onerror: (/** @type {Event} */ e) => /** @type {Element} */ (e.target).remove() });
   const inner = [h('strong', { class: 'card-title' }, title || url), words && h('p', { class: 'card-text' }, words), url && h('span', { class: 'card-host' }, icon('link'), new URL(url).host)];
   const body = url ? outLink(url, { class: 'card' }, ...inner) : h('div', { class: 'card' }, ...inner);
   return { kind: 'card', body: src ? h('div', { class: 'card' }, remotePicture(src, picture), body) : body };
 }
 
-/** @param {Extract<Description, {as: 'video'}>} what */
-function video({ data, url, seconds, name }) {
+/** @param {Extract<Description, {as: 'video'}>} what @param {() => void} view */
+function video({ data, url, seconds, name }, view) {
   const still = pictureSource(data);
-  if (!still) return attachment('film', name || t('preview.video'), [duration(seconds), url ? t('video.open') : t('file.none')], url);
-  const inner = [h('img', { src: still, alt: t('preview.video') }), h('span', { class: 'photo-play' }, icon('play')), h('span', { class: 'photo-time' }, duration(seconds))];
-  return { kind: 'image', body: url ? outLink(url, { class: 'photo', 'aria-label': t('video.open') }, ...inner) : h('div', { class: 'photo' }, ...inner) };
+  const props = { type: 'button', onclick: view };
+  if (!still) {
+    const parts = attachmentParts('film', name || t('preview.video'), [duration(seconds), url ? t('video.open') : t('file.none')]);
+    return { kind: 'file', body: url ? h('button', { ...props, class: 'attachment' }, ...parts) : h('div', { class: 'attachment' }, ...parts) };
+  }
+  const inner = [h('img', { src: still, alt: t('video.open') }), h('span', { class: 'photo-play' }, icon('play')), h('span', { class: 'photo-time' }, duration(seconds))];
+  return { kind: 'image', body: url ? h('button', { ...props, class: 'photo' }, ...inner) : h('div', { class: 'photo' }, ...inner) };
 }
 
 /** @param {Extract<Description, {as: 'place'}>} what */

@@ -1,9 +1,8 @@
 /**
- * The field for new messages: text with mentions, emoji, photos and recordings.
+ * The field for new messages: text with mentions, emoji, files and recordings.
  */
 
-import { askPicture } from './dialogs.js';
-import { byId, h, setText, toast } from './dom.js';
+import { byId, h, isComposing, setText, toast } from './dom.js';
 import { toggleEmoji } from './emoji.js';
 import { bytes, duration } from '../format.js';
 import { t } from '../language.js';
@@ -11,10 +10,23 @@ import { textContent } from '../model/mentions.js';
 import { CONTENT_LIMIT } from './media.js';
 import { MentionList } from './mention-list.js';
 import { Recorder, RecordError } from './recorder.js';
+import { askFiles } from './send-files.js';
+
+/**
+ * The message that the user replies to or edits.
+ *
+ * @typedef {object} Subject
+ * @property {string} title
+ * @property {string} preview
+ * @property {object} fields are added to the content
+ * @property {string} [text] replaces the draft meanwhile
+ * @property {(content: {content: string}) => void} send
+ */
 
 /**
  * @typedef {object} ComposerActions
  * @property {(type: string, content: any) => void} send
+ * @property {(key: string, files: import('../service/uploads.js').Attachment[]) => void} attach
  * @property {(what: string) => void} typing
  * @property {(key: string, draft: string) => void} draft
  * @property {() => import('./mention-list.js').Person[]} members whom the message can mention
@@ -26,6 +38,11 @@ export class Composer {
   /** @type {Recorder | null} */
   #recorder = null;
   #key = '';
+  /** @type {Subject | null} */
+  #subject = null;
+  /** The draft, while the field has the text of a subject. @type {string | null} */
+  #aside = null;
+  #finishing = false;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #ticker;
 
@@ -47,16 +64,20 @@ export class Composer {
     this.input.addEventListener('keydown', (e) => this.#keydown(e));
     this.input.addEventListener('input', () => {
       this.#resize();
+      if (this.#aside !== null) return;
       this.actions.draft(this.#key, this.input.value);
       if (this.input.value.trim()) this.actions.typing('RC:TxtMsg');
     });
     this.input.addEventListener('paste', (e) => this.#files(e, e.clipboardData));
-    byId('photo', HTMLButtonElement).addEventListener('click', () => this.file.click());
+    for (const [id, accept] of [['photo', 'image/*,video/*'], ['attach', '']]) {
+      byId(id, HTMLButtonElement).addEventListener('click', () => Object.assign(this.file, { accept }).click());
+    }
     this.file.addEventListener('change', () => {
-      const [file] = this.file.files ?? [];
+      const files = [...(this.file.files ?? [])];
       this.file.value = '';
-      if (file) this.picture(file);
+      if (files.length) this.#attach(files);
     });
+    byId('subject-close', HTMLButtonElement).addEventListener('click', () => this.about(null));
     this.emoji.addEventListener('click', () => toggleEmoji(byId('emoji-place', HTMLElement), this.emoji, (e) => this.insert(e)));
     this.record.addEventListener('click', () => this.#startRecording());
     byId('record-discard', HTMLButtonElement).addEventListener('click', () => this.#endRecording());
@@ -76,8 +97,27 @@ export class Composer {
     if (key === this.#key) return;
     if (this.#recorder) this.#endRecording();
     this.#key = key;
+    this.#setSubject(null);
     this.input.value = draft;
     this.#resize();
+  }
+
+  /** Makes the next text a reply or an edit. @param {Subject | null} subject null: an ordinary message */
+  about(subject) {
+    this.#setSubject(subject);
+    this.#resize();
+    this.focus();
+  }
+
+  /** @param {Subject | null} subject */
+  #setSubject(subject) {
+    const draft = this.#aside ?? this.input.value;
+    this.#subject = subject;
+    this.#aside = subject?.text === undefined ? null : draft;
+    this.input.value = subject?.text ?? draft;
+    byId('subject', HTMLElement).hidden = !subject;
+    setText(byId('subject-title', HTMLElement), subject?.title ?? '');
+    setText(byId('subject-text', HTMLElement), subject?.preview ?? '');
   }
 
   focus() {
@@ -103,11 +143,13 @@ export class Composer {
 
   /** @param {KeyboardEvent} e */
   #keydown(e) {
-    if (e.isComposing || e.keyCode === 229) return; // the key belongs to the input method
+    if (isComposing(e)) return;
     if (this.mentions.keydown(e)) return;
     if (e.key === 'Enter' && !e.shiftKey && !e.altKey) {
       e.preventDefault();
       this.#submit();
+    } else if (e.key === 'Escape' && this.#subject) {
+      this.about(null);
     } else if (e.key === 'Escape' && !this.input.value) {
       this.actions.leave();
     }
@@ -116,35 +158,35 @@ export class Composer {
   #submit() {
     const text = this.input.value.trim();
     if (!text) return;
-    const content = textContent(text, this.actions.members());
+    const content = { ...this.#subject?.fields, ...textContent(text, this.actions.members()) };
     const size = new TextEncoder().encode(JSON.stringify(content)).length;
     if (size > CONTENT_LIMIT) {
       toast(t('compose.long', { size: bytes(size), limit: bytes(CONTENT_LIMIT) }));
       return;
     }
-    this.actions.send('RC:TxtMsg', content);
+    if (this.#subject) this.#subject.send(content);
+    else this.actions.send('RC:TxtMsg', content);
     this.input.value = '';
-    this.actions.draft(this.#key, '');
-    this.#resize();
-    this.focus();
+    this.about(null);
+    this.actions.draft(this.#key, this.input.value);
   }
 
-  // ---- pictures ----
+  // ---- files ----
 
-  /** @param {Blob} file */
-  async picture(file) {
+  /** @param {File[]} files */
+  async #attach(files) {
     const key = this.#key;
-    const content = await askPicture(file);
-    if (content && key === this.#key) this.actions.send('RC:ImgMsg', content);
+    const chosen = await askFiles(files);
+    if (chosen.length) this.actions.attach(key, chosen);
     this.focus();
   }
 
-  /** Sends a pasted or dropped photo. @param {Event} e @param {DataTransfer | null} data */
+  /** Sends pasted or dropped files. @param {Event} e @param {DataTransfer | null} data */
   #files(e, data) {
-    const file = [...(data?.files ?? [])].find((f) => f.type.startsWith('image/'));
-    if (!file) return;
+    // Office programs add a picture of the text that was copied.
+    if (!data?.files.length || (e.type === 'paste' && data.types.includes('text/html') && data.getData('text/plain').trim())) return;
     e.preventDefault();
-    this.picture(file);
+    this.#attach([...data.files]);
   }
 
   #dropping() {
@@ -215,14 +257,20 @@ export class Composer {
 
   async #sendRecording() {
     const recorder = this.#recorder;
-    if (!recorder) return;
+    if (!recorder || this.#finishing) return;
+    this.#finishing = true;
+    clearInterval(this.#ticker);
+    this.form.classList.add('is-full');
     try {
       const content = await recorder.finish();
       if (this.#recorder === recorder) this.actions.send('RC:VcMsg', content);
     } catch (e) {
       toast(t(`record.${e instanceof RecordError ? e.code : 'failed'}`));
+      if (e instanceof RecordError && e.code === 'codec') return; // the recording stays for another attempt
+    } finally {
+      this.#finishing = false;
     }
-    this.#endRecording();
+    if (this.#recorder === recorder) this.#endRecording();
   }
 
   #endRecording() {

@@ -63,19 +63,21 @@ export function byId(id, type) {
 
 const SVG = 'http://www.w3.org/2000/svg';
 
+/** An element of a drawing. @param {string} tag @param {Record<string, string>} attributes @param {...Element} children */
+export function svg(tag, attributes, ...children) {
+  const el = document.createElementNS(SVG, tag);
+  for (const [name, value] of Object.entries(attributes)) el.setAttribute(name, value);
+  el.append(...children);
+  return el;
+}
+
 /** @param {keyof typeof drawings} name */
 export function icon(name) {
-  const svg = document.createElementNS(SVG, 'svg');
-  svg.setAttribute('viewBox', '0 0 24 24');
-  svg.setAttribute('class', `icon icon-${name}`);
-  svg.setAttribute('aria-hidden', 'true');
-  for (const d of drawings[name]) {
-    const path = document.createElementNS(SVG, 'path');
-    path.setAttribute('d', d);
-    svg.append(path);
-  }
-  return svg;
+  return svg('svg', { viewBox: '0 0 24 24', class: `icon icon-${name}`, 'aria-hidden': 'true' }, ...drawings[name].map((d) => svg('path', { d })));
 }
+
+/** Whether the key belongs to an input method. Safari reports its last key only with the code 229. @param {KeyboardEvent} e */
+export const isComposing = (e) => e.isComposing || e.keyCode === 229;
 
 /**
  * A button with an icon and an accessible name.

@@ -4,6 +4,7 @@
 
 import { h } from './dom.js';
 import { t } from '../language.js';
+import { local } from '../storage.js';
 
 const GROUPS = /** @type {const} */ ({
   faces: '😀 😃 😄 😁 😆 😅 🤣 😂 🙂 🙃 😉 😊 😇 🥰 😍 🤩 😘 😗 😚 😋 😛 😜 🤪 😝 🤑 🤗 🤭 🤫 🤔 🤐 🤨 😐 😑 😶 😏 😒 🙄 😬 😌 😔 😪 😴 😷 🤒 🤕 🤢 🥵 🥶 🥴 😵 🤯 🤠 🥳 😎 🤓 🧐 😕 😟 🙁 😮 😲 😳 🥺 😨 😰 😥 😢 😭 😱 😖 😞 😓 😩 😫 🥱 😤 😡 😠 🤬 😈 💀 💩 🤡 👻 👽 🤖 😺 😹 😻 🙈 🙉 🙊',
@@ -20,7 +21,7 @@ const RECENT_MOST = 16;
 /** @returns {string[]} */
 function recent() {
   try {
-    const list = JSON.parse(localStorage.getItem(RECENT) ?? '[]');
+    const list = JSON.parse(local.getItem(RECENT) ?? '[]');
     return Array.isArray(list) ? list.filter((e) => typeof e === 'string').slice(0, RECENT_MOST) : [];
   } catch {
     return [];
@@ -65,7 +66,7 @@ export function toggleEmoji(place, button, choose) {
   panel.addEventListener('click', (e) => {
     const emoji = e.target instanceof HTMLButtonElement ? e.target.textContent ?? '' : '';
     if (!emoji) return;
-    localStorage.setItem(RECENT, JSON.stringify([emoji, ...recent().filter((r) => r !== emoji)].slice(0, RECENT_MOST)));
+    local.setItem(RECENT, JSON.stringify([emoji, ...recent().filter((r) => r !== emoji)].slice(0, RECENT_MOST)));
     choose(emoji);
   });
   panel.addEventListener('keydown', (e) => {

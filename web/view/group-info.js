@@ -6,7 +6,7 @@ import { distinctId } from '../format.js';
 import { t } from '../language.js';
 import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
-import { avatar, fill, h, icon, iconButton } from './dom.js';
+import { avatar, fill, h, icon, iconButton, isComposing } from './dom.js';
 import { totalText } from './header.js';
 
 /** @typedef {import('../model/types.js').Group} Group */
@@ -110,7 +110,7 @@ export class GroupInfo {
         if (text && text !== name) this.#attempt(this.actions.rename(text));
       },
       onkeydown: (/** @type {KeyboardEvent} */ e) => {
-        if (e.key !== 'Escape') return;
+        if (e.key !== 'Escape' || isComposing(e)) return;
         e.preventDefault(); // the dialog stays open
         end();
       },

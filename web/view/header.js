@@ -37,9 +37,12 @@ export function drawHeader(store, actions) {
   status.classList.toggle('on', online);
   setText(status, statusText(store, c));
   byId('log', HTMLElement).setAttribute('aria-label', t('thread.label', { name: peer.name }));
-  byId('composer', HTMLElement).hidden = c.kind === KIND.system || store.people.isFormer(c);
+  byId('composer', HTMLElement).hidden = !canWrite(store, c);
   drawNotice(store, c, actions);
 }
+
+/** @param {Store} store @param {Conversation} c */
+export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.isFormer(c);
 
 /** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
 export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c));

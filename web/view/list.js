@@ -6,8 +6,9 @@ import { countText, distinctId, fullTime, listTime } from '../format.js';
 import { t, texts } from '../language.js';
 import { isNotice, preview } from '../model/content.js';
 import { hasMembers, KIND, progress } from '../model/conversation.js';
+import { matching } from '../model/mentions.js';
 import { MAX_UNREAD } from '../model/store.js';
-import { avatar, fill, h, icon, iconButton } from './dom.js';
+import { avatar, fill, h, icon, iconButton, isComposing } from './dom.js';
 import { openMenu, pressed } from './menu.js';
 import { progressIcon } from './message.js';
 
@@ -17,6 +18,7 @@ import { progressIcon } from './message.js';
 /**
  * @typedef {object} ListActions
  * @property {(key: string) => void} open
+ * @property {(key: string) => void} start opens a conversation that is not in the list
  * @property {(key: string) => void} remove
  * @property {(key: string) => import('./menu.js').Action[]} options
  * @property {() => void} create starts a new chat
@@ -71,8 +73,11 @@ export class ListView {
     this.store = store;
     this.actions = actions;
     this.search = search;
-    search.addEventListener('input', () => this.#searchFor(search.value));
+    // The letters that an input method shows are not the user's text.
+    search.addEventListener('input', (e) => /** @type {InputEvent} */ (e).isComposing || this.#searchFor(search.value));
+    search.addEventListener('compositionend', () => this.#searchFor(search.value));
     search.addEventListener('keydown', (e) => {
+      if (isComposing(e)) return;
       if (e.key === 'Escape' && search.value) {
         this.clearSearch();
         e.stopPropagation();
@@ -135,7 +140,9 @@ export class ListView {
     const now = Date.now();
     const rows = shown.map((c) => this.#row(c, now));
     if (this.store.nextConversations) rows.push(this.#moreRow());
-    if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#person(p)));
+    const groups = this.#query ? matching(this.store.people.groups(), this.#query).filter((g) => !shown.some((c) => c.key === g.key)) : [];
+    if (groups.length) rows.push(h('li', { class: 'list-title' }, t('new.groups')), ...groups.map((g) => this.#result(g.key, g, '', () => this.actions.start(g.key))));
+    if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#result(`user:${p.id}`, p, distinctId(p), () => this.actions.write(p.id))));
     if (found.length && this.actions.incomplete()) rows.push(h('li', { class: 'list-more hint' }, t('new.more')));
     if (!rows.length) rows.push(this.#empty());
     const kept = new Set(/** @type {Element[]} */ (rows));
@@ -167,13 +174,13 @@ export class ListView {
       h('button', { type: 'button', class: 'button', onclick: () => this.actions.create() }, t('list.new')));
   }
 
-  /** @param {Person} person */
-  #person(person) {
-    return h('li', { class: 'chat-item', 'data-key': `user:${person.id}` },
-      h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick: () => this.actions.write(person.id) },
+  /** A user or a group that the search has found. @param {string} key @param {Person} person @param {string} line @param {() => void} onclick */
+  #result(key, person, line, onclick) {
+    return h('li', { class: 'chat-item', 'data-key': key },
+      h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick },
         avatar(person),
         h('span', { class: 'chat-text' },
-          h('span', { class: 'chat-name' }, person.name), h('span', { class: 'chat-line' }, distinctId(person)))));
+          h('span', { class: 'chat-name' }, person.name), h('span', { class: 'chat-line' }, line))));
   }
 
   /** @param {Conversation} c @param {number} now */

@@ -1,15 +1,15 @@
 /**
- * Reduces photos to the size of a message, and plays voice messages.
+ * Reduces photos to the size of a message or of a thumbnail.
  */
 
-import { audioType, fromBase64, imageType, toBase64 } from './sniff.js';
+import { fromBase64, imageType, toBase64 } from './sniff.js';
 
 /** Maximum size of the content of a message as JSON, bytes. */
 export const CONTENT_LIMIT = 100_000;
 /** Maximum size of a file in it, bytes: base64 encodes 3 bytes as 4 characters. */
 export const FILE_LIMIT = Math.floor((CONTENT_LIMIT - 200) * 0.75);
 
-const SIDES = [1600, 1280, 1024, 800, 640, 480, 320];
+const SIDES = [1600, 1280, 1024, 800, 640, 480, 320, 240];
 const QUALITIES = [0.84, 0.72, 0.6];
 const LAST_RESORT = [0.45, 0.3];
 
@@ -23,26 +23,26 @@ export class PictureError extends Error {
   }
 }
 
-/** @typedef {{base64: string, width: number, height: number, size: number, smaller: boolean, animation: boolean}} Picture */
+/** @typedef {{base64: string, width: number, height: number, size: number}} Picture */
 
 /**
- * Converts a photo to the largest JPEG that fits into a message.
+ * Converts a photo to the largest JPEG that fits into the bounds.
  *
- * @param {Blob} file
+ * @param {Blob | HTMLVideoElement} file
+ * @param {{side: number, limit: number}} [bounds] pixels and bytes; default: what fits into a message
  * @returns {Promise<Picture>}
  * @throws {PictureError}
  */
-export async function shrinkPicture(file) {
+export async function shrinkPicture(file, bounds = { side: SIDES[0], limit: FILE_LIMIT }) {
   let bitmap;
   try {
     bitmap = await createImageBitmap(file);
   } catch {
     throw new PictureError('unreadable');
   }
-  const type = imageType(new Uint8Array(await file.slice(0, 16).arrayBuffer()));
   try {
     const longest = Math.max(bitmap.width, bitmap.height);
-    const first = Math.min(longest, SIDES[0]);
+    const first = Math.min(longest, bounds.side);
     const sides = [first, ...SIDES.filter((s) => s < first)];
     let smallest = Infinity;
     for (const side of sides) {
@@ -51,11 +51,11 @@ export async function shrinkPicture(file) {
       const height = Math.max(1, Math.round(bitmap.height * scale));
       const canvas = draw(bitmap, width, height);
       for (const quality of side === sides.at(-1) ? [...QUALITIES, ...LAST_RESORT] : QUALITIES) {
-        const jpeg = await toJpeg(canvas, quality);
+        const jpeg = await toBlob(canvas, 'image/jpeg', quality);
         smallest = Math.min(smallest, jpeg.size);
-        if (jpeg.size > FILE_LIMIT) continue;
+        if (jpeg.size > bounds.limit) continue;
         const base64 = toBase64(new Uint8Array(await jpeg.arrayBuffer()));
-        return { base64, width, height, size: jpeg.size, smaller: width < bitmap.width, animation: type === 'image/gif' };
+        return { base64, width, height, size: jpeg.size };
       }
     }
     throw new PictureError('toolarge', smallest);
@@ -65,7 +65,7 @@ export async function shrinkPicture(file) {
 }
 
 /** @param {ImageBitmap} bitmap @param {number} width @param {number} height */
-function draw(bitmap, width, height) {
+export function draw(bitmap, width, height) {
   const canvas = document.createElement('canvas');
   canvas.width = width;
   canvas.height = height;
@@ -78,10 +78,10 @@ function draw(bitmap, width, height) {
   return canvas;
 }
 
-/** @param {HTMLCanvasElement} canvas @param {number} quality @returns {Promise<Blob>} */
-function toJpeg(canvas, quality) {
+/** @param {HTMLCanvasElement} canvas @param {string} type @param {number} quality @returns {Promise<Blob>} */
+export function toBlob(canvas, type, quality) {
   return new Promise((resolve, reject) => {
-    canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new PictureError('unreadable'))), 'image/jpeg', quality);
+    canvas.toBlob((blob) => (blob ? resolve(blob) : reject(new PictureError('unreadable'))), type, quality);
   });
 }
 
@@ -91,65 +91,3 @@ export function pictureSource(base64) {
   const type = bytes && imageType(bytes);
   return bytes && type ? `data:${type};base64,${toBase64(bytes)}` : '';
 }
-
-/** Whether browsers can play a recording. @param {string} base64 @returns {'playable' | 'amr' | 'broken'} */
-export function voiceState(base64) {
-  const bytes = fromBase64(base64);
-  const type = bytes ? audioType(bytes) : '';
-  if (type === 'audio/amr') return 'amr';
-  return type && new Audio().canPlayType(type) ? 'playable' : 'broken';
-}
-
-/** Plays one recording at a time. Emits `change` when its state or position changes. */
-class Player extends EventTarget {
-  /** Key of the current message, or ''. */
-  key = '';
-  playing = false;
-  failed = new Set();
-  #audio = new Audio();
-  #url = '';
-
-  constructor() {
-    super();
-    for (const name of ['timeupdate', 'play', 'pause', 'ended', 'error']) {
-      this.#audio.addEventListener(name, () => {
-        this.playing = !this.#audio.paused && !this.#audio.ended;
-        if (name === 'error' && this.key) this.failed.add(this.key);
-        if (name === 'ended' || name === 'error') this.key = '';
-        this.dispatchEvent(new Event('change'));
-      });
-    }
-  }
-
-  /** Seconds played. */
-  get position() {
-    return this.#audio.currentTime;
-  }
-
-  /** Plays or pauses a recording. @param {string} key @param {string} base64 */
-  async toggle(key, base64) {
-    if (this.key === key) {
-      if (this.playing) this.#audio.pause();
-      else await this.#audio.play().catch(() => {});
-      return;
-    }
-    const bytes = fromBase64(base64);
-    if (!bytes) return;
-    this.#audio.pause();
-    if (this.#url) URL.revokeObjectURL(this.#url);
-    this.#url = URL.createObjectURL(new Blob([bytes], { type: audioType(bytes) }));
-    this.key = key;
-    this.#audio.src = this.#url;
-    await this.#audio.play().catch(() => {}); // reported by the `error` event
-  }
-
-  stop() {
-    this.#audio.pause();
-  }
-}
-
-/** @type {Player | undefined} */
-let one;
-
-/** The only player of the page. */
-export const player = () => (one ??= new Player());

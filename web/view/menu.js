@@ -7,7 +7,7 @@ import { h, icon } from './dom.js';
 /**
  * @typedef {object} Action
  * @property {string} label
- * @property {keyof typeof import('./icons.js').drawings} icon
+ * @property {keyof typeof import('./icons.js').drawings} [icon] without one, the label is an emoji in a row above the other actions
  * @property {boolean} [danger]
  * @property {() => void} run
  */
@@ -29,15 +29,17 @@ export function openMenu(anchor, actions, label) {
   const items = actions.map((a) => h('button', {
     type: 'button', role: 'menuitem', tabindex: -1, class: a.danger ? 'danger' : '',
     onclick: () => { close(true); a.run(); },
-  }, icon(a.icon), a.label));
-  const menu = h('div', { class: 'menu', role: 'menu', 'aria-label': label }, ...items);
+  }, a.icon && icon(a.icon), a.label));
+  const emoji = items.filter((_, i) => !actions[i].icon);
+  const menu = h('div', { class: 'menu', role: 'menu', 'aria-label': label },
+    items.filter((_, i) => actions[i].icon), emoji.length > 0 && h('div', { class: 'menu-emoji', role: 'group' }, emoji));
 
   /** @param {boolean} [giveBack] whether the focus returns to where it was */
   function close(giveBack = false) {
     menu.remove();
     removeEventListener('pointerdown', outside, true);
     removeEventListener('resize', leave);
-    removeEventListener('scroll', leave, true);
+    removeEventListener('wheel', leave);
     if (anchor instanceof Element) anchor.setAttribute('aria-expanded', 'false');
     if (closeOpen === leave) closeOpen = null;
     if (giveBack && before instanceof HTMLElement && before.isConnected) before.focus();
@@ -48,7 +50,7 @@ export function openMenu(anchor, actions, label) {
 
   menu.addEventListener('keydown', (e) => {
     const at = items.indexOf(/** @type {any} */ (document.activeElement));
-    const step = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: -1 }[e.key];
+    const step = { ArrowDown: at + 1, ArrowUp: at - 1, ArrowRight: at + 1, ArrowLeft: at - 1, Home: 0, End: -1 }[e.key];
     if (step !== undefined) items.at(step % items.length)?.focus();
     else if (e.key === 'Escape' || e.key === 'Tab') close(true);
     else return;
@@ -57,14 +59,16 @@ export function openMenu(anchor, actions, label) {
   });
   menu.addEventListener('contextmenu', (e) => e.preventDefault());
 
-  document.body.append(menu);
+  // Screen readers reach only what is within a landmark.
+  [...document.querySelectorAll('#side, #thread')].findLast((pane) => pane.clientWidth > 0)?.append(menu);
   place(menu, anchor instanceof Element ? anchor.getBoundingClientRect() : new DOMRect(anchor.x, anchor.y, 0, 0));
   if (anchor instanceof Element) anchor.setAttribute('aria-expanded', 'true');
   closeOpen = leave;
   addEventListener('pointerdown', outside, true);
   addEventListener('resize', leave);
-  addEventListener('scroll', leave, true);
-  items[0].focus();
+  items[0].focus({ preventScroll: true });
+  // Not `scroll`, which a new message causes, too.
+  addEventListener('wheel', leave, { passive: true });
 }
 
 /** Places the menu below the anchor, or above it if there is no space. @param {HTMLElement} menu @param {DOMRect} at */

@@ -2,12 +2,16 @@
  * The elements of one row of a thread, and the actions of a message.
  */
 
-import { clock, dayLabel, fullTime, hue } from '../format.js';
+import { bytes, clock, dayLabel, fullTime, hue } from '../format.js';
 import { errorText, t, texts } from '../language.js';
-import { preview, usersIn } from '../model/content.js';
+import { preview, reactors, usersIn } from '../model/content.js';
 import { hasMembers, KIND } from '../model/conversation.js';
+import { textOf } from '../model/replies.js';
 import { bubbleBody } from './bubble.js';
-import { avatar, fill, h, icon, toast } from './dom.js';
+import { copyText } from './clipboard.js';
+import { avatar, fill, h, icon, setText } from './dom.js';
+import { fileUrl } from './links.js';
+import { drawReactions, OFFERED } from './reactions.js';
 
 /** @typedef {import('../model/rows.js').Row} Row */
 /** @typedef {import('../model/rows.js').Bubble} Bubble */
@@ -15,7 +19,15 @@ import { avatar, fill, h, icon, toast } from './dom.js';
 /** @typedef {import('../model/people.js').People} People */
 
 /**
- * @typedef {object} MessageActions
+ * @typedef {import('./bubble.js').BubbleActions & OwnActions} MessageActions
+ *
+ * @typedef {object} OwnActions
+ * @property {() => boolean} canWrite whether the user can write in the open conversation
+ * @property {(item: Item) => void} reply
+ * @property {(item: Item) => void} forward
+ * @property {(item: Item) => void} edit
+ * @property {(item: Item, emoji: string) => void} react adds or removes a reaction
+ * @property {(item: Item) => void} remove deletes a message for this user
  * @property {(item: Item) => void} recall
  * @property {(item: Item) => void} retry
  * @property {(item: Item) => void} drop deletes a message that was not sent
@@ -33,7 +45,9 @@ export function signature(row, people) {
   if (row.as === 'day') return dayText(row.time);
   if (row.as === 'divider') return 'divider';
   if (row.as === 'line') return `${row.what.as} ${preview(row.item, t, people)} ${Boolean(row.item.again)}`;
-  return `${row.what.as} ${people.person(row.item.from).portrait} ${usersIn(row.item).map((id) => people.name(id)).join()}`;
+  const version = `${row.item.edited} ${row.what.as === 'text' && row.what.text.length + (row.what.rest?.length ?? 0)} ${Boolean(row.item.upload)}`;
+  const link = 'url' in row.what && fileUrl(row.what.url); // changes with the node
+  return `${row.what.as} ${version} ${link} ${people.person(row.item.from).portrait} ${usersIn(row.item).map((id) => people.name(id)).join()}`;
 }
 
 /**
@@ -52,7 +66,7 @@ export function createRow(row, people, actions) {
   }
   const { item } = row;
   const person = people.person(item.from);
-  const { body, kind } = bubbleBody(row.what, row.key, people);
+  const { body, kind } = bubbleBody(row, people, actions);
   const manyPeople = hasMembers(item) || item.kind === KIND.room;
   const withName = manyPeople && !item.mine;
   const li = h('li', { class: `message ${item.mine ? 'mine' : 'theirs'}`, tabindex: -1 },
@@ -67,34 +81,51 @@ export function createRow(row, people, actions) {
         'aria-label': t('message.actions'), title: t('message.actions'), 'aria-haspopup': 'menu',
       }, icon('more')),
       h('div', { class: 'message-note' })));
-  updateBubble(li, row, actions);
+  updateBubble(li, row, people, actions);
   return li;
 }
 
-/** Identifies what `updateBubble` draws. @param {Row} row */
-export function stateOf(row) {
+/** Identifies what `updateBubble` draws. @param {Row} row @param {People} people */
+export function stateOf(row, people) {
   if (row.as !== 'bubble') return '';
   const { item, first, last, newest, progress } = row;
-  return JSON.stringify([first, last, newest, progress, item.error, item.time, item.readers]);
+  return JSON.stringify([first, last, newest, progress, item.error, item.time, item.readers, item.upload, item.unfinished, item.reactions, reactors(item).map((id) => people.name(id))]);
 }
 
-/** Updates what can change in a bubble: its place in the block, time, progress and readers. @param {HTMLLIElement} li @param {Bubble} row @param {MessageActions} actions */
-export function updateBubble(li, row, actions) {
+/** Updates what can change in a bubble: its place in the block, time, progress, reactions and readers. @param {HTMLLIElement} li @param {Bubble} row @param {People} people @param {MessageActions} actions */
+export function updateBubble(li, row, people, actions) {
   const { item, progress } = row;
   li.classList.toggle('first', row.first);
   li.classList.toggle('last', row.last);
   li.classList.toggle('failed', progress === 'failed');
+  li.classList.toggle('unfinished', item.unfinished === true);
   li.classList.toggle('no-actions', !actionsOf(row, actions).length);
   fill(/** @type {Element} */ (li.querySelector('.meta')),
+    item.edited ? t('message.edited') : item.content?.interrupted === true && t('message.interrupted'),
     h('time', { datetime: new Date(item.time).toISOString(), title: fullTime(item.time, texts.locale) }, clock(item.time, texts.locale)),
     progress && progressIcon(progress));
   const note = /** @type {Element} */ (li.querySelector('.message-note'));
+  let reactions = li.querySelector('.reactions');
+  if (item.reactions?.length && !reactions) note.before((reactions = h('div', { class: 'reactions' })));
+  if (reactions) drawReactions(reactions, item, people, (emoji) => actions.react(item, emoji));
   if (progress === 'failed') {
     fill(note, h('span', { role: 'alert' }, errorText(item.error ?? 'unknown')), ' ',
       h('button', { type: 'button', class: 'link', onclick: () => actions.retry(item) }, t('retry')));
+  } else if (item.upload) {
+    drawUpload(note, item.upload, () => actions.drop(item));
   } else if (row.newest && item.readers?.total) {
     fill(note, h('button', { type: 'button', class: 'readers', tabindex: -1, onclick: () => actions.readers(item) }, readersText(item.readers)));
   } else fill(note);
+}
+
+/** Keeps the button, so that a click on it is not lost. @param {Element} note @param {{loaded: number, total: number}} upload @param {() => void} cancel */
+function drawUpload(note, { loaded, total }, cancel) {
+  if (!note.querySelector('.upload')) {
+    fill(note, h('div', { class: 'upload' }, h('progress', { max: total, 'aria-label': t('files.progress') }), h('span'),
+      h('button', { type: 'button', class: 'link', onclick: cancel }, t('cancel'))));
+  }
+  note.querySelector('progress')?.setAttribute('value', String(loaded));
+  setText(/** @type {Element} */ (note.querySelector('span')), `${bytes(loaded)} / ${bytes(total)}`);
 }
 
 /** @param {import('../model/types.js').Readers} readers */
@@ -109,16 +140,22 @@ export function actionsOf(row, actions) {
   const { item, what } = row;
   /** @type {import('./menu.js').Action[]} */
   const list = [];
-  if (what.as === 'text') {
-    list.push({ label: t('message.copy'), icon: 'copy', run: () => navigator.clipboard?.writeText(what.text + (what.rest ?? '')).then(() => toast(t('message.copied')), () => {}) });
-  }
+  const add = (/** @type {string} */ key, /** @type {import('./menu.js').Action['icon']} */ symbol, /** @type {(item: Item) => void} */ run, danger = false) =>
+    list.push({ label: t(key), icon: symbol, danger, run: () => run(item) });
+  if (what.as === 'text') add('message.copy', 'copy', () => copyText(textOf(item) ?? ''));
   if (row.progress === 'failed') {
-    list.push({ label: t('retry'), icon: 'retry', run: () => actions.retry(item) });
-    list.push({ label: t('message.delete'), icon: 'trash', danger: true, run: () => actions.drop(item) });
-  } else if (item.mine && item.state === 'sent') {
-    if (hasMembers(item)) list.push({ label: t('readers.show'), icon: 'eye', run: () => actions.readers(item) });
-    list.push({ label: t('message.recall'), icon: 'undo', danger: true, run: () => actions.recall(item) });
-  }
+    add('retry', 'retry', actions.retry);
+    add('message.delete', 'trash', actions.drop, true);
+  } else if (item.upload) add('cancel', 'close', actions.drop);
+  if (item.state !== 'sent' || item.unfinished) return list;
+  const canAmend = item.kind !== KIND.room && actions.canWrite();
+  if (item.mine) add('message.recall', 'undo', actions.recall, true);
+  if (what.as !== 'unknown' && actions.canWrite()) add('message.reply', 'reply', actions.reply);
+  if (what.as !== 'unknown') add('message.forward', 'forward', actions.forward);
+  if (item.mine && what.as === 'text' && canAmend) add('message.edit', 'compose', actions.edit);
+  if (item.mine && hasMembers(item)) add('readers.show', 'eye', actions.readers);
+  if (item.kind !== KIND.room) add('message.remove', 'trash', actions.remove, true);
+  if (canAmend) list.push(...OFFERED.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) })));
   return list;
 }
 

@@ -1,7 +1,8 @@
 /**
- * Dialogs that start a conversation: with a user, a group, or a chatroom. And the one that adds members to a group.
+ * Dialogs that start a conversation: with a user, a group, or a chatroom. And those that select members or receivers.
  */
 
+import { fitsId } from '../format.js';
 import { t } from '../language.js';
 import { joinNames } from '../model/notices.js';
 import { dialog } from './dialogs.js';
@@ -21,7 +22,7 @@ const NAME_LENGTH = 60;
 
 /**
  * @param {PeopleSource} source
- * @param {{write(id: string): void, group(): void, room(): void}} actions `write` opens the chat with a user
+ * @param {{write(id: string): void, group(): void, groups(): void, room(): void}} actions `write` opens the chat with a user
  */
 export function newChat(source, actions) {
   /** @param {() => void} action */
@@ -32,11 +33,12 @@ export function newChat(source, actions) {
   const picker = new PeoplePicker({
     source,
     choose: (person) => then(() => actions.write(person.id))(),
-    unknown: (id) => h('button', { type: 'button', class: 'link', onclick: then(() => actions.write(id)) }, t('new.anyway')),
+    unknown: (id) => fitsId(id) && h('button', { type: 'button', class: 'link', onclick: then(() => actions.write(id)) }, t('new.anyway')),
   });
   const el = dialog('picker-dialog', t('new.title'), picker.element,
     h('div', { class: 'starts' },
       h('button', { type: 'button', class: 'start', onclick: then(actions.group) }, icon('people'), t('new.group')),
+      h('button', { type: 'button', class: 'start', onclick: then(actions.groups) }, icon('list'), t('new.groups')),
       h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room'))));
   picker.status.before(/** @type {Element} */ (el.querySelector('.starts')));
   picker.input.focus();
@@ -72,6 +74,36 @@ export function addMembers(source, members, add) {
     exclude: members,
     button: (n) => (n ? t('group.add.n', { n }) : t('group.add')),
     done: (people) => add(people.map((p) => p.id)),
+  });
+}
+
+/**
+ * Lists the groups of the user, also those without messages.
+ *
+ * @param {PeopleSource} source
+ * @param {(key: string) => void} open
+ */
+export function myGroups(source, open) {
+  const picker = new PeoplePicker({ source, label: t('list.search'), choose: ({ id }) => {
+    el.close();
+    open(id);
+  } });
+  const el = dialog('picker-dialog', t('new.groups'), picker.element);
+  picker.input.focus();
+}
+
+/**
+ * @param {PeopleSource} source of conversations
+ * @param {string} text preview of the message
+ * @param {(keys: string[]) => void} send
+ */
+export function forwardTo(source, text, send) {
+  choosePeople({
+    source,
+    title: t('forward.title'),
+    before: h('p', { class: 'quote' }, text),
+    button: (n) => (n ? t('forward.send.n', { n }) : t('compose.send')),
+    done: async (chats) => send(chats.map((chat) => chat.id)),
   });
 }
 
@@ -122,12 +154,13 @@ function choosePeople({ source, title, before, exclude, button, done }) {
  */
 export function joinRoom(join, explain) {
   const error = h('p', { class: 'error', role: 'alert', id: 'room-error' });
-  const input = h('input', { type: 'text', required: true, maxlength: 64, autocomplete: 'off', 'aria-describedby': 'room-error room-hint' });
+  const input = h('input', { type: 'text', required: true, autocomplete: 'off', 'aria-describedby': 'room-error room-hint' });
   const submit = h('button', { class: 'button primary' }, t('room.join'));
   const form = h('form', { onsubmit: async (/** @type {Event} */ e) => {
     e.preventDefault();
     const name = input.value.trim();
-    if (!name) return input.focus();
+    if (!fitsId(name)) fill(error, t('room.long'));
+    if (!name || !fitsId(name)) return input.focus();
     submit.disabled = true;
     try {
       const then = await join(name);

@@ -4,9 +4,13 @@
 
 import { distinctId } from '../format.js';
 import { t } from '../language.js';
-import { avatar, fill, h, icon } from './dom.js';
+import { avatar, fill, h, icon, isComposing } from './dom.js';
 
-/** @typedef {import('../model/types.js').Person & {online?: boolean}} Person */
+/**
+ * A user, or a conversation: then `id` is its key, and `peer` its picture.
+ *
+ * @typedef {import('../model/types.js').Person & {online?: boolean, peer?: Parameters<typeof avatar>[0]}} Person
+ */
 
 /**
  * @typedef {object} PeopleSource
@@ -19,6 +23,7 @@ import { avatar, fill, h, icon } from './dom.js';
  *
  * @typedef {object} PickerOptions
  * @property {PeopleSource} source
+ * @property {string} [label] of the search field
  * @property {boolean} [several] select several users. Otherwise, `choose` is called with the first one
  * @property {(person: Person) => void} [choose]
  * @property {(chosen: Person[]) => void} [change] the selection has changed
@@ -43,7 +48,7 @@ export class PeoplePicker {
     this.options = options;
     this.input = h('input', {
       type: 'search', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', maxlength: 64,
-      'aria-label': t('new.find'), placeholder: t('new.find'), oninput: () => this.#typed(), onkeydown: (/** @type {KeyboardEvent} */ e) => this.#inputKey(e),
+      'aria-label': options.label ?? t('new.find'), placeholder: options.label ?? t('new.find'), oninput: () => this.#typed(), onkeydown: (/** @type {KeyboardEvent} */ e) => this.#inputKey(e),
     });
     this.chips = h('ul', { class: 'chips', 'aria-label': t('group.chosen') });
     this.list = h('ul', { class: 'people', 'aria-label': t('new.people'), onkeydown: (/** @type {KeyboardEvent} */ e) => this.#listKey(e) });
@@ -90,7 +95,7 @@ export class PeoplePicker {
 
   /** @param {string} query */
   #unknown(query) {
-    const text = t(this.options.source.idsOnly() ? 'new.unknown.id' : 'new.unknown', { text: query });
+    const text = t(this.options.label ? 'list.nothing' : this.options.source.idsOnly() ? 'new.unknown.id' : 'new.unknown', { text: query });
     return [text, ' ', this.options.unknown?.(query)].flat();
   }
 
@@ -102,8 +107,9 @@ export class PeoplePicker {
     if (focused) this.#buttons().find((b) => b.dataset.id === focused)?.focus();
     if (!this.options.several) return;
     fill(this.chips, ...this.chosen.map((p) => h('li', {}, h('button', {
-      type: 'button', class: 'chip', 'aria-label': t('group.unchoose', { name: p.name }), onclick: () => this.#toggle(p),
-    }, avatar(p, { size: 'small' }), h('span', {}, p.name), icon('close')))));
+      type: 'button', class: 'chip', onclick: () => this.#toggle(p),
+    }, avatar(p.peer ?? p, { size: 'small' }), h('span', { 'aria-hidden': 'true' }, p.name),
+    h('span', { class: 'sr-only' }, t('group.unchoose', { name: p.name })), icon('close')))));
   }
 
   /** @param {Person} p */
@@ -114,8 +120,8 @@ export class PeoplePicker {
       role: several ? 'checkbox' : null, 'aria-checked': several ? String(this.#chosen.has(p.id)) : null,
     },
     several && h('span', { class: 'tick', 'aria-hidden': 'true' }, icon('check')),
-    avatar(p, { online: p.online }),
-    h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, p.name), h('span', { class: 'person-id' }, distinctId(p))),
+    avatar(p.peer ?? p, { online: p.online }),
+    h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, p.name), h('span', { class: 'person-id' }, !p.peer && distinctId(p))),
     p.online && h('span', { class: 'person-state' }, t('online')));
   }
 
@@ -145,7 +151,7 @@ export class PeoplePicker {
 
   /** Enter selects the first result. @param {KeyboardEvent} e */
   #inputKey(e) {
-    if (e.isComposing || e.keyCode === 229) return;
+    if (isComposing(e)) return;
     if (e.key === 'ArrowDown') this.#buttons()[0]?.focus();
     else if (e.key === 'Enter' && this.input.value.trim()) this.#enter();
     else if (e.key === 'Escape' && this.input.value) {

@@ -1,27 +1,27 @@
 /**
- * Records a voice message up to the size of a message.
+ * Records a voice message, and converts it to AMR.
  */
 
 import { toBase64 } from './sniff.js';
-import { FILE_LIMIT } from './media.js';
+import { prepareEncoder, toAmr } from './codec.js';
 
-/** Formats in order of preference. Browsers can play what they can record. */
+/** Formats in order of preference. Browsers can decode what they can record. */
 const TYPES = ['audio/webm;codecs=opus', 'audio/ogg;codecs=opus', 'audio/mp4', 'audio/webm'];
-/** Sufficient for speech. About 45 s fit into a message. */
-const BITS_PER_SECOND = 12_000;
+/** The longest voice message that phones record and show. */
+const MAX_SECONDS = 60;
 /** The recorder returns its data in parts of this duration, ms. */
 const SLICE = 200;
 
 /** Explains why there is no recording. */
 export class RecordError extends Error {
-  /** @param {'denied' | 'missing' | 'insecure' | 'unsupported' | 'failed' | 'short'} code */
+  /** @param {'denied' | 'missing' | 'insecure' | 'unsupported' | 'failed' | 'short' | 'codec'} code */
   constructor(code) {
     super(code);
     this.code = code;
   }
 }
 
-/** Emits `progress` while recording, and `full` when it has stopped at the maximum size. */
+/** Emits `progress` while recording, and `full` when it has stopped at the maximum length. */
 export class Recorder extends EventTarget {
   /** @type {MediaRecorder | null} */
   #recorder = null;
@@ -29,7 +29,8 @@ export class Recorder extends EventTarget {
   #stream = null;
   /** @type {Blob[]} */
   #parts = [];
-  #size = 0;
+  /** Resolves when the recorder has returned its last part. @type {Promise<unknown> | undefined} */
+  #stopped;
   #began = 0;
   #ended = 0;
 
@@ -45,32 +46,32 @@ export class Recorder extends EventTarget {
       throw new RecordError(name === 'NotFoundError' ? 'missing' : name === 'NotAllowedError' ? 'denied' : 'failed');
     }
     try {
-      this.#recorder = new MediaRecorder(this.#stream, { mimeType: type, audioBitsPerSecond: BITS_PER_SECOND });
+      this.#recorder = new MediaRecorder(this.#stream, { mimeType: type });
       this.#recorder.addEventListener('dataavailable', (e) => this.#take(e.data));
+      this.#stopped = new Promise((resolve) => this.#recorder?.addEventListener('stop', resolve));
       this.#recorder.start(SLICE);
     } catch {
       this.cancel();
       throw new RecordError('failed');
     }
     this.#began = performance.now();
+    prepareEncoder();
   }
 
   /** @param {Blob} data */
   #take(data) {
-    if (!data.size || this.#size + data.size > FILE_LIMIT) return;
+    if (!data.size) return;
     this.#parts.push(data);
-    this.#size += data.size;
     this.dispatchEvent(new Event('progress'));
-    // Stops early, because browsers may not play a file without its last parts.
-    if (this.fullness > 0.96 && this.#recorder?.state === 'recording') {
+    if (this.seconds >= MAX_SECONDS - SLICE / 1000 && this.#recorder?.state === 'recording') {
       this.#halt();
       this.dispatchEvent(new Event('full'));
     }
   }
 
-  /** Size in relation to the maximum, 0 to 1. */
+  /** Length in relation to the maximum, 0 to 1. */
   get fullness() {
-    return this.#size / FILE_LIMIT;
+    return this.seconds / MAX_SECONDS;
   }
 
   get seconds() {
@@ -87,19 +88,18 @@ export class Recorder extends EventTarget {
    * Ends the recording.
    *
    * @returns {Promise<{content: string, duration: number}>} for `RC:VcMsg`
-   * @throws {RecordError} `short`: there is nothing to send
+   * @throws {RecordError} `short`: there is nothing to send; `codec`: the encoder is not loaded, and a later call can succeed
    */
   async finish() {
-    const recorder = this.#recorder;
-    if (!recorder) throw new RecordError('failed');
-    if (recorder.state === 'recording') {
-      const stopped = new Promise((resolve) => recorder.addEventListener('stop', resolve, { once: true }));
-      this.#halt();
-      await stopped;
-    }
-    if (this.seconds < 0.6 || !this.#size) throw new RecordError('short');
-    const bytes = new Uint8Array(await new Blob(this.#parts).arrayBuffer());
-    return { content: toBase64(bytes), duration: Math.max(1, Math.round(this.seconds)) };
+    if (!this.#recorder) throw new RecordError('failed');
+    this.#halt();
+    await this.#stopped;
+    if (this.seconds < 0.6 || !this.#parts.length) throw new RecordError('short');
+    const clip = await toAmr(new Blob(this.#parts)).catch((e) => {
+      throw new RecordError(e instanceof DOMException ? 'failed' : 'codec');
+    });
+    if (!clip) throw new RecordError('failed');
+    return { content: toBase64(clip.amr), duration: Math.max(1, Math.min(MAX_SECONDS, Math.round(clip.seconds))) };
   }
 
   cancel() {

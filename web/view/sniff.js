@@ -29,13 +29,13 @@ export function toBase64(bytes) {
 }
 
 /** @param {Uint8Array} bytes @param {number} at @param {string} mark */
-function has(bytes, at, mark) {
+export function has(bytes, at, mark) {
   for (let i = 0; i < mark.length; i++) if (bytes[at + i] !== mark.charCodeAt(i)) return false;
   return true;
 }
 
 /**
- * Media type of a recording, or '' if it is unknown. Older phone SDKs record `audio/amr`, which browsers cannot play.
+ * Media type of a recording, or '' if it is unknown. `audio/amr` needs a decoder (codec.js).
  *
  * @param {Uint8Array} b
  */

@@ -1,23 +1,34 @@
 /**
  * The messages of the open conversation: renders their rows, keeps the scroll position, and handles the keyboard.
+ *
+ * Only the rows around the visible ones are in the page.
  */
 
 import { countText } from '../format.js';
 import { t, texts } from '../language.js';
 import { KIND } from '../model/conversation.js';
-import { rowsOf } from '../model/rows.js';
+import { around, rowsOf } from '../model/rows.js';
 import { firstUnread } from '../model/thread.js';
 import { avatar, byId, fill, h, icon } from './dom.js';
 import { openMenu, pressed } from './menu.js';
 import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
 
 /** @typedef {import('../model/rows.js').Row} Row */
-/** @typedef {{li: HTMLLIElement, sign: string, state: string, row: Row}} Drawn */
+/** @typedef {{li: HTMLLIElement, sign: string, state: string, row: Row, size: number}} Drawn */
 
 /** Distance to the end that counts as the end, px. */
 const NEAR = 48;
 /** Distance to the beginning at which older messages are loaded, px. */
 const EARLY = 400;
+/** Elements of all rows in the page: those of about 300 messages. */
+const ELEMENTS = 3600;
+/** Messages before and after the visible ones that are considered. */
+const REACH = 500;
+
+/** @param {Row} row */
+const itemOf = (row) => ('item' in row ? row.item : undefined);
+/** @param {Element} li */
+const sizeOf = (li) => 1 + li.querySelectorAll('*').length;
 
 /**
  * @typedef {object} ScrollActions
@@ -35,6 +46,9 @@ export class ThreadView {
   stuck = true;
   /** Whether the view has scrolled to the first new message. */
   #placed = false;
+  /** Whether the thread has messages above and below those in the page. */
+  #above = false;
+  #below = false;
 
   /**
    * @param {import('../model/store.js').Store} store
@@ -63,12 +77,12 @@ export class ThreadView {
 
   /** Renders everything again, in another language. */
   reset() {
-    this.#drawn.clear();
-    this.rows.replaceChildren();
+    for (const drawn of this.#drawn.values()) drawn.sign = '';
     this.render();
   }
 
-  render() {
+  /** @param {string} [target] id of a message that has to be in the page */
+  render(target) {
     const key = this.store.open;
     const thread = this.store.threads.get(key);
     const conversation = this.store.conversations.get(key);
@@ -77,35 +91,54 @@ export class ThreadView {
       this.#drawn.clear();
       this.rows.replaceChildren();
       this.stuck = true;
-      this.#placed = false;
+      this.#placed = this.#above = this.#below = false;
     }
     if (!thread || !conversation) return;
     const anchor = this.stuck ? null : this.#anchor();
-    this.#reconcile(rowsOf(thread, conversation));
+    const isPlacing = thread.loaded && !this.#placed;
+    this.#reconcile(thread, conversation, target || (isPlacing ? thread.divider : anchor?.id) || '');
     this.#drawHead(thread, conversation);
-    if (thread.loaded && !this.#placed) this.#place(thread.divider);
+    const anchored = anchor && this.#drawn.get(anchor.key)?.li;
+    if (isPlacing) this.#place(thread.divider);
     else if (this.stuck) this.toEnd();
-    else if (anchor) this.log.scrollTop += anchor.li.offsetTop - anchor.top;
+    else if (anchored) this.#scrollBy(anchored.offsetTop - anchor.top, anchor.scrollTop);
     this.#drawPill();
     if (thread.loaded && thread.more && !thread.loading && this.log.scrollHeight <= this.log.clientHeight + EARLY) this.actions.older();
   }
 
-  /** @param {Row[]} rows */
-  #reconcile(rows) {
-    const keep = new Set(rows.map((r) => r.key));
+  /** Setting the position ends the momentum of a swipe, so it is left if it is right. @param {number} distance @param {number} from */
+  #scrollBy(distance, from) {
+    if (Math.abs(from + distance - this.log.scrollTop) >= 1) this.log.scrollTop = from + distance;
+  }
+
+  /**
+   * Draws the rows around a message.
+   *
+   * @param {import('../model/types.js').Thread} thread
+   * @param {import('../model/types.js').Conversation} conversation
+   * @param {string} id of the message, or of a removed one; '': the newest
+   */
+  #reconcile(thread, conversation, id) {
+    const found = id ? thread.items.findIndex((item) => item.id >= id) : -1;
+    const middle = found < 0 ? thread.items.length - 1 : found;
+    const items = thread.items.slice(Math.max(0, middle - REACH), middle + REACH);
+    const rows = rowsOf({ ...thread, items }, conversation);
+    const [from, to] = around(rows.length, rows.findIndex((row) => itemOf(row) === thread.items[middle]), ELEMENTS, (i) => this.#draw(rows[i]).size);
+    const shown = rows.slice(from, to);
+    this.#above = from > 0 || items[0] !== thread.items[0];
+    this.#below = to < rows.length || items.at(-1) !== thread.items.at(-1);
+    const keep = new Set(shown.map((r) => r.key));
     for (const [key, { li }] of this.#drawn) {
       if (keep.has(key)) continue;
+      if (li.contains(document.activeElement)) this.log.focus({ preventScroll: true });
       li.remove();
       this.#drawn.delete(key);
     }
-    /** @type {Element | null} */
-    let before = null;
-    for (const row of rows) {
-      const li = this.#draw(row); // can replace the previous element of the row
-      /** @type {Element | null} */
-      const at = before ? before.nextElementSibling : this.rows.firstElementChild;
-      if (li !== at) this.rows.insertBefore(li, at);
-      before = li;
+    let at = this.rows.firstElementChild;
+    for (const { key } of shown) {
+      const { li } = /** @type {Drawn} */ (this.#drawn.get(key));
+      if (li === at) at = at.nextElementSibling;
+      else this.rows.insertBefore(li, at);
     }
   }
 
@@ -113,23 +146,25 @@ export class ThreadView {
   #draw(row) {
     const { people } = this.store;
     const sign = signature(row, people);
-    const state = stateOf(row);
+    const state = stateOf(row, people);
     const old = this.#drawn.get(row.key);
     if (old?.sign === sign) {
       old.row = row;
       if (old.state !== state && row.as === 'bubble') {
         old.state = state;
-        updateBubble(old.li, row, this.actions);
+        updateBubble(old.li, row, people, this.actions);
+        old.size = sizeOf(old.li);
       }
-      return old.li;
+      return old;
     }
     const li = createRow(row, people, this.actions);
     this.#addMenu(li, row.key);
     const focused = old?.li.contains(document.activeElement);
     old?.li.replaceWith(li);
-    this.#drawn.set(row.key, { li, sign, state, row });
-    if (focused) li.focus();
-    return li;
+    const drawn = { li, sign, state, row, size: sizeOf(li) };
+    this.#drawn.set(row.key, drawn);
+    if (focused) li.focus({ preventScroll: true });
+    return drawn;
   }
 
   // ---- actions ----
@@ -172,45 +207,68 @@ export class ThreadView {
   shows(n) {
     const thread = this.store.threads.get(this.#key);
     const id = thread && firstUnread(thread, n);
-    const li = id && [...this.#drawn.values()].find(({ row }) => row.as !== 'day' && row.as !== 'divider' && row.item.id === id)?.li;
-    return !li || li.offsetTop >= this.log.scrollTop;
+    return !id || (this.#element(id)?.offsetTop ?? -1) >= this.log.scrollTop;
   }
 
-  /** The first visible row, which keeps its position when rows are added above. */
+  /** @param {string} id of a message */
+  #element(id) {
+    return [...this.#drawn.values()].find(({ row }) => itemOf(row)?.id === id)?.li;
+  }
+
+  /** The first visible message, which keeps its position when rows are added or removed above. */
   #anchor() {
-    const top = this.log.scrollTop;
-    for (const el of this.rows.children) {
-      const li = /** @type {HTMLElement} */ (el);
-      if (li.offsetTop + li.offsetHeight > top && !li.matches('.day')) return { li, top: li.offsetTop };
+    const { scrollTop } = this.log;
+    let first = null;
+    for (const [key, { li, row }] of this.#drawn) {
+      const item = itemOf(row);
+      const top = li.offsetTop;
+      if (item && top + li.offsetHeight > scrollTop && (!first || top < first.top)) first = { key, id: item.id, top, scrollTop };
     }
-    return null;
+    return first;
   }
 
   /** Scrolls to the end, or to the first new message if it would not be visible there. @param {string} divider */
   #place(divider) {
     this.#placed = true;
-    this.toEnd();
+    this.log.scrollTop = this.log.scrollHeight;
     const li = divider && this.#drawn.get('divider')?.li;
-    if (!li || li.offsetTop >= this.log.scrollTop) return;
+    this.stuck = !li || li.offsetTop >= this.log.scrollTop;
+    if (li && !this.stuck) this.log.scrollTop = li.offsetTop - 24;
+  }
+
+  /** Scrolls to a message of the thread, and highlights it. @param {string} id */
+  show(id) {
     this.stuck = false;
-    this.log.scrollTop = li.offsetTop - 24;
+    this.render(id);
+    const li = this.#element(id);
+    li?.scrollIntoView({ block: 'center' });
+    li?.focus({ preventScroll: true });
+    li?.animate({ backgroundColor: ['rgb(39 106 126 / 35%)', 'transparent'] }, { duration: 1800, easing: 'ease-in' });
+    this.#scrolled();
   }
 
   /** @param {boolean} [smooth] */
   toEnd(smooth = false) {
+    if (this.#below) {
+      this.stuck = true;
+      this.render();
+      return this.actions.atEnd();
+    }
     const calm = matchMedia('(prefers-reduced-motion: reduce)').matches;
-    this.log.scrollTo({ top: this.log.scrollHeight, behavior: smooth && !calm ? 'smooth' : 'instant' });
+    this.log.scrollTo({ top: this.log.scrollHeight, behavior: smooth && !calm && !this.#above ? 'smooth' : 'instant' });
     if (!this.stuck && !smooth) this.#scrolled();
   }
 
   #scrolled() {
     const { scrollTop, scrollHeight, clientHeight } = this.log;
-    const end = scrollHeight - scrollTop - clientHeight < NEAR;
+    const rest = scrollHeight - scrollTop - clientHeight;
+    const end = rest < NEAR && !this.#below;
     const came = end && !this.stuck;
     this.stuck = end;
     this.#drawPill();
     if (came) this.actions.atEnd();
-    if (scrollTop < EARLY && this.#placed) {
+    if ((this.#above && scrollTop < EARLY) || (this.#below && rest < EARLY)) this.render();
+    else if (scrollTop < EARLY && this.#placed) {
       const thread = this.store.threads.get(this.#key);
       if (thread?.more && !thread.loading) this.actions.older();
     }
@@ -238,11 +296,11 @@ export class ThreadView {
     else if (e.key === 'ArrowDown' && current) stops[Math.min(stops.length - 1, at + 1)]?.focus();
     else if (e.key === 'End') {
       this.toEnd();
-      stops.at(-1)?.focus();
+      /** @type {HTMLElement | null} */ (this.rows.lastElementChild)?.focus();
     } else if ((e.key === 'Enter' && document.activeElement === current) || e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey)) {
       const found = [...this.#drawn].find(([, d]) => d.li === current);
       if (!found) return;
-      const inner = current?.querySelector('.bubble a, .bubble button');
+      const inner = current?.querySelector('.bubble a, .bubble button:not(.quote)');
       if (e.key === 'Enter' && inner instanceof HTMLElement) inner.click();
       else this.#menu(found[0], /** @type {Element} */ (current?.querySelector('.bubble') ?? current));
     } else return;

@@ -1,0 +1,91 @@
+/**
+ * What survives a reload: drafts, the open conversation, and a snapshot for a start without a network.
+ *
+ * Drafts and snapshot are in the storage of the login, and end with it. The open conversation belongs to the tab.
+ */
+
+import { KIND, parseKey } from '../model/conversation.js';
+import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
+import { session } from '../storage.js';
+import { savedLogin, scoped, storageOf } from './login.js';
+
+const OPEN = 'hongyan.open';
+const DRAFTS = 'hongyan.drafts';
+const SNAPSHOT = 'hongyan.snapshot';
+/** The snapshot is saved this long after a change, and when the page is hidden, ms. */
+const DELAY = 5000;
+
+export class Memory {
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+
+  /** @param {import('../model/store.js').Store} store @param {import('./login.js').Login} account */
+  constructor(store, account) {
+    this.store = store;
+    this.account = account;
+    this.storage = storageOf(account);
+  }
+
+  /** Removes what was stored with this login. @param {import('./login.js').Login} account */
+  static forget(account) {
+    session.removeItem(OPEN);
+    for (const key of [DRAFTS, SNAPSHOT]) storageOf(account).removeItem(scoped(key));
+  }
+
+  /** Fills the store with the last state. @returns {boolean} false: there is none */
+  restoreSnapshot() {
+    const snapshot = this.storage.getJson(scoped(SNAPSHOT));
+    return Boolean(this.account.user) && snapshot?.me?.id === this.account.user && restoreSnapshot(this.store, snapshot);
+  }
+
+  restoreDrafts() {
+    for (const [key, draft] of Object.entries(this.#drafts())) if (this.#create(key)) this.store.setDraft(key, String(draft));
+  }
+
+  /** Restores the drafts, and saves changes from then on. @returns {string} key of the conversation that was open, or '' */
+  start() {
+    this.restoreDrafts();
+    this.store.addEventListener('change', () => (this.#timer ??= setTimeout(() => this.#save(), DELAY)));
+    addEventListener('pagehide', () => this.#save());
+    document.addEventListener('visibilitychange', () => document.hidden && this.#save());
+    const open = session.getItem(OPEN) ?? '';
+    this.#create(open);
+    return open;
+  }
+
+  /** @param {string} key '': none */
+  setOpen(key) {
+    session.setItem(OPEN, key);
+  }
+
+  /** Tabs share the drafts, so only this one is replaced. @param {string} key @param {string} draft */
+  setDraft(key, draft) {
+    this.store.setDraft(key, draft);
+    if (!this.#isLoggedIn()) return;
+    const drafts = { ...this.#drafts(), [key]: draft || undefined };
+    this.storage.setItem(scoped(DRAFTS), JSON.stringify({ user: this.store.people.me.id, drafts }));
+  }
+
+  /** @returns {Record<string, unknown>} */
+  #drafts() {
+    const stored = this.storage.getJson(scoped(DRAFTS));
+    return (stored?.user === this.store.people.me.id && stored.drafts) || {};
+  }
+
+  /** A conversation without messages is not in the server's list. Chatrooms exist only while the user is in them. @param {string} key */
+  #create(key) {
+    const { kind, target } = parseKey(key);
+    return this.store.conversations.get(key) ?? (kind > 0 && kind !== KIND.room && this.store.conversation(kind, target));
+  }
+
+  /** False after a logout, also in another tab. */
+  #isLoggedIn() {
+    return savedLogin()?.token === this.account.token;
+  }
+
+  #save() {
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    if (this.#isLoggedIn()) this.storage.setItem(scoped(SNAPSHOT), JSON.stringify(takeSnapshot(this.store)));
+  }
+}

@@ -1,0 +1,58 @@
+/**
+ * The storage of the browser. If it is blocked or full, values last until the page is closed.
+ */
+
+export class SafeStorage {
+  /** Values that the browser has not taken. @type {Map<string, string>} */
+  #memory = new Map();
+  #open;
+
+  /** @param {() => Pick<Storage, 'getItem' | 'setItem' | 'removeItem'>} open throws if the storage is blocked */
+  constructor(open) {
+    this.#open = open;
+  }
+
+  /** @param {string} key */
+  getItem(key) {
+    try {
+      return this.#memory.get(key) ?? this.#open().getItem(key);
+    } catch {
+      return null;
+    }
+  }
+
+  /** @param {string} key @param {string} value */
+  setItem(key, value) {
+    try {
+      this.#open().setItem(key, value);
+      this.#memory.delete(key);
+    } catch {
+      this.removeItem(key); // the next page must not find an outdated value
+      this.#memory.set(key, value);
+    }
+  }
+
+  /** @param {string} key */
+  removeItem(key) {
+    this.#memory.delete(key);
+    try {
+      this.#open().removeItem(key);
+    } catch {
+      // Blocked, so there is nothing to remove.
+    }
+  }
+
+  /** @param {string} key @returns {any} null: missing or invalid */
+  getJson(key) {
+    try {
+      return JSON.parse(this.getItem(key) ?? 'null');
+    } catch {
+      return null;
+    }
+  }
+}
+
+/** For all tabs, and beyond a restart. */
+export const local = new SafeStorage(() => localStorage);
+/** For this tab. */
+export const session = new SafeStorage(() => sessionStorage);

@@ -1,0 +1,51 @@
+/**
+ * The service worker of the chat page. It shows notifications, and keeps the files of the page for a start without a network.
+ * It stores nothing of users.
+ *
+ * The page itself comes from the network if that responds, so an upgrade takes effect with the next reload.
+ */
+/* global importScripts */
+
+/** @type {any} */
+const worker = self;
+
+/** build.rs inserts the version. */
+const ASSETS = 'assets/VERSION/';
+const PAGE = worker.registration.scope;
+const CACHE_PREFIX = `hongyan ${PAGE} `;
+const CACHE = CACHE_PREFIX + ASSETS;
+/** The stored page is used if the network takes longer, ms. */
+const PATIENCE = 3000;
+
+worker.hongyanPush = { icon: `${ASSETS}icon-192.png` };
+// @ts-ignore: the types are those of a page
+importScripts(`${ASSETS}sdk/push-worker.js`);
+
+async function install() {
+  const cache = await caches.open(CACHE);
+  await cache.addAll([PAGE, ...['app.js', 'page.css', 'logo.svg'].map((name) => ASSETS + name)]);
+}
+
+async function removeOldCaches() {
+  for (const name of await caches.keys()) if (name.startsWith(CACHE_PREFIX) && name !== CACHE) await caches.delete(name);
+}
+
+/** @param {Request | string} request */
+const stored = (request) => caches.match(request, { cacheName: CACHE, ignoreVary: true }).catch(() => undefined);
+
+/** A proxy responds with 502 to 504 while the node is down. @param {Request} request */
+async function page(request) {
+  const network = fetch(request);
+  const answer = await Promise.race([network.catch(() => null), new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
+  return answer && answer.status < 500 ? answer : (await stored(PAGE)) ?? network;
+}
+
+// Notifications also work if there is no space for the files.
+worker.addEventListener('install', (/** @type {any} */ event) => event.waitUntil(install().catch(() => {}).then(() => worker.skipWaiting())));
+worker.addEventListener('activate', (/** @type {any} */ event) => event.waitUntil(removeOldCaches().catch(() => {})));
+worker.addEventListener('fetch', (/** @type {any} */ event) => {
+  const { request } = event;
+  const path = request.url.split(/[?#]/)[0];
+  if (request.mode === 'navigate' && (path === PAGE || path === `${PAGE}index.html`)) event.respondWith(page(request));
+  else if (path.startsWith(PAGE + ASSETS)) event.respondWith(stored(request).then((response) => response ?? fetch(request)));
+});

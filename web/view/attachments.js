@@ -1,0 +1,80 @@
+/**
+ * Turns a chosen file into a message: a photo, an animation, a video, or a file of any other kind.
+ */
+
+import { draw, shrinkPicture, toBlob } from './media.js';
+import { withoutMetadata } from './metadata.js';
+import { imageType } from './sniff.js';
+
+/** @typedef {import('../service/uploads.js').Attachment} Attachment */
+
+/** Longest side and maximum size of a thumbnail, in pixels and bytes. */
+const THUMBNAIL = { side: 480, limit: 20_000 };
+/** Larger pictures are sent as files, because they would have to be in memory, bytes. */
+const PICTURE_LIMIT = 100_000_000;
+/** Time for the first frame of a video, ms. */
+const VIDEO_TIMEOUT = 10_000;
+
+/** @param {File} file @returns {Promise<Attachment>} */
+export async function prepare(file) {
+  const type = imageType(new Uint8Array(await file.slice(0, 16).arrayBuffer()));
+  const isPicture = type !== '' || /^image\/(?!svg)/u.test(file.type) || /\.(?:hei[cf]|dng)$/iu.test(file.name);
+  const convert = isPicture && file.size <= PICTURE_LIMIT ? (type === 'image/gif' ? animation : photo) : file.type.startsWith('video/') ? video : null;
+  // What the browser cannot decode is sent as it is.
+  const converted = await convert?.(file, type).catch(() => null);
+  if (converted) return { ...converted, mayHavePlace: convert === video };
+  const extension = /\.([^.\s]{1,16})$/u.exec(file.name)?.[1].toLowerCase() ?? '';
+  return {
+    blob: file, name: file.name, type: 'RC:FileMsg', content: { name: file.name, size: file.size, type: extension }, field: 'fileUrl',
+    mayHavePlace: isPicture || file.type.startsWith('video/'),
+  };
+}
+
+/** @param {File} file @param {string} type @returns {Promise<Attachment>} */
+async function photo(file, type) {
+  const parts = withoutMetadata(new Uint8Array(await file.arrayBuffer()));
+  const blob = parts ? new Blob(parts, { type }) : await redrawn(file, type === 'image/bmp' || type === 'image/png' ? 'image/png' : 'image/jpeg');
+  const name = blob.type === type ? file.name : `${file.name.replace(/\.[^.]*$/u, '')}.${blob.type === 'image/png' ? 'png' : 'jpg'}`;
+  const { base64 } = await shrinkPicture(blob, THUMBNAIL);
+  const inline = async () => ({ content: (await shrinkPicture(blob)).base64, imageUri: '' });
+  return { blob, name, type: 'RC:ImgMsg', content: { content: base64 }, field: 'imageUri', inline };
+}
+
+/** The same picture in a format that all browsers show, without metadata. @param {Blob} file @param {string} type */
+async function redrawn(file, type) {
+  const bitmap = await createImageBitmap(file);
+  try {
+    return await toBlob(draw(bitmap, bitmap.width, bitmap.height), type, 0.92);
+  } finally {
+    bitmap.close();
+  }
+}
+
+/** @param {File} file @returns {Promise<Attachment>} */
+async function animation(file) {
+  const bitmap = await createImageBitmap(file);
+  const content = { width: bitmap.width, height: bitmap.height, gifDataSize: file.size };
+  bitmap.close();
+  return { blob: file, name: file.name, type: 'RC:GIFMsg', content, field: 'remoteUrl' };
+}
+
+/** @param {File} file @returns {Promise<Attachment>} */
+async function video(file) {
+  const element = Object.assign(document.createElement('video'), { muted: true, playsInline: true, preload: 'auto', src: URL.createObjectURL(file) });
+  const timeout = AbortSignal.timeout(VIDEO_TIMEOUT);
+  const event = (/** @type {string} */ name) => new Promise((resolve, reject) => {
+    element.addEventListener(name, resolve);
+    element.onerror = timeout.onabort = reject;
+  });
+  try {
+    await event('loadedmetadata');
+    const seconds = Number.isFinite(element.duration) ? element.duration : 0;
+    element.currentTime = Math.min(0.5, seconds / 2); // the first frame is often black
+    await event('seeked');
+    const { base64 } = await shrinkPicture(element, THUMBNAIL);
+    const content = { content: base64, duration: Math.round(seconds), size: file.size, name: file.name };
+    return { blob: file, name: file.name, type: 'RC:SightMsg', content, field: 'sightUrl' };
+  } finally {
+    URL.revokeObjectURL(element.src);
+  }
+}

@@ -1,0 +1,111 @@
+/**
+ * Plays voice messages, one at a time.
+ */
+
+import { playable } from './codec.js';
+import { fileUrl, isOwnFile } from './links.js';
+import { audioType, fromBase64 } from './sniff.js';
+
+/** @typedef {{data: string, url: string}} Clip base64, or the address of a file */
+
+/** Larger files are streamed by the browser, and have no waveform, bytes. */
+const FETCH_LIMIT = 4_000_000;
+
+/** The bytes of a clip; null if only the browser's player can load it. @param {Clip} clip */
+export async function clipBytes({ data, url }) {
+  if (data || !isOwnFile(url)) return fromBase64(data);
+  const response = await fetch(fileUrl(url), { credentials: 'omit' });
+  if (response.ok && Number(response.headers.get('content-length') ?? Infinity) <= FETCH_LIMIT) return new Uint8Array(await response.arrayBuffer());
+  await response.body?.cancel();
+  return null;
+}
+
+/** Whether a clip has a format that the page can play, as far as that is known without loading it. @param {Clip} clip */
+export function canPlay({ data, url }) {
+  if (!data) return url !== '';
+  const bytes = fromBase64(data);
+  const type = bytes ? audioType(bytes) : '';
+  return type === 'audio/amr' || (type !== '' && new Audio().canPlayType(type) !== '');
+}
+
+/** Emits `change` when its state or position changes. */
+class Player extends EventTarget {
+  /** Key of the current message, or ''. */
+  key = '';
+  playing = false;
+  /** Keys of the messages that could not be played. */
+  failed = new Set();
+  #audio = new Audio();
+  #loading = false;
+  #turn = 0;
+
+  constructor() {
+    super();
+    for (const name of ['timeupdate', 'play', 'pause', 'ended', 'error']) {
+      this.#audio.addEventListener(name, () => {
+        if (this.#loading) return; // the event belongs to the previous clip
+        this.playing = !this.#audio.paused && !this.#audio.ended;
+        if (name === 'ended' || name === 'error') this.#end(name === 'error');
+        else this.dispatchEvent(new Event('change'));
+      });
+    }
+  }
+
+  /** Seconds played. */
+  get position() {
+    return this.#loading ? 0 : this.#audio.currentTime;
+  }
+
+  /** Plays or pauses a clip. @param {string} key @param {Clip} clip */
+  async toggle(key, clip) {
+    if (this.key === key && this.playing) this.stop();
+    else await this.play(key, clip);
+  }
+
+  /** @param {string} key @param {Clip} clip @param {number} [from] seconds; default: where it has paused */
+  async play(key, clip, from) {
+    if ((this.key !== key || this.#loading) && !(await this.#load(key, clip))) return;
+    if (from !== undefined) this.#audio.currentTime = from;
+    await this.#audio.play().catch(() => {}); // reported by the `error` event
+  }
+
+  /** @param {string} key @param {Clip} clip @returns {Promise<boolean>} false: it has failed, or the user has chosen something else */
+  async #load(key, clip) {
+    const turn = ++this.#turn;
+    this.#audio.pause();
+    this.failed.delete(key);
+    Object.assign(this, { key, playing: true });
+    this.#loading = true;
+    this.dispatchEvent(new Event('change'));
+    const file = await clipBytes(clip).then((bytes) => bytes && playable(bytes)).catch(() => null);
+    if (turn !== this.#turn) return false;
+    if (!file && !clip.url) {
+      this.#end(true);
+      return false;
+    }
+    URL.revokeObjectURL(this.#audio.src);
+    this.#audio.src = file ? URL.createObjectURL(file) : fileUrl(clip.url);
+    this.#loading = false;
+    return true;
+  }
+
+  /** @param {boolean} failed */
+  #end(failed) {
+    if (failed && this.key) this.failed.add(this.key);
+    Object.assign(this, { key: '', playing: false });
+    this.#loading = false;
+    this.dispatchEvent(new Event('change'));
+  }
+
+  stop() {
+    this.#turn++;
+    if (this.#loading) this.#end(false);
+    this.#audio.pause();
+  }
+}
+
+/** @type {Player | undefined} */
+let one;
+
+/** The only player of the page. */
+export const player = () => (one ??= new Player());

@@ -1,0 +1,162 @@
+/**
+ * Shows the photos and videos of a conversation in full size, with zoom, previous and next, and saving.
+ */
+
+import { t } from '../language.js';
+import { fill, h, icon, iconButton } from './dom.js';
+import { downloadUrl, fileUrl, outLink } from './links.js';
+import { pictureSource } from './media.js';
+
+/** @typedef {Extract<import('../model/content.js').Description, {as: 'image' | 'video'}>} Shown */
+
+/** Factor of one step, and the largest zoom in relation to the photo's own pixels. */
+const ZOOM_STEP = 1.5;
+const MAX_ZOOM = 4;
+/** A longer horizontal swipe shows the next photo, px. */
+const SWIPE = 60;
+
+export class Viewer {
+  #stage = h('div', { class: 'viewer-stage' });
+  #count = h('span', { class: 'viewer-count', role: 'status' });
+  #save = outLink('', { class: 'icon-button', 'aria-label': t('viewer.save'), title: t('viewer.save') }, icon('save'));
+  #zoomButtons = [iconButton('minus', t('viewer.out'), () => this.#zoom(1 / ZOOM_STEP)), iconButton('plus', t('viewer.in'), () => this.#zoom(ZOOM_STEP))];
+  #previous = iconButton('back', t('viewer.previous'), () => this.#step(-1), { class: 'icon-button viewer-previous' });
+  #next = iconButton('next', t('viewer.next'), () => this.#step(1), { class: 'icon-button viewer-next' });
+  /** `scale` 1 fits the photo into the window. `x` and `y` move its centre, px. */
+  #view = { scale: 1, x: 0, y: 0 };
+  /** Fingers and the pressed mouse. @type {Map<number, {x: number, y: number}>} */
+  #pointers = new Map();
+  /** Horizontal and total distance of the current gesture, px. */
+  #moved = { x: 0, all: 0 };
+
+  /** Opens the viewer. @param {Shown[]} list @param {number} index */
+  constructor(list, index) {
+    this.list = list;
+    this.index = index;
+    this.close = iconButton('close', t('close'), () => this.dialog.close(), { autofocus: true });
+    this.dialog = h('dialog', { class: 'viewer', 'aria-label': t('viewer.title'), onclose: () => this.dialog.remove(), onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e) },
+      this.#stage, this.#previous, this.#next, h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, this.close));
+    this.#listen();
+    this.#show();
+    document.body.append(this.dialog);
+    this.dialog.showModal();
+  }
+
+  #show() {
+    const what = this.list[this.index];
+    const still = pictureSource(what.data);
+    const focused = document.activeElement;
+    this.#view = { scale: 1, x: 0, y: 0 };
+    fill(this.#stage, what.as === 'video' ? this.#video(what.url, still) : this.#photo(what.url, still));
+    fill(this.#count, this.list.length > 1 && `${this.index + 1} / ${this.list.length}`);
+    Object.assign(this.#save, { href: what.url ? downloadUrl(what.url) : still, download: what.url ? '' : 'photo' });
+    for (const button of this.#zoomButtons) button.hidden = what.as === 'video';
+    this.#previous.hidden = this.index === 0;
+    this.#next.hidden = this.index === this.list.length - 1;
+    if (focused instanceof HTMLElement && (focused.hidden || !focused.isConnected)) this.close.focus();
+  }
+
+  /** The thumbnail is the background of the original until that is loaded. @param {string} url @param {string} still */
+  #photo(url, still) {
+    const img = h('img', { src: url ? fileUrl(url) : still, alt: t('image.alt'), referrerpolicy: 'no-referrer', draggable: 'false' });
+    if (url && still) this.#stage.style.backgroundImage = `url("${still}")`;
+    else this.#stage.style.removeProperty('background-image');
+    img.onload = () => img.isConnected && this.#stage.style.removeProperty('background-image');
+    img.onerror = () => {
+      img.onerror = null;
+      if (still) img.src = still;
+      img.after(h('p', { class: 'viewer-note', role: 'alert' }, t('viewer.gone')));
+    };
+    return img;
+  }
+
+  /** @param {string} url @param {string} still */
+  #video(url, still) {
+    this.#stage.style.removeProperty('background-image');
+    const onerror = () => video.after(h('p', { class: 'viewer-note', role: 'alert' }, t('viewer.unplayable')));
+    const video = h('video', { src: fileUrl(url), poster: still || null, controls: true, autoplay: true, playsinline: true, onerror });
+    return video;
+  }
+
+  /** @param {number} by */
+  #step(by) {
+    if (!this.list[this.index + by]) return;
+    this.index += by;
+    this.#show();
+  }
+
+  /** The point keeps its place. @param {number} factor @param {{x: number, y: number}} [at] in the window; default: its centre */
+  #zoom(factor, at = { x: innerWidth / 2, y: innerHeight / 2 }) {
+    const img = this.#stage.querySelector('img');
+    if (!img?.naturalWidth) return;
+    const view = this.#view;
+    const scale = Math.max(1, Math.min(view.scale * factor, (MAX_ZOOM * img.naturalWidth) / img.offsetWidth));
+    const grown = scale / view.scale - 1;
+    view.scale = scale;
+    this.#pan((view.x + innerWidth / 2 - at.x) * grown, (view.y + innerHeight / 2 - at.y) * grown);
+  }
+
+  /** Moves the photo, at most until its edge is in view. @param {number} dx @param {number} dy */
+  #pan(dx, dy) {
+    const img = this.#stage.querySelector('img');
+    if (!img) return;
+    const view = this.#view;
+    const within = (/** @type {number} */ value, /** @type {number} */ excess) => Math.sign(value) * Math.min(Math.abs(value), Math.max(0, excess / 2));
+    view.x = within(view.x + dx, img.offsetWidth * view.scale - innerWidth);
+    view.y = within(view.y + dy, img.offsetHeight * view.scale - innerHeight);
+    img.style.transform = `translate(${view.x}px, ${view.y}px) scale(${view.scale})`;
+    img.classList.toggle('zoomed', view.scale > 1);
+  }
+
+  #listen() {
+    const stage = this.#stage;
+    stage.addEventListener('wheel', (e) => {
+      e.preventDefault();
+      this.#zoom(ZOOM_STEP ** Math.max(-1, Math.min(1, -e.deltaY / 100)), e);
+    }, { passive: false });
+    stage.addEventListener('dblclick', (e) => this.#zoom(this.#view.scale > 1 ? 0 : ZOOM_STEP ** 2, e));
+    stage.addEventListener('pointerdown', (e) => {
+      if (!this.#pointers.size) this.#moved = { x: 0, all: 0 };
+      if (e.target instanceof HTMLVideoElement || e.button !== 0) return;
+      /** @type {Element} */ (e.target).setPointerCapture(e.pointerId);
+      this.#pointers.set(e.pointerId, { x: e.x, y: e.y });
+    });
+    stage.addEventListener('pointermove', (e) => this.#drag(e));
+    stage.addEventListener('pointercancel', (e) => this.#pointers.delete(e.pointerId));
+    stage.addEventListener('pointerup', (e) => {
+      const ended = this.#pointers.delete(e.pointerId) && !this.#pointers.size;
+      if (ended && this.#view.scale === 1 && Math.abs(this.#moved.x) > SWIPE) this.#step(-Math.sign(this.#moved.x));
+    });
+    stage.addEventListener('click', (e) => {
+      if (e.target === stage && this.#moved.all < SWIPE / 4) this.dialog.close();
+    });
+  }
+
+  /** One pointer moves the photo, two zoom it. @param {PointerEvent} e */
+  #drag({ pointerId, x, y }) {
+    const before = this.#pointers.get(pointerId);
+    if (!before) return;
+    this.#pointers.set(pointerId, { x, y });
+    this.#moved.all += Math.hypot(x - before.x, y - before.y);
+    const other = [...this.#pointers].find(([id]) => id !== pointerId)?.[1];
+    if (other) {
+      this.#moved.x = NaN; // a pinch is not a swipe
+      this.#zoom(Math.hypot(x - other.x, y - other.y) / (Math.hypot(before.x - other.x, before.y - other.y) || 1), other);
+    } else {
+      this.#moved.x += x - before.x;
+      this.#pan(x - before.x, y - before.y);
+    }
+  }
+
+  /** The arrow keys move a zoomed photo, and otherwise select another one. @param {KeyboardEvent} e */
+  #key(e) {
+    if (e.target instanceof HTMLVideoElement || e.ctrlKey || e.metaKey || e.altKey) return;
+    const direction = { ArrowLeft: [-1, 0], ArrowRight: [1, 0], ArrowUp: [0, -1], ArrowDown: [0, 1] }[e.key];
+    const factor = { '+': ZOOM_STEP, '=': ZOOM_STEP, '-': 1 / ZOOM_STEP, 0: 0 }[e.key];
+    if (factor !== undefined) this.#zoom(factor);
+    else if (!direction) return;
+    else if (this.#view.scale > 1) this.#pan(-direction[0] * SWIPE, -direction[1] * SWIPE);
+    else if (direction[0]) this.#step(direction[0]);
+    e.preventDefault();
+  }
+}

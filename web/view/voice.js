@@ -1,0 +1,81 @@
+/**
+ * The bubble of a voice message: a button, the waveform with the position, and the time.
+ */
+
+import { duration } from '../format.js';
+import { t } from '../language.js';
+import { decodeSound } from './codec.js';
+import { h, icon, setText, svg } from './dom.js';
+import { canPlay, clipBytes, player } from './player.js';
+
+const BARS = 36;
+/** Size of the drawing, in its own units. */
+const STEP = 4;
+const HEIGHT = 24;
+/** Waveforms that are kept. */
+const KEPT = 500;
+
+/** By the key of the message. @type {Map<string, number[]>} */
+const waveforms = new Map();
+
+/** The loudness of equal parts of a sound, from 0 to 1. @param {Float32Array} samples */
+function levelsOf(samples) {
+  const levels = Array.from({ length: BARS }, (_, i) => {
+    const part = samples.subarray(Math.floor((i * samples.length) / BARS), Math.floor(((i + 1) * samples.length) / BARS));
+    return Math.sqrt(part.reduce((sum, sample) => sum + sample * sample, 0) / (part.length || 1));
+  });
+  const loudest = Math.max(...levels, 0.01); // silence stays flat
+  return levels.map((level) => level / loudest);
+}
+
+/** @param {string} key @param {import('./player.js').Clip} clip */
+async function measure(key, clip) {
+  const bytes = waveforms.has(key) ? null : await clipBytes(clip);
+  if (!bytes) return;
+  waveforms.set(key, levelsOf((await decodeSound(bytes)).samples));
+  for (const old of [...waveforms.keys()].slice(0, -KEPT)) waveforms.delete(old);
+}
+
+/** @param {number[]} levels */
+function path(levels) {
+  return levels.map((level, i) => {
+    const length = 1 + Math.round(level * (HEIGHT - 4));
+    return `M${(i + 0.5) * STEP} ${(HEIGHT - length) / 2}v${length}`;
+  }).join('');
+}
+
+/** @param {Extract<import('../model/content.js').Description, {as: 'voice'}>} what @param {string} key identifies the message in the player */
+export function voice(what, key) {
+  if (!canPlay(what)) {
+    return { kind: 'broken', body: h('div', { class: 'broken' }, icon('mic'), h('span', {}, h('strong', {}, duration(what.seconds)), ' ', t('voice.broken'))) };
+  }
+  const p = player();
+  const total = Math.max(1, Math.round(what.seconds));
+  const play = h('button', { type: 'button', class: 'voice-play', onclick: () => p.toggle(key, what) });
+  const [all, played] = [svg('path', {}), svg('path', { class: 'wave-played' })];
+  const seek = h('input', { type: 'range', min: 0, max: total, step: 0.5, 'aria-label': t('voice.position'), oninput: () => p.play(key, what, seek.valueAsNumber) });
+  const wave = h('span', { class: 'wave' }, svg('svg', { viewBox: `0 0 ${BARS * STEP} ${HEIGHT}`, preserveAspectRatio: 'none', 'aria-hidden': 'true' }, all, played), seek);
+  const time = h('span', { class: 'voice-time' });
+  const note = h('span', { class: 'voice-note', role: 'status' });
+  const body = h('div', { class: `voice voice-${Math.min(4, Math.floor(total / 8))}` }, play, wave, time, note);
+  const draw = () => {
+    const position = p.key === key ? Math.min(p.position, total) : 0;
+    const next = p.key === key && p.playing ? 'pause' : 'play';
+    if (play.dataset.next !== next) {
+      play.dataset.next = next;
+      play.replaceChildren(icon(next));
+      play.title = play.ariaLabel = next === 'pause' ? t('voice.pause') : t('voice.play', { n: total });
+    }
+    const levels = waveforms.get(key) ?? Array(BARS).fill(0);
+    all.setAttribute('d', path(levels));
+    played.setAttribute('d', path(levels.slice(0, Math.round((position / total) * BARS))));
+    seek.valueAsNumber = position;
+    setText(time, duration(position || total));
+    setText(note, p.failed.has(key) ? t('voice.broken') : '');
+  };
+  const follow = () => (body.isConnected ? draw() : p.removeEventListener('change', follow));
+  draw();
+  p.addEventListener('change', follow);
+  measure(key, what).then(draw, () => {}); // the player reports a broken clip
+  return { kind: 'voice', body };
+}
