@@ -47,6 +47,8 @@ install_packages() {
         command -v patroni >/dev/null || missing+=(patroni)
         command -v etcd >/dev/null || missing+=(etcd-server)
     fi
+    # It makes and decodes the voice messages of the browser tests.
+    command -v sox >/dev/null || missing+=(sox libsox-fmt-base)
     # The browser tests render Chinese text and emoji.
     grep -qi 'noto.*cjk' <<<"$fonts" || missing+=(fonts-noto-cjk)
     grep -qi 'noto.*emoji' <<<"$fonts" || missing+=(fonts-noto-color-emoji)

@@ -1,0 +1,44 @@
+/** What the tests of the chat page share: a server and a browser for one file, and checks with axe-core. */
+
+import assert from 'node:assert/strict';
+import { after, afterEach, before } from 'node:test';
+import axe from 'axe-core';
+import { launch } from './browser.js';
+import { Person } from './person.js';
+import { Server } from './server.js';
+import { until } from './wait.js';
+
+/** Starts `Person.server` and `Person.browser` before the tests of a file, and ends them afterwards. @param {string[]} [flags] of `hongyan` */
+export function useChatPage(flags = []) {
+  before(async () => {
+    [Person.server, Person.browser] = [await Server.start(flags), await launch()];
+  });
+  afterEach(() => Promise.all(Person.browser.contexts().map((context) => context.close())));
+  after(async () => {
+    await Person.browser?.close();
+    await Person.server?.remove();
+  });
+}
+
+/** Sends a private message through the server API. */
+export function publish(fromUserId, toUserId, objectName, content) {
+  return Person.server.api('message/private/publish', { fromUserId, toUserId, objectName, content: JSON.stringify(content) });
+}
+
+/** Waits until an expression is true. The policy of the page refuses the `eval` of `waitForFunction`. */
+export const holds = (page, expression) => until(expression, () => page.evaluate(`Boolean(${expression})`));
+
+/** Runs an action of a message's menu. @param {import('playwright-core').Locator} message @param {string} name */
+export async function act(message, name) {
+  await message.locator('.bubble').dispatchEvent('contextmenu', { clientX: 150, clientY: 300 });
+  await message.page().getByRole('menuitem', { name, exact: true }).click();
+}
+
+/** Takes a screenshot, and checks that axe-core finds nothing and that the page fits. @param {Person} person @param {string} name */
+export async function inspect(person, name) {
+  await person.shot(name);
+  if (!(await person.page.evaluate('Boolean(window.axe)'))) await person.page.evaluate(axe.source);
+  const { violations } = await person.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
+  assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)), [], name);
+  await person.fits();
+}
