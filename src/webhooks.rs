@@ -103,11 +103,11 @@ impl Webhooks {
         );
     }
 
-    /// Waits until the events in memory are sent, for a shutdown.
+    /// Waits until the events in memory are sent, and other nodes know that the sessions have ended. For a shutdown.
     pub async fn finish(&self, deadline: Instant) {
         let deadline = deadline.min(Instant::now() + LAST_EVENTS);
         let is_waiting = |endpoint: &Arc<Endpoint>| endpoint.hook != Hook::Messages && endpoint.waiting() > 0;
-        while self.all().iter().any(is_waiting) && Instant::now() < deadline {
+        while (self.all().iter().any(is_waiting) || !self.sessions.is_reported()) && Instant::now() < deadline {
             sleep(Duration::from_millis(5)).await;
         }
     }
@@ -164,6 +164,7 @@ impl Webhooks {
         for app in apps.iter() {
             wanted.extend(Hook::ALL.map(|hook| ((app.key.clone(), hook), app.webhooks.url(hook).is_some())));
         }
+        self.endpoints.lock().retain(|key, _| wanted.get(key) == Some(&true));
         for (key, is_on) in wanted {
             let was_on = running.get(&key).map(|(was_on, _)| *was_on);
             if was_on == Some(is_on) || (was_on.is_none() && !is_on && key.1 != Hook::Messages) {
@@ -177,7 +178,6 @@ impl Webhooks {
                 let endpoint = self.endpoint(&app, hook);
                 tasks.spawn(async move { this.serve(&endpoint, begin).await })
             } else {
-                self.endpoints.lock().remove(&key);
                 tasks.spawn(async move {
                     if hook == Hook::Messages {
                         follow::stop(&this.hub, &reader_name(&app)).await;

@@ -29,7 +29,7 @@ use tokio::{
 };
 
 /// The number of events in the window, and their size in bytes.
-const WINDOW: usize = 4_096;
+pub(super) const WINDOW: usize = 4_096;
 const WINDOW_BYTES: usize = 16 << 20;
 /// Further events of `presence` or `rooms` that can wait. Beyond that, new ones are dropped.
 const QUEUE: usize = 100_000;

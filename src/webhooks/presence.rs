@@ -82,6 +82,8 @@ struct Local {
     sessions: BTreeMap<u64, Session>,
     /// Those that have changed since the last report.
     changed: BTreeSet<u64>,
+    /// Whether a report with changes is on its way.
+    is_reporting: bool,
 }
 
 /// The sessions of apps that have the webhook.
@@ -99,10 +101,17 @@ impl Sessions {
         Self { started, local: Mutex::default(), changed, remote: Mutex::default(), forwarded }
     }
 
+    /// Whether other nodes have been told of all changes.
+    pub fn is_reported(&self) -> bool {
+        let local = self.local.lock();
+        local.changed.is_empty() && !local.is_reporting
+    }
+
     /// The changes since the last call, and all sessions if they are wanted.
     fn take(&self, all: bool) -> [Vec<(u64, Option<Session>)>; 2] {
         let mut local = self.local.lock();
         let changed = std::mem::take(&mut local.changed);
+        local.is_reporting = !changed.is_empty();
         let entry = |id: &u64| (*id, local.sessions.get(id).cloned());
         let all = if all { local.sessions.keys().map(entry).collect() } else { Vec::new() };
         [changed.iter().map(entry).collect(), all]
@@ -194,6 +203,7 @@ impl Webhooks {
             });
             let reports: Vec<_> = reports.collect();
             informed = join_all(reports).await.into_iter().flatten().collect();
+            self.sessions.local.lock().is_reporting = false;
             sleep(PAUSE).await;
             let _ = timeout(CHECK, self.sessions.changed.notified()).await;
         }

@@ -6,7 +6,7 @@
 //! | `POST /webhooks/retry?app=KEY&id=ID` | 200 if the receiver has accepted the event, otherwise 404 or 409 with the reason |
 //! | `POST /webhooks/discard?app=KEY&id=ID` | 200 after the event was removed, otherwise the same |
 
-use super::{Hook, Listed, Webhooks, reader_name};
+use super::{Hook, Listed, Webhooks, endpoint::WINDOW, reader_name};
 use crate::model::MessageId;
 use axum::{
     Json, Router,
@@ -66,7 +66,8 @@ impl EndpointStatus {
 impl std::fmt::Display for EndpointStatus {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
         let Self { app, lag, waiting, set_aside, .. } = self;
-        write!(f, "Webhook {} of app {app}: {waiting} waiting", self.webhook.name())?;
+        let more = if self.webhook == Hook::Messages && *waiting >= WINDOW { " or more" } else { "" };
+        write!(f, "Webhook {} of app {app}: {waiting}{more} waiting", self.webhook.name())?;
         if self.webhook == Hook::Messages {
             write!(f, ", {lag} s behind")?;
         }

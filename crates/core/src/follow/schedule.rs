@@ -194,3 +194,6 @@ impl<T> Schedule<T> {
         event
     }
 }
+
+#[cfg(test)]
+mod tests;

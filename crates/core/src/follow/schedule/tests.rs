@@ -1,0 +1,121 @@
+use super::*;
+use proptest::prelude::*;
+
+const SECOND: u64 = 1_000_000;
+
+/// A receiver and what has become of its events. An event is its lane and its number.
+#[derive(Default)]
+struct Run {
+    schedule: Schedule<(u128, u32)>,
+    now: Timestamp,
+    sending: BTreeMap<(Timestamp, u128), Attempt>,
+    requests: usize,
+    delivered: Vec<(u128, u32)>,
+    set_aside: Vec<(u128, u32)>,
+}
+
+impl Run {
+    fn new(lanes: u128, events: u32) -> Self {
+        let mut run = Self::default();
+        (0..events).for_each(|n| (0..lanes).for_each(|lane| run.schedule.push(lane, (lane, n))));
+        run
+    }
+
+    /// Runs for some seconds. `answer` returns the result of a request and its duration.
+    fn run(&mut self, seconds: u64, answer: impl Fn((u128, u32), Timestamp) -> (Attempt, u64)) {
+        let end = self.now.plus(seconds * SECOND);
+        loop {
+            while let Some((lane, event)) = self.schedule.start(self.now) {
+                let (attempt, time) = answer(*event, self.now);
+                self.sending.insert((self.now.plus(time), lane), attempt);
+                self.requests += 1;
+            }
+            assert!(self.sending.len() <= PARALLEL);
+            let answered = self.sending.first_key_value().map(|((at, _), _)| *at);
+            self.now = answered.into_iter().chain(self.schedule.deadline()).fold(end, Timestamp::min);
+            if self.now == end {
+                return;
+            }
+            if answered == Some(self.now) {
+                let ((_, lane), attempt) = self.sending.pop_first().unwrap();
+                match self.schedule.end(self.now, lane, attempt) {
+                    Some(Ended::Delivered(event)) => self.delivered.push(event),
+                    Some(Ended::SetAside(event)) => self.set_aside.push(event),
+                    None => {}
+                }
+            }
+        }
+    }
+
+    fn of_lane(&self, lane: u128) -> Vec<u32> {
+        self.delivered.iter().filter(|(of, _)| *of == lane).map(|(_, n)| *n).collect()
+    }
+}
+
+fn unless(fails: bool) -> (Attempt, u64) {
+    (if fails { Attempt::Failed } else { Attempt::Accepted }, 1_000)
+}
+
+proptest! {
+    #![proptest_config(ProptestConfig { cases: 64, failure_persistence: None, rng_seed: proptest::test_runner::RngSeed::Fixed(1), ..ProptestConfig::default() })]
+
+    #[test]
+    fn an_outage_sets_nothing_aside(lanes in 1..200_u128, begin in 0..20_000_u64, seconds in 1..900_u64, hangs: bool) {
+        let mut run = Run::new(lanes, 10);
+        let outage = begin..begin + seconds * SECOND;
+        run.run(seconds + 60, |_, now| if hangs && outage.contains(&now.0) { (Attempt::Failed, 5 * SECOND) } else { unless(outage.contains(&now.0)) });
+        prop_assert_eq!(&run.set_aside, &[]);
+        prop_assert_eq!(run.delivered.len(), lanes as usize * 10);
+    }
+}
+
+#[test]
+fn events_keep_their_order_through_an_outage() {
+    for (lanes, time) in [(1, 1_000), (1, 5 * SECOND), (300, 1_000), (300, 5 * SECOND)] {
+        let mut run = Run::new(lanes, 20);
+        run.run(60, |_, _| (Attempt::Failed, time));
+        run.run(60, |_, _| unless(false));
+        assert!((0..lanes).all(|lane| run.of_lane(lane) == (0..20).collect::<Vec<_>>()), "{lanes} {time}");
+    }
+}
+
+#[test]
+fn a_receiver_that_is_down_gets_few_requests() {
+    let mut run = Run::new(4_000, 1);
+    run.run(60, |_, _| unless(true));
+    assert!((500..800).contains(&run.requests), "{}", run.requests);
+}
+
+#[test]
+fn a_refused_event_does_not_stop_its_lane() {
+    for lanes in [1, 5] {
+        let mut run = Run::new(lanes, 6);
+        run.run(30, |event, _| unless(event == (0, 2)));
+        assert_eq!((run.of_lane(0), &run.set_aside[..]), (vec![0, 1, 3, 4, 5], &[(0, 2)][..]));
+    }
+}
+
+#[test]
+fn an_event_on_which_the_receiver_hangs_is_set_aside() {
+    let mut run = Run::new(1, 3);
+    run.run(180, |event, _| if event.1 == 0 { (Attempt::Failed, 5 * SECOND) } else { unless(false) });
+    assert_eq!((run.of_lane(0), &run.set_aside[..]), (vec![1, 2], &[(0, 0)][..]));
+}
+
+#[test]
+fn a_series_of_refused_events_is_set_aside_quickly() {
+    let mut run = Run::new(1, 50);
+    run.run(1, |_, _| unless(true));
+    run.schedule.push(1, (1, 0));
+    run.run(15, |(lane, _), _| unless(lane == 0));
+    assert_eq!((run.delivered.len(), run.set_aside.len()), (1, 50));
+}
+
+#[test]
+fn a_single_event_is_set_aside_only_if_the_receiver_calls_it_invalid() {
+    let mut run = Run::new(1, 1);
+    run.run(3_600, |_, _| unless(true));
+    assert_eq!(run.set_aside, []);
+    run.run(30, |_, _| (Attempt::Invalid, 1_000));
+    assert_eq!(run.set_aside, [(0, 0)]);
+}
