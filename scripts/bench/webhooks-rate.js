@@ -1,0 +1,33 @@
+/**
+ * Events per second to a receiver on this machine, from the first message to the last event.
+ *
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/webhooks-rate.js [--events 30000] [--rounds 3]
+ */
+
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { eventually } from '../../tests/services/support/users.js';
+import { Nodes, freePort } from '../../tests/services/support/webhooks.js';
+import { options, publish, report } from './support/webhooks.js';
+
+const { events, rounds } = options({ events: 30_000, rounds: 3 });
+let received = 0;
+const receiver = createServer((request, response) => request.resume().on('end', () => response.end(`${(received += 1)}`)));
+const port = await freePort();
+await once(receiver.listen(port, '127.0.0.1'), 'listening');
+const nodes = new Nodes();
+try {
+  const [node] = await nodes.start(1, { messages: `http://127.0.0.1:${port}/` });
+  const rates = [];
+  for (let round = 1; round <= rounds; round++) {
+    const start = performance.now();
+    await publish(node, events);
+    await eventually(() => received >= round * events, 120_000);
+    rates.push(events / ((performance.now() - start) / 1000));
+  }
+  console.log(`${received} events for ${rounds * events} messages\nminimum / median / maximum`);
+  report('events per second', rates, 0);
+} finally {
+  await nodes.remove();
+  receiver.close();
+}

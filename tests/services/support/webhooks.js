@@ -1,0 +1,200 @@
+/** A receiver of webhooks, and real nodes whose app has some. */
+
+import assert from 'node:assert/strict';
+import { execFile, execFileSync, spawn } from 'node:child_process';
+import { createSocket } from 'node:dgram';
+import { once } from 'node:events';
+import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { callApi, environment } from '../../../sdk/js/test/support/real-node.js';
+import { eventually } from './users.js';
+
+export const BINARY = process.env.TEST_HONGYAN;
+export const [KEY, SECRET] = environment.HONGYAN_APPS.split(':');
+
+export async function freePort() {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const { port } = server.address();
+  await once(server.close(), 'close');
+  return port;
+}
+
+async function freeUdpPort() {
+  const socket = createSocket('udp4').bind(0, '127.0.0.1');
+  await once(socket, 'listening');
+  const { port } = socket.address();
+  socket.close();
+  return port;
+}
+
+export class Receiver {
+  /** All requests, and those that were answered with 200. Each has `hook`, `url`, `headers`, `body`, `event` and `text`. */
+  requests = [];
+  accepted = [];
+  /** Returns a status, a body for the status 200, or nothing. */
+  answer = () => {};
+  port = 0;
+
+  /** Listens, after a stop on the same port. */
+  async start() {
+    this.server = createServer((request, response) => {
+      const chunks = [];
+      request.on('data', (chunk) => chunks.push(chunk)).on('end', () => this.#handle(request, `${Buffer.concat(chunks)}`, response));
+    });
+    await once(this.server.listen(this.port, '127.0.0.1'), 'listening');
+    this.port = this.server.address().port;
+    return this;
+  }
+
+  async #handle({ url: path, headers }, body, response) {
+    const url = new URL(path, 'http://receiver');
+    const event = headers['content-type'] === 'application/json' ? JSON.parse(body)[0] : Object.fromEntries(new URLSearchParams(body));
+    const text = event.content?.startsWith('{') ? JSON.parse(event.content).content : event.content;
+    const request = { hook: url.pathname.slice(1), url, headers, body, event, text };
+    this.requests.push(request);
+    const answer = (await this.answer(request)) ?? 200;
+    response.statusCode = typeof answer === 'number' ? answer : 200;
+    if (response.statusCode === 200) this.accepted.push(request);
+    response.end(typeof answer === 'object' ? JSON.stringify(answer) : `${answer}`);
+  }
+
+  stop() {
+    this.server.close();
+    this.server.closeAllConnections();
+  }
+
+  /** The settings of an app that sends these webhooks here. */
+  hooks(...names) {
+    return Object.fromEntries(names.map((name) => [name, `http://127.0.0.1:${this.port}/${name}`]));
+  }
+
+  events(hook) {
+    return this.accepted.filter((request) => request.hook === hook).map(({ event }) => event);
+  }
+
+  texts(hook = 'messages') {
+    return this.accepted.filter((request) => request.hook === hook).map(({ text }) => text);
+  }
+}
+
+/** An answer that never comes. */
+export const never = () => new Promise(() => {});
+
+class HookNode {
+  output = '';
+
+  constructor(group, name, [port, adminPort, meshPort]) {
+    Object.assign(this, { group, name, meshPort, url: `http://127.0.0.1:${port}`, admin: `http://127.0.0.1:${adminPort}` });
+    this.data = join(group.directory, name);
+  }
+
+  /** Writes `apps.toml`, which a running node loads. */
+  configure(webhooks) {
+    const fields = Object.entries(webhooks).map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
+    mkdirSync(this.data, { recursive: true });
+    const text = `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks = { ${fields.join(', ')} }\n\n[[apps]]\nkey = "other"\nsecret = "${SECRET}"\n`;
+    writeFileSync(join(this.data, 'new.toml'), text, { mode: 0o600 });
+    renameSync(join(this.data, 'new.toml'), join(this.data, 'apps.toml'));
+  }
+
+  async start(webhooks = this.group.webhooks) {
+    this.configure(webhooks);
+    const { nodes, directory, settings } = this.group;
+    const seeds = nodes.filter((node) => node !== this).map((node) => `127.0.0.1:${node.meshPort}`);
+    const mesh = seeds.length > 0 && { 'mesh.listen': `127.0.0.1:${this.meshPort}`, 'mesh.seeds': seeds.join(','), 'mesh.certs': join(directory, 'certs') };
+    const limits = { 'limits.sends_per_second': 0, 'limits.frames_per_second': 0, 'limits.bytes_per_second': 0, 'sessions.drain_timeout': 8 };
+    const all = { node: this.name, listen: new URL(this.url).host, 'groups.sample': false, ...limits, ...mesh, ...settings };
+    const args = Object.entries(all).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
+    this.process = spawn(BINARY, [...this.#flags(), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
+    for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', (chunk) => (this.output += chunk));
+    await eventually(async () => this.process.exitCode !== null || (await fetch(`${this.admin}/readyz`).catch(() => null))?.ok, 60_000);
+    assert.equal(this.process.exitCode, null, this.output);
+  }
+
+  #flags() {
+    return ['--admin-listen', new URL(this.admin).host, '--data', this.data];
+  }
+
+  async stop(signal = 'SIGKILL') {
+    if (this.process?.exitCode !== null || this.process.signalCode) return;
+    this.process.kill(signal);
+    await once(this.process, 'exit');
+  }
+
+  /** Runs a command of the program for this node. */
+  command(...args) {
+    return new Promise((resolve) => execFile(BINARY, [...this.#flags(), ...args], (error, out, err) => resolve({ code: error?.code ?? 0, text: out + err })));
+  }
+
+  async token(userId) {
+    return (await this.api('user/getToken', { userId, name: userId })).token;
+  }
+
+  api(path, fields) {
+    return callApi(this.url, path, fields);
+  }
+
+  /** Sends a text through the server API, and returns its id. */
+  async publish(fromUserId, toUserId, content) {
+    const { messageUIDs } = await this.api('message/private/publish', { fromUserId, toUserId, objectName: 'RC:TxtMsg', content: JSON.stringify({ content }) });
+    return messageUIDs[0].messageUID;
+  }
+
+  async status() {
+    return (await fetch(`${this.admin}/status`)).json();
+  }
+
+  async metric(name) {
+    const lines = (await (await fetch(`${this.admin}/metrics`)).text()).split('\n');
+    return Number(lines.find((line) => line.startsWith(`${name} `)).slice(name.length));
+  }
+}
+
+export class Nodes {
+  directory = mkdtempSync(join(tmpdir(), 'hongyan-webhooks-'));
+  nodes = [];
+
+  /** Returns the nodes once they can store the positions of webhooks. */
+  async start(count, webhooks, settings = {}) {
+    Object.assign(this, { webhooks, settings });
+    const certs = (...args) => count > 1 && execFileSync(BINARY, ['certs', ...args, '--dir', join(this.directory, 'certs')]);
+    certs('init');
+    for (const name of ['east', 'west', 'north'].slice(0, count)) {
+      certs('issue', '--node', name);
+      this.nodes.push(new HookNode(this, name, [await freePort(), await freePort(), await freeUdpPort()]));
+    }
+    await Promise.all(this.nodes.map((node) => node.start()));
+    for (const node of this.nodes) await eventually(async () => (await node.status()).level >= 2);
+    return this.nodes;
+  }
+
+  async remove() {
+    await Promise.all(this.nodes.map((node) => node.stop()));
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}
+
+const versions = existsSync('/usr/lib/postgresql') ? readdirSync('/usr/lib/postgresql').map((version) => `/usr/lib/postgresql/${version}/bin`) : [];
+export const POSTGRES = [...process.env.PATH.split(':'), ...versions].find((directory) => existsSync(join(directory, 'initdb')));
+
+/** Starts a database server until the end of a test, and returns its URL. */
+export async function postgres(t) {
+  const [directory, port] = [mkdtempSync(join(tmpdir(), 'hongyan-postgres-')), await freePort()];
+  // The server refuses to run as root.
+  const options = { cwd: '/', env: { LC_ALL: 'C' }, ...(process.getuid() === 0 && { uid: 65_534, gid: 65_534 }) };
+  if (options.uid) chownSync(directory, options.uid, options.gid);
+  execFileSync(join(POSTGRES, 'initdb'), ['--no-sync', '--auth=trust', '--username=hongyan', '--encoding=UTF8', directory], options);
+  const server = spawn(join(POSTGRES, 'postgres'), ['-D', directory, '-k', directory, '-h', '127.0.0.1', '-p', `${port}`], options);
+  let output = '';
+  server.stderr.on('data', (chunk) => (output += chunk));
+  t.after(async () => {
+    server.kill('SIGQUIT');
+    await once(server, 'exit');
+    rmSync(directory, { recursive: true, force: true });
+  });
+  await eventually(() => output.includes('ready to accept connections'));
+  return `postgres://hongyan@127.0.0.1:${port}/postgres`;
+}

@@ -1,0 +1,135 @@
+/** The webhooks of three nodes, while the receiver and the nodes fail. */
+
+import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Users, eventually, oldClient } from './support/users.js';
+import { Nodes, POSTGRES, Receiver, never, postgres } from './support/webhooks.js';
+
+async function setUp(t, names, settings) {
+  const [receiver, group] = [await new Receiver().start(), new Nodes()];
+  t.after(async () => {
+    await group.remove();
+    receiver.stop();
+  });
+  return { receiver, nodes: await group.start(3, receiver.hooks(...names), await settings?.()) };
+}
+
+/** Sends messages through each node until the result is called. It returns the acknowledged ids. */
+function load(nodes) {
+  const [ids, state] = [[], { running: true }];
+  const senders = nodes.flatMap((node) => [0, 1].map(async (sender) => {
+    for (let n = 0; state.running; n++) {
+      await node.publish(`${node.name}-${sender}`, `user${n % 5}`, `${n}`).then((id) => ids.push(id), () => sleep(100));
+      await sleep(25);
+    }
+  }));
+  return async () => {
+    state.running = false;
+    await Promise.all(senders);
+    return ids;
+  };
+}
+
+/** The ids of all messages that `load` has stored, acknowledged or not. */
+async function stored(nodes, node) {
+  const [users, ids] = [new Users(), []];
+  try {
+    for (let n = 0; n < 5; n++) {
+      const user = await users.connect(node, `user${n}`);
+      for (const sender of nodes.flatMap(({ name }) => [`${name}-0`, `${name}-1`])) {
+        for (let page = { more: true, messages: [] }; page.more; ids.push(...page.messages.map(({ id }) => id))) {
+          page = await user.history(1, sender, { before: page.messages[0]?.id, limit: 100 });
+        }
+      }
+    }
+  } finally {
+    await users.disconnect();
+  }
+  return ids;
+}
+
+describe('webhooks of a cluster', { concurrency: 3 }, () => {
+  for (const store of ['files', 'PostgreSQL']) {
+    const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
+    test(`with ${store}, each message has one event, and at least one after failures`, { skip }, async (t) => {
+      const settings = async () => (store === 'files' ? { 'replication.acks': 1 } : { 'store.url': await postgres(t) });
+      const { receiver, nodes } = await setUp(t, ['messages'], settings);
+      const [east, west, north] = nodes;
+      const delivered = () => receiver.events('messages').map(({ msgUID }) => msgUID);
+      const hasAll = (ids) => sleep(100).then(() => new Set([...delivered(), ...ids]).size === new Set(delivered()).size);
+
+      let stop = load(nodes);
+      await eventually(() => receiver.accepted.length > 200);
+      await west.stop('SIGTERM');
+      await west.start();
+      const count = receiver.accepted.length;
+      await eventually(() => receiver.accepted.length > count + 200);
+      const calm = await stop();
+      await eventually(() => hasAll(calm), 60_000);
+      assert.equal(new Set(delivered()).size, receiver.requests.length, 'no event is sent twice');
+
+      stop = load(nodes);
+      receiver.answer = never;
+      await sleep(1500);
+      await east.stop();
+      receiver.answer = () => 500;
+      await sleep(1500);
+      await north.stop();
+      rmSync(north.data, { recursive: true });
+      receiver.stop();
+      await north.start();
+      await sleep(1000);
+      receiver.answer = () => 200;
+      await receiver.start();
+      const acknowledged = await stop();
+      // East does not return, so another node has to send its events.
+      await eventually(() => hasAll(acknowledged), 120_000);
+      const all = await stored(nodes, west);
+      assert.ok(all.length >= calm.length + acknowledged.length);
+      await eventually(() => hasAll(all), 60_000);
+      assert.ok(receiver.requests.every(({ headers, event }) => headers['webhook-id'] === `msg_${event.msgUID}`));
+      for (const node of [west, north]) assert.match((await node.command('webhooks')).text, /No event is set aside/);
+
+      const last = new Map();
+      for (const { event, text } of receiver.accepted.filter(({ event: { msgUID } }) => calm.includes(msgUID)).slice(0, calm.length)) {
+        const conversation = `${event.fromUserId} ${event.toUserId}`;
+        assert.ok(Number(text) > (last.get(conversation) ?? -1), conversation);
+        last.set(conversation, Number(text));
+      }
+    });
+  }
+
+  test('owners send the events of sessions, and end those of a lost node', async (t) => {
+    const { receiver, nodes } = await setUp(t, ['presence', 'rooms']);
+    const [east, west, north] = nodes;
+    const users = new Users();
+    t.after(() => users.disconnect());
+    const statuses = (user) => receiver.events('presence').filter(({ userid }) => userid === user).map(({ status }) => status).join('');
+    const requests = (node) => node.metric('hongyan_webhook_requests_total{webhook="presence"}');
+
+    const older = await oldClient(east, 'ann');
+    await eventually(() => statuses('ann') === '0');
+    const ann = await users.connect(west, 'ann');
+    await ann.joinRoom('live');
+    await eventually(async () => statuses('ann') === '00' && (await east.api('chatroom/user/exist', { chatroomId: 'live', userId: 'ann' })).isInChrm);
+    older.close();
+    await eventually(async () => statuses('ann') === '001' && (await requests(west)) === 2);
+    assert.deepEqual([await requests(east), await requests(north)], [1, 0]);
+
+    const bo = await users.connect(north, 'bo');
+    await bo.joinRoom('live');
+    await oldClient(east, 'cy');
+    await eventually(async () => statuses('cy') === '0' && (await west.api('chatroom/user/exist', { chatroomId: 'live', userId: 'bo' })).isInChrm);
+    await sleep(1500);
+    await east.stop();
+    await east.start();
+    await eventually(() => statuses('cy') === '01');
+    await north.stop();
+    await eventually(() => statuses('bo') === '01' && receiver.events('rooms').length === 4, 60_000);
+    await sleep(1500);
+    assert.deepEqual(['ann', 'bo', 'cy'].map(statuses), ['001', '01', '01']);
+    assert.deepEqual(receiver.events('rooms').map(({ type, status, userIds }) => [type, status, ...userIds].join(' ')), ['0 0', '1 0 ann', '1 0 bo', '2 1 bo']);
+  });
+});
