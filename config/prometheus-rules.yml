@@ -105,6 +105,29 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} delays or drops push notifications"
+      - alert: HongyanWebhookFails
+        expr: rate(hongyan_webhook_failures_total[5m]) / rate(hongyan_webhook_requests_total[5m]) > 0.5
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Most requests of the webhook {{ $labels.webhook }} fail on {{ $labels.instance }}"
+      - alert: HongyanWebhookDelayed
+        expr: hongyan_webhook_lag_seconds > 60
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "A webhook of {{ $labels.instance }} is {{ $value | humanizeDuration }} behind"
+      - alert: HongyanWebhookEventsSetAside
+        expr: hongyan_webhook_events_set_aside > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "Receivers keep refusing {{ $value }} events in the cluster of {{ $labels.instance }}"
+      - alert: HongyanEventsLost
+        expr: increase(hongyan_reader_gaps_total[30m]) > 0 or increase(hongyan_webhook_dropped_total[30m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has dropped events that were not sent"
       - alert: HongyanManyEpochs
         expr: hongyan_epochs / (hongyan_max_epochs > 0) >= 0.5
         labels: { severity: warning }

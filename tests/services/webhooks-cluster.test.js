@@ -131,5 +131,15 @@ describe('webhooks of a cluster', { concurrency: 3 }, () => {
     await sleep(1500);
     assert.deepEqual(['ann', 'bo', 'cy'].map(statuses), ['001', '01', '01']);
     assert.deepEqual(receiver.events('rooms').map(({ type, status, userIds }) => [type, status, ...userIds].join(' ')), ['0 0', '1 0 ann', '1 0 bo', '2 1 bo']);
+
+    // A node that only pauses still has its sessions afterwards.
+    await oldClient(east, 'di');
+    await eventually(() => statuses('di') === '0');
+    await sleep(1500);
+    east.process.kill('SIGSTOP');
+    await eventually(() => statuses('di') === '01', 60_000);
+    east.process.kill('SIGCONT');
+    await eventually(() => statuses('di') === '010', 60_000);
+    assert.equal(new Set(receiver.events('presence').filter(({ userid }) => userid === 'di').map(({ sessionId }) => sessionId)).size, 1);
   });
 });
