@@ -98,8 +98,8 @@ fn micros(time: Duration) -> u64 {
     u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
 }
 
-/// Before the node is ready, it may lack the stored positions.
-async fn ready(hub: &Hub) {
+/// Waits until the node is ready. Until then, it may lack the stored positions.
+pub async fn ready(hub: &Hub) {
     while !hub.is_ready() {
         sleep(POLL).await;
     }

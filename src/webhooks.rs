@@ -46,6 +46,8 @@ use tokio::{
 
 /// How often changed apps are noticed and the gauges are updated.
 const INTERVAL: Duration = Duration::from_millis(500);
+/// A node that has caught up may have got newer apps from its cluster. They are in effect after this time.
+const APPS_LOADED: Duration = Duration::from_secs(10);
 /// During a shutdown, the events in memory have this time.
 const LAST_EVENTS: Duration = Duration::from_secs(2);
 
@@ -107,7 +109,8 @@ impl Webhooks {
     pub async fn finish(&self, deadline: Instant) {
         let deadline = deadline.min(Instant::now() + LAST_EVENTS);
         let is_waiting = |endpoint: &Arc<Endpoint>| endpoint.hook != Hook::Messages && endpoint.waiting() > 0;
-        while (self.all().iter().any(is_waiting) || !self.sessions.is_reported()) && Instant::now() < deadline {
+        while (self.all().iter().any(is_waiting) || !self.sessions.is_reported()) && Instant::now() < deadline
+        {
             sleep(Duration::from_millis(5)).await;
         }
     }
@@ -180,6 +183,10 @@ impl Webhooks {
             } else {
                 tasks.spawn(async move {
                     if hook == Hook::Messages {
+                        if was_on.is_none() {
+                            follow::ready(&this.hub).await;
+                            sleep(APPS_LOADED).await;
+                        }
                         follow::stop(&this.hub, &reader_name(&app)).await;
                     }
                 })

@@ -209,14 +209,15 @@ impl Webhooks {
         }
     }
 
-    /// Returns the node if it has all sessions now.
+    /// Returns the node if it has all sessions now. A report without changes finds out whether it has dropped them after an outage that this
+    /// node has not noticed.
     async fn report_to(
         &self,
         node: NodeId,
         reset: bool,
         changes: &[(u64, Option<Session>)],
     ) -> Option<NodeId> {
-        let parts = changes.len().div_ceil(PER_REPORT).max(reset.into());
+        let parts = changes.len().div_ceil(PER_REPORT).max(1);
         for part in 0..parts {
             let changes = changes.chunks(PER_REPORT).nth(part).unwrap_or_default().to_vec();
             let report = Report { started: self.sessions.started, reset: reset && part == 0, changes };

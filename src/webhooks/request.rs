@@ -72,6 +72,9 @@ pub(super) fn build(
     let (millis, seconds) = (now.millis().to_string(), now.millis() / 1_000);
     let signature = auth::signature(secret, &nonce, &millis);
     let signature: String = signature.iter().flat_map(|byte| [byte >> 4, byte & 15]).map(hex_digit).collect();
+    // During a rotation, a receiver with either secret finds its signature.
+    let standard: Vec<_> =
+        app.secrets().map(|secret| standard_signature(secret.reveal(), payload, seconds)).collect();
     let separator = if url.contains('?') { '&' } else { '?' };
     let key = &*app.key;
     let url = format!(
@@ -89,7 +92,7 @@ pub(super) fn build(
         .header("rc-signature", signature)
         .header("webhook-id", &payload.id)
         .header("webhook-timestamp", seconds)
-        .header("webhook-signature", standard_signature(secret, payload, seconds))
+        .header("webhook-signature", standard.join(" "))
         .body(payload.body.clone())
         .map_err(Failure::new)
 }

@@ -1,11 +1,12 @@
 /** The webhooks of three nodes, while the receiver and the nodes fail. */
 
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Users, eventually, oldClient } from './support/users.js';
-import { Nodes, POSTGRES, Receiver, never, postgres } from './support/webhooks.js';
+import { KEY, Nodes, POSTGRES, Receiver, never, postgres } from './support/webhooks.js';
 
 async function setUp(t, names, settings) {
   const [receiver, group] = [await new Receiver().start(), new Nodes()];
@@ -50,7 +51,7 @@ async function stored(nodes, node) {
   return ids;
 }
 
-describe('webhooks of a cluster', { concurrency: 3 }, () => {
+describe('webhooks of a cluster', { concurrency: 4 }, () => {
   for (const store of ['files', 'PostgreSQL']) {
     const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
     test(`with ${store}, each message has one event, and at least one after failures`, { skip }, async (t) => {
@@ -100,6 +101,24 @@ describe('webhooks of a cluster', { concurrency: 3 }, () => {
       }
     });
   }
+
+  test('a wiped node sends its waiting events if only the cluster has the webhook', async (t) => {
+    const { receiver, nodes } = await setUp(t, [], () => ({ 'replication.acks': 1 }));
+    const [east, west] = nodes;
+    const file = join(east.group.directory, 'app.toml');
+    writeFileSync(file, `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}" }\n`);
+    const updated = await west.command('app', 'update', KEY, '--file', file);
+    assert.equal(updated.code, 0, updated.text);
+    await eventually(async () => (await east.status()).webhooks);
+    receiver.answer = () => 503;
+    await sleep(1500);
+    await east.publish('ann', 'bo', 'waits');
+    await east.stop();
+    rmSync(east.data, { recursive: true });
+    receiver.answer = () => 200;
+    await east.start();
+    await eventually(() => receiver.texts().includes('waits'), 60_000);
+  });
 
   test('owners send the events of sessions, and end those of a lost node', async (t) => {
     const { receiver, nodes } = await setUp(t, ['presence', 'rooms']);

@@ -68,6 +68,14 @@ describe('webhooks', { concurrency: 4 }, () => {
     });
   });
 
+  test('during the rotation of a secret, both verify an event', async (t) => {
+    const { receiver, node } = await setUp(t, ['messages']);
+    const [, newest] = /App secret +(\S+)/.exec((await node.command('app', 'rotate', KEY, '--show-secret')).text);
+    await node.publish('ann', 'bo', 'hello');
+    const { body, headers } = await eventually(() => receiver.accepted[0]);
+    for (const secret of [SECRET, newest]) new Webhook(secret, { format: 'raw' }).verify(body, headers, { jsonParse: false });
+  });
+
   test("messages have RongCloud's fields, and an idle node writes nothing", async (t) => {
     const { receiver, node, connect } = await setUp(t, ['messages']);
     await node.api('group/create', [['userId', 'ann'], ['userId', 'bo'], ['userId', 'cy'], ['groupId', 'club'], ['groupName', 'Club']]);

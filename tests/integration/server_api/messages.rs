@@ -67,7 +67,8 @@ async fn messages_can_be_sent_without_counting_or_storing_them() {
         api.ok("message/private/publish", format!("fromUserId=ann&toUserId=bo&{HI}&{more}")).await;
     }
     let flags: Vec<u8> = messages(&api, "bo").await.iter().map(|item| message(item).flags.0).collect();
-    let (stored, counted, alone) = (Flags::STORED.0, Flags::COUNTED.0, Flags::NO_SENDER_COPY.0);
+    let (stored, counted, alone) =
+        (Flags::STORED.0, Flags::COUNTED.0, Flags::NO_SENDER_COPY.0 | Flags::FROM_SERVER.0);
     assert_eq!(flags, [alone, stored | alone, stored | counted | alone]);
     assert_eq!(api.unread("bo").await, 1);
 }
