@@ -6,7 +6,7 @@ use super::{
     session::Session,
 };
 use crate::{
-    push::{Ended, Registration, providers::Invalid},
+    push::{Registration, providers::Invalid},
     replica::Answer,
 };
 use std::sync::Arc;
@@ -37,14 +37,11 @@ impl Session {
         }
         let Some(session) = self.edge.registry.get(self.id) else { return };
         self.edge.tracker.spawn(async move {
-            let tell = |ended: &Ended| session.send(&ServerFrame::PushEnded(ended));
+            let ended = session.edge.push().ended_for(&session.client.user, &session.client.device).await;
             // After a failure, the next session is told.
-            let _ = session
-                .edge
-                .services
-                .push
-                .take_ended(&session.client.user, &session.client.device, tell)
-                .await;
+            for ended in ended.unwrap_or_default() {
+                session.send(&ServerFrame::PushEnded(&ended));
+            }
         });
     }
 }

@@ -17,10 +17,12 @@ use crate::{
 };
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
-use std::{fmt, sync::Arc};
+use std::fmt;
 
 /// Registrations that a user can have.
 pub const MAX_REGISTRATIONS: usize = 20;
+/// See [`Push::ended_for`]. In microseconds.
+const SHARED_TIME: u64 = 30 * 86_400_000_000;
 
 /// A way to reach a device.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -118,6 +120,7 @@ pub enum Removal {
     All,
 }
 
+type ActiveAndStale = [Vec<Record<Registration>>; 2];
 type Write = (FactKey, Option<FactValue>);
 
 fn write<T: Serialize>(key: FactKey, value: &T) -> Write {
@@ -139,7 +142,7 @@ fn names(address: &str) -> impl Iterator<Item = String> + use<> {
 }
 
 /// A user's registrations: the active ones, and those that another user has taken or whose tokens were revoked.
-fn all(view: View<'_>, user: &UserKey) -> Result<[Vec<Record<Registration>>; 2], StoreError> {
+fn all(view: View<'_>, user: &UserKey) -> Result<ActiveAndStale, StoreError> {
     let found = records::of::<Registration>(view, REGISTRATIONS, user)?;
     let [mut active, mut stale] = [Vec::new(), Vec::new()];
     if found.is_empty() {
@@ -170,10 +173,7 @@ impl Push {
         self.locks[UserId::of(user).short() as usize % self.locks.len()].lock().await
     }
 
-    async fn stored(
-        &self,
-        user: &UserKey,
-    ) -> Result<([Vec<Record<Registration>>; 2], Vec<Record<Ended>>), StoreError> {
+    async fn stored(&self, user: &UserKey) -> Result<(ActiveAndStale, Vec<Record<Ended>>), StoreError> {
         let user = user.clone();
         self.hub.read(move |view| Ok((all(view, &user)?, records::of(view, ENDED, &user)?))).await
     }
@@ -282,32 +282,25 @@ impl Push {
         self.commit(vec![ended, (key(REGISTRATIONS, user, &dead.name), None)]).await
     }
 
-    /// Whether [`Self::take_ended`] may find something. It reads no store.
+    /// Whether [`Self::ended_for`] may find something. It reads no store.
     #[must_use]
     pub fn may_have_ended(&self, user: &UserKey) -> bool {
         self.ended.is_used() && self.ended.may_have(UserId::of(user))
     }
 
-    /// Passes the dead registrations of which a device has to learn to `tell`. A browser's subscription is shared by its tabs, so all
-    /// devices learn of those of Web Push, until the one that has registered does.
+    /// The dead registrations of which a device has to learn, until it registers or unregisters. A browser's subscription is shared by
+    /// its tabs, so other devices learn of those of Web Push for 30 days.
     ///
     /// # Errors
-    /// If the store fails.
-    pub async fn take_ended(
-        &self,
-        user: &UserKey,
-        device: &Arc<str>,
-        tell: impl Fn(&Ended),
-    ) -> Result<(), NotRegistered> {
-        let mut writes = Vec::new();
-        for Record { name, value: ended, .. } in self.hub.records::<Ended>(ENDED, user).await? {
-            if ended.device == *device {
-                writes.push((key(ENDED, user, &name), None));
-            }
-            if ended.device == *device || ended.service == Service::WebPush {
-                tell(&ended);
-            }
-        }
-        self.commit(writes).await
+    /// If the store cannot be read.
+    pub async fn ended_for(&self, user: &UserKey, device: &str) -> Result<Vec<Ended>, StoreError> {
+        let (all, now) = (self.hub.records::<Ended>(ENDED, user).await?, self.hub.now());
+        let is_shared =
+            |of: &Record<Ended>| of.value.service == Service::WebPush && now.since(of.at) < SHARED_TIME;
+        Ok(all
+            .into_iter()
+            .filter(|of| *of.value.device == *device || is_shared(of))
+            .map(|of| of.value)
+            .collect())
     }
 }

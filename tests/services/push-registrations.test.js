@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { after, before, describe, test } from 'node:test';
 import { environment } from '../../sdk/js/test/support/real-node.js';
 import { Device, PushService, absent, binary, call, expectOutcome, register, say, startNodes, status, until } from './support/push.js';
@@ -52,12 +53,18 @@ test('invalid registrations are refused with the name of their field', async () 
   device.close();
 });
 
-test('a name that resolves to loopback is not contacted, and a redirect is not followed', async () => {
-  // The resolver reads this name as 127.0.0.1.
-  await absent(node, service, 'bo', { endpoint: `https://0x7f000001:${new URL(service.url).port}/a` });
+/** A name for loopback other than `localhost`, which is refused without being resolved. */
+const alias = [...readFileSync('/etc/hosts', 'utf8').matchAll(/^(?:127\.0\.0\.1|::1)\s+([^#\n]+)/gm)]
+  .flatMap(([, names]) => names.trim().split(/\s+/)).find((name) => name !== 'localhost');
+
+test('a name that resolves to loopback is not contacted', { skip: !alias && '/etc/hosts has no other name for loopback' }, async () => {
+  await absent(node, service, 'bo', { endpoint: `https://${alias}:${new URL(service.url).port}/a` });
   const refused = await hongyan('push', 'test', '--user', 'bo');
   assert.equal(refused.code, 1);
   assert.match(refused.output, /does not have a public address/);
+});
+
+test('a redirect is not followed', async () => {
   const cy = await absent(node, service, 'cy');
   cy.answers = [[307, { location: `${service.url}/elsewhere` }]];
   await expectOutcome(node, 'failed', () => say(node, 'ann', 'cy', 'hello'));
@@ -110,8 +117,12 @@ test('a dead registration is removed, and its device is told', async () => {
   const device = await Device.connect(node, 'hal');
   await until(() => device.frames.some(({ t }) => t === 'push_ended'));
   assert.deepEqual(device.frames.find(({ t }) => t === 'push_ended'), { t: 'push_ended', service: 'webpush', endpoint: hal.endpoint });
+  await device.ok({ t: 'push_unregister', endpoint: hal.endpoint });
   device.close();
-  assert.equal(hal.requests.length, 1);
+  const later = await Device.connect(node, 'hal');
+  await later.ok({ t: 'unread' });
+  later.close();
+  assert.deepEqual([hal.requests.length, later.frames.filter(({ t }) => t === 'push_ended')], [1, []]);
 });
 
 test('a retry is not sent after the message was recalled', async () => {

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { createECDH, createHash, createPublicKey, randomBytes, verify } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer } from 'node:http';
+import { createServer, request as httpRequest } from 'node:http';
 import { join, resolve } from 'node:path';
 import ece from 'http_ece';
 import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
@@ -57,7 +57,9 @@ export async function callJson(node, path, body) {
   const timestamp = `${Date.now()}`;
   const signature = createHash('sha1').update(`${secret}7${timestamp}`).digest('hex');
   const headers = { 'App-Key': key, Nonce: '7', Timestamp: timestamp, Signature: signature, 'content-type': 'application/json' };
-  return (await fetch(`${node.url}/${path}.json`, { method: 'POST', headers, body: JSON.stringify(body) })).json();
+  // The benchmark makes many calls, and `fetch` needs several times the CPU time.
+  const [response] = await once(httpRequest(`${node.url}/${path}.json`, { method: 'POST', headers }).end(JSON.stringify(body)), 'response');
+  return JSON.parse(Buffer.concat(await response.toArray()));
 }
 
 /** The same for a call that has to succeed. */
@@ -84,15 +86,14 @@ export function verifyToken(token, key) {
 
 /** A browser's subscription, and what its push service has received for it. */
 class Subscription {
-  keys = createECDH('prime256v1');
   auth = randomBytes(16);
   requests = [];
   /** Answers for the next requests: `[status, headers]`, or `hang`. After these: 201. */
   answers = [];
 
-  constructor(endpoint) {
+  constructor(endpoint, keys) {
     this.endpoint = endpoint;
-    this.keys.generateKeys();
+    this.keys = keys;
   }
 
   frame(more = {}) {
@@ -125,6 +126,8 @@ class Subscription {
 
 export class PushService {
   #subscriptions = new Map();
+  /** Subscriptions share them, and differ in their authentication secret. */
+  #keys = createECDH('prime256v1');
   /** Requests to unknown paths. */
   strays = 0;
 
@@ -139,6 +142,7 @@ export class PushService {
 
   static async start() {
     const service = new PushService();
+    service.#keys.generateKeys();
     await once(service.#server.listen(0, '127.0.0.1'), 'listening');
     service.url = `http://127.0.0.1:${service.#server.address().port}`;
     return service;
@@ -146,7 +150,7 @@ export class PushService {
 
   subscribe() {
     const path = `/push/${randomBytes(12).toString('hex')}`;
-    this.#subscriptions.set(path, new Subscription(this.url + path));
+    this.#subscriptions.set(path, new Subscription(this.url + path, this.#keys));
     return this.#subscriptions.get(path);
   }
 
