@@ -11,6 +11,7 @@ use super::{
     reply::Fields,
 };
 use crate::{
+    broadcasts::{self, Broadcast},
     model::{Kind, Push, PushOptions, UserKey},
     push::{Announcement, Audience, Platforms, settings::TAGS},
     read::records,
@@ -62,8 +63,30 @@ impl Run for Announce {
         let id = context.hub.new_id();
         match audience {
             Audience::Users(to) => drop(Batch { to, ..batch }.send(&context).await?),
-            Audience::Matching(_) => {
-                return Err(ApiError::parameter("audience", "must have userid for a message"));
+            Audience::Matching(filter) => {
+                if !package.is_empty() && filter.0.is_empty() {
+                    return Err(ApiError::parameter(
+                        "audience.packageName",
+                        "alone selects no receivers of a message",
+                    ));
+                }
+                let tags = |any: bool| filter.0.iter().filter(move |item| item.any == any);
+                if filter.0.iter().any(|item| item.not || item.or) || tags(true).count() > 1 {
+                    return Err(ApiError::parameter("audience.tagItems", "is not allowed with a message"));
+                }
+                let [all, any] =
+                    [false, true].map(|any| tags(any).flat_map(|item| item.tags.clone()).collect());
+                let audience = if filter.0.is_empty() {
+                    broadcasts::Audience::All
+                } else {
+                    broadcasts::Audience::Tagged { table: TAGS.0, all, any }
+                };
+                let Batch { from, class, content, flags, push, .. } = batch;
+                context
+                    .services
+                    .broadcasts
+                    .start(Broadcast { from, class, content, flags, push, audience }, id)
+                    .await?;
             }
         }
         Ok(Fields::none().with("id", id.to_string()))

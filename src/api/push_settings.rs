@@ -110,7 +110,7 @@ pub(super) struct Remarks(BTreeMap<Arc<str>, Arc<str>>);
 
 impl Parameter for Remarks {
     fn schema() -> Schema {
-        Schema::Content
+        Schema::Objects(MAX_REMARKS)
     }
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {

@@ -32,7 +32,7 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     check_id(user).map_err(|error| UsageError(format!("--user {error}")))?;
     let app = match app {
         Some(key) => key.clone(),
-        None => token::select_app(&config.all_apps()?, None)?.key.clone(),
+        None => token::select_app(&super::app::all(config)?, None)?.key.clone(),
     };
     let address = status::admin_address(config)?;
     let path = format!("/push/test?app={}&user={}", http::percent_encode(&app), http::percent_encode(user));

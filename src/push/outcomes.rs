@@ -48,7 +48,7 @@ pub enum Outcome {
     Muted,
     /// The user has quiet hours.
     Quiet,
-    /// The user is banned.
+    /// The user is banned or deactivated.
     Banned,
     /// The message is not for this user.
     NotReceiver,
@@ -76,7 +76,7 @@ impl Outcome {
             Self::Recalled => ("recalled", "not sent: the message was recalled"),
             Self::Muted => ("muted", "not sent: the conversation is muted"),
             Self::Quiet => ("quiet", "not sent: the user has quiet hours"),
-            Self::Banned => ("banned", "not sent: the user is banned"),
+            Self::Banned => ("banned", "not sent: the user is banned or deactivated"),
             Self::NotReceiver => ("not_receiver", "not sent: the message is not for this user"),
             Self::Unregistered => ("unregistered", "not sent: the user has no registration"),
         }

@@ -3,7 +3,7 @@
 use crate::{
     log::{ConversationSetting, Fact, FactKey, FactValue, Table},
     model::{Conversation, Kind, Timestamp, UserKey},
-    read::{View, records},
+    read::{View, permissions, records},
     store::StoreError,
 };
 use serde::{Deserialize, Serialize};
@@ -82,6 +82,7 @@ impl QuietHours {
 
 /// What restricts a user's notifications at one time.
 pub(super) struct Restrictions {
+    /// Also if the user is deactivated.
     pub banned: bool,
     /// The level of the quiet hours. 0 outside of them.
     pub quiet: i64,
@@ -97,7 +98,8 @@ impl Restrictions {
         (now, utc_offset): (Timestamp, i64),
     ) -> Result<Self, StoreError> {
         let record = |table, name: &str| FactKey::Record(table, user.clone(), name.into());
-        let mut keys = vec![FactKey::Banned(user.clone()), record(QUIET_HOURS, "")];
+        let mut keys =
+            vec![FactKey::Banned(user.clone()), record(QUIET_HOURS, ""), permissions::deactivation(user)];
         if let Some(Conversation { kind, target }) = conversation {
             keys.extend([
                 FactKey::Conversation(ConversationSetting::DoNotDisturb, user.clone(), *kind, target.clone()),
@@ -110,12 +112,13 @@ impl Restrictions {
         let level = |index| fact(index).and_then(records::value::<i64>);
         let quiet = fact(1).and_then(records::value::<QuietHours>);
         Ok(Self {
-            banned: fact(0).and_then(Fact::time).is_some_and(|until| until > now),
+            banned: fact(0).and_then(Fact::time).is_some_and(|until| until > now)
+                || fact(2).is_some_and(|fact| fact.value.is_some()),
             quiet: quiet.filter(|quiet| quiet.contains(now, utc_offset)).map_or(0, |quiet| quiet.level),
-            level: match fact(2).and_then(|fact| fact.value.as_ref()) {
+            level: match fact(3).and_then(|fact| fact.value.as_ref()) {
                 Some(FactValue::Number(level)) => level.cast_signed(),
                 Some(_) => 5,
-                None => level(3).or_else(|| level(4)).unwrap_or(0),
+                None => level(4).or_else(|| level(5)).unwrap_or(0),
             },
         })
     }

@@ -163,7 +163,10 @@ test('recalls, do-not-disturb, quiet hours and bans prevent notifications', asyn
   assert.deepEqual((await call(node, 'user/blockPushPeriod/get', { userId: 'kim' })).data, {});
   await call(node, 'user/block', { userId: 'kim', minute: 5 });
   await expectOutcome(node, 'banned', () => say(node, 'ann', 'kim', 'banned'));
-  assert.equal(kim.requests.length, 0);
+  const max = await absent(node, service, 'max');
+  await call(node, 'user/deactivate', { userId: 'max' });
+  await expectOutcome(node, 'banned', () => call(node, 'push/user', { userIds: ['max'], notification: { pushContent: 'news' } }));
+  assert.equal(kim.requests.length + max.requests.length, 0);
 });
 
 test('a back end notifies users, tags, or everybody', async () => {
