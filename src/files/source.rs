@@ -11,7 +11,8 @@ use futures_util::{
     Stream, StreamExt as _,
     stream::{self, BoxStream},
 };
-use std::{fs::File, os::unix::fs::FileExt as _, sync::Arc, time::Duration};
+use rustix::buffer::spare_capacity;
+use std::{fs::File, io, sync::Arc, time::Duration};
 use tokio::time::{Instant, timeout, timeout_at};
 
 /// Bytes that are collected for one write, and for how long. A slow client thus uses almost no memory.
@@ -82,8 +83,15 @@ pub(super) async fn discard(request: &Parts, body: &mut Source<'_>) {
 /// Starts to read `len` bytes of a file.
 pub(super) fn read(file: Arc<File>, start: u64, len: u64) -> impl Future<Output = Result<Bytes>> + Send {
     blocking(move || {
-        let mut bytes = vec![0; len as usize];
-        file.read_exact_at(&mut bytes, start)?;
+        // The buffer is not zeroed, which would slow down downloads.
+        let mut bytes = Vec::with_capacity(len as usize);
+        while bytes.len() < len as usize {
+            let at = start + bytes.len() as u64;
+            if rustix::io::pread(&*file, spare_capacity(&mut bytes), at).map_err(io::Error::from)? == 0 {
+                return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
+            }
+        }
+        bytes.truncate(len as usize);
         Ok(Bytes::from(bytes))
     })
 }
