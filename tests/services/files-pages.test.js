@@ -49,6 +49,22 @@ test('a form with its token after the file, and a picture in base64', async (t) 
   assert.deepEqual([preflight.status, preflight.headers.get('access-control-allow-origin')], [204, 'https://app.example']);
 });
 
+test('the message classes for files keep their fields', async (t) => {
+  const node = await startNode(t);
+  const [{ page }, bo] = [await connected(t, node, 'ann'), await user(t, node, 'bo')];
+  for (const [name, type, fields] of [
+    ['ImageMessage', 'RC:ImgMsg', { content: 'dGh1bWI=', imageUri: 'u' }],
+    ['FileMessage', 'RC:FileMsg', { name: 'a.pdf', size: 5, type: 'pdf', fileUrl: 'u' }],
+    ['GIFMessage', 'RC:GIFMsg', { gifDataSize: 5, remoteUrl: 'u', width: 2, height: 3 }],
+    ['SightMessage', 'RC:SightMsg', { content: 'dGh1bWI=', sightUrl: 'u', duration: 4, size: 5, name: 'a.mp4' }],
+    ['HQVoiceMessage', 'RC:HQVCMsg', { remoteUrl: 'u', duration: 4, type: 'aac' }],
+  ]) {
+    const { ok: [sent] } = await ask(page, 'sendMessage', 1, 'bo', new page.window.RongIMLib[name](fields), '$cb');
+    const message = (await bo.history(1, 'ann', { limit: 1 })).messages[0];
+    assert.deepEqual([sent.messageType, message.type, message.content], [name, type, fields]);
+  }
+});
+
 test('invalid requests of the script store nothing', async (t) => {
   const node = await startNode(t, { 'files.max_size': 1, origins: 'https://app.example' });
   const ann = await user(t, node, 'ann');

@@ -1,10 +1,13 @@
 /** Files on the disk of one node: uploads, downloads, limits and deletion. */
 
 import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
 import { createHmac, randomBytes } from 'node:crypto';
-import { statfsSync } from 'node:fs';
+import { mkdirSync, statfsSync, writeFileSync } from 'node:fs';
+import { createServer, request as forward } from 'node:http';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { environment } from '../../sdk/js/test/support/real-node.js';
@@ -152,6 +155,43 @@ test('files leave the reserve to messages', async (t) => {
   assert.match((await apiUpload(node, {}, 'x')).errorMessage, /disk space/);
   assert.deepEqual(onDisk(node), []);
   await ann.send(text('chat goes on'));
+});
+
+const noMounts = spawnSync('unshare', ['-rm', 'true']).status !== 0 && 'mount namespaces are not available';
+
+test('on a small disk, uploads stop before messages do, and go on after a deletion', { skip: noMounts }, async (t) => {
+  const node = await startNode(t, { 'files.reserve': 100 }, (node) => {
+    const script = join(node.directory, 'small-disk');
+    mkdirSync(node.data);
+    writeFileSync(script, `#!/bin/sh\nexec unshare -rm sh -c 'mount -t tmpfs -o size=160m none "${node.data}" && exec "$@"' - "${node.binary}" "$@"\n`, { mode: 0o755 });
+    node.binary = script;
+  });
+  const [ann, blob] = [await user(t, node, 'ann'), new Blob([randomBytes(8 * MIB)])];
+  const results = await Promise.allSettled(Array.from({ length: 12 }, () => ann.upload(blob)));
+  assert.deepEqual(new Set(results.map(({ reason }) => reason?.code)), new Set([undefined, 'disk_full']));
+  const { files } = await ann.files();
+  assert.equal(files.length, results.filter(({ value }) => value).length);
+  const refused = await apiUpload(node, {}, new Blob([blob, randomBytes(MIB)]).stream());
+  assert.match(refused.errorMessage, /disk space/);
+  await ann.send(text('chat goes on'));
+  await ann.deleteFile(files[0].url);
+  await eventually(() => ann.upload(blob).catch((error) => !code('disk_full')(error)));
+});
+
+test('links are right below a sub-path', async (t) => {
+  const node = await startNode(t, { 'proxy.trusted': '127.0.0.1' });
+  const proxy = createServer((near, response) => {
+    const headers = { ...near.headers, 'x-forwarded-prefix': '/im' };
+    near.pipe(forward(node.url + near.url.replace(/^\/im/, ''), { method: near.method, headers }, (far) => far.pipe(response.writeHead(far.statusCode, far.headers))).on('error', () => response.destroy()));
+  });
+  await new Promise((resolve) => proxy.listen(0, '127.0.0.1', resolve));
+  t.after(() => proxy.close().closeAllConnections());
+  const url = `http://127.0.0.1:${proxy.address().port}/im`;
+  const ann = await user(t, node, 'ann', { url, transports: ['poll'] });
+  for (const file of [await ann.upload(new Blob(['x'])), await apiUpload({ url }, {}, 'x')]) {
+    assert.deepEqual([file.url.slice(0, -32), ann.fileUrl(file.url)], [`${url}/v1/files/`, file.url]);
+    await assertContent(file.url, 'x');
+  }
 });
 
 test('cancelled and unfinished uploads and old files are deleted', async (t) => {

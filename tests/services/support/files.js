@@ -10,7 +10,7 @@ import { client, until } from '../../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../../sdk/js/test/support/real-node.js';
 
-export const binary = process.env.TEST_HONGYAN ?? join(import.meta.dirname, '../../../target/debug/hongyan');
+export const binary = process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../../target/debug/hongyan');
 export const MIB = 1 << 20;
 export const PNG = Buffer.from('89504e470d0a1a0a0000000d49484452', 'hex');
 
@@ -24,9 +24,10 @@ export function variables(settings = {}) {
 }
 
 /** A node without peers. `t.after` removes it. */
-export async function startNode(t, settings) {
+export async function startNode(t, settings, prepare = () => {}) {
   const node = new RealNode(binary, variables(settings));
   node.data = join(node.directory, 'data');
+  prepare(node);
   t.after(() => (node.process.signalCode ? undefined : node.remove()));
   await node.start();
   return node;
