@@ -9,6 +9,7 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { Agent, request as httpRequest } from 'node:http';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -27,7 +28,7 @@ const agent = new Agent({ keepAlive: true });
 /** Uploads files one after the other while `load.isOn`, and returns their ids. */
 async function upload(node, token, load) {
   const ids = [];
-  await sleep(Math.random() * (interval * MIB) / CHUNK.length);
+  await sleep(Math.random() * 1000);
   let due = performance.now();
   while (load.isOn) {
     const { id, parts, msg } = await request(node, token, 'POST', '/v1/uploads', { size: FILE });
@@ -38,11 +39,11 @@ async function upload(node, token, load) {
       for (let sent = 0; sent < size; sent += CHUNK.length) {
         if (interval > 0) await sleep(Math.max(0, (due += interval) - performance.now()));
         if (!load.isOn) return put.destroy() && ids;
-        put.write(CHUNK);
+        if (!put.write(CHUNK) && interval === 0) await Promise.race([once(put, 'drain'), status]);
+        load.bytes += CHUNK.length;
       }
       put.end();
       assert.equal(await status, 200);
-      load.bytes += size;
     }
     assert.equal((await request(node, token, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
   }
