@@ -204,7 +204,7 @@ fn text(value: &Value) -> String {
     }
 }
 
-/// The title in `pushExt`. Back ends send other forms, too, so it is never refused: those have no title.
+/// The title in `pushExt`. A text that is not a JSON object has none.
 #[derive(Clone, Debug, PartialEq)]
 pub(super) struct PushTitle(pub String);
 
@@ -214,9 +214,12 @@ impl Parameter for PushTitle {
     }
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        let json =
-            params.document(name).ok().flatten().and_then(|text| serde_json::from_str::<Value>(&text).ok());
-        Ok(json.and_then(|json| json["title"].as_str().map(|title| Self(shorten(title, MAX_FIELD)))))
+        let Some(text) = params.document(name)? else { return Ok(None) };
+        if text.len() > params.max_content() {
+            return Err(ApiError::too_long(name, text.len(), params.max_content()));
+        }
+        let json: Value = serde_json::from_str(&text).unwrap_or_default();
+        Ok(json["title"].as_str().map(|title| Self(shorten(title, MAX_FIELD))))
     }
 }
 
