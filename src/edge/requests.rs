@@ -408,6 +408,7 @@ fn filtered(session: &Session, mut message: Outgoing) -> Result<Outgoing, Client
     apply(words.check(app, &message.class, &message.content), &mut message.content)?;
     if let Some(push) = &mut message.push {
         apply(words.check_text(app, &push.text), &mut push.text)?;
+        apply(words.check_text(app, &push.options.title), &mut push.options.title)?;
     }
     Ok(message)
 }

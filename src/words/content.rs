@@ -31,6 +31,11 @@ fn is_quote(found: Found<'_>) -> bool {
         && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
 }
 
+/// Whether a string is a text that any of RongCloud's classes can have: the sender's name, or the notification of a mention.
+fn is_common(found: Found<'_>) -> bool {
+    matches!((found.member, found.name), ("user", "name") | ("mentionedInfo", "mentionedContent"))
+}
+
 /// Checks a content with `check_text`. A result of more than `max` bytes is blocked.
 pub(super) fn check(
     class: &str,
@@ -38,12 +43,11 @@ pub(super) fn check(
     max: usize,
     check_text: impl Fn(&str) -> Verdict<String>,
 ) -> Verdict {
-    let members = displayed(class);
-    if members.is_empty() {
+    if !class.starts_with("RC:") {
         return Verdict::Pass;
     }
     let Ok(json) = std::str::from_utf8(content.json()) else { return Verdict::Blocked };
-    match rewrite(json, members, &check_text) {
+    match rewrite(json, displayed(class), &check_text) {
         Ok(None) => Verdict::Pass,
         Ok(Some(json)) if json.len() <= max => Verdict::Replaced(Content::trusted(json.into())),
         Ok(Some(_)) | Err(Blocked) => Verdict::Blocked,
@@ -57,7 +61,8 @@ fn rewrite(
 ) -> Result<Option<String>, Blocked> {
     let is_object = json.trim_start().starts_with('{');
     json_strings::rewrite(json, |found| {
-        if found.is_name || is_object && !members.contains(&found.member) && !is_quote(found) {
+        let is_displayed = members.contains(&found.member) || is_quote(found) || is_common(found);
+        if found.is_name || is_object && !is_displayed {
             return Ok(None);
         }
         // Clients parse a content that is a string.
@@ -66,6 +71,9 @@ fn rewrite(
             && serde_json::from_str::<IgnoredAny>(found.text).is_ok()
         {
             return rewrite(found.text, members, check_text);
+        }
+        if !is_object && members.is_empty() {
+            return Ok(None);
         }
         match check_text(found.text) {
             Verdict::Pass => Ok(None),

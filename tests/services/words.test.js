@@ -58,6 +58,9 @@ test('all displayed texts of a message are checked, and no encoded data', async 
     message('RC:TxtMsg', { content: 'casino' }, { status: true }),
     message('RC:ReferenceMsg', { content: 'hi', referMsg: { content: 'casino' } }),
     message('RC:ImgTextMsg', { title: 'casino' }),
+    message('RC:TxtMsg', { content: 'hi' }, { push: { title: 'casino' } }),
+    message('RC:ImgMsg', { content: 'AAAA', user: { id: 'ann', name: 'casino' } }),
+    message('RC:TxtMsg', { content: 'hi', mentionedInfo: { userIdList: ['bo'], mentionedContent: 'casino' } }),
     message('RC:FileMsg', { name: 'casino.pdf' }),
   ]) assert.equal(await outcome(blocked), 'sensitive_word', JSON.stringify(blocked));
   for (const passes of [
