@@ -71,7 +71,7 @@ export class Cluster {
 
   /** @param {string[]} args */
   #run(...args) {
-    const { status, stderr } = spawnSync(this.binary, args, { encoding: 'utf8' });
+    const { status, stderr } = spawnSync(this.binary, args, { encoding: 'utf8', env: environment });
     assert.equal(status, 0, stderr);
   }
 }

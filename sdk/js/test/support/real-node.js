@@ -12,7 +12,7 @@ const KEY = 'test';
 const SECRET = 'not-a-secret-but-a-test';
 
 /** Environment of a node, with an app for `callApi`. */
-export const environment = { ...process.env, HONGYAN_APPS: `${KEY}:${SECRET}` };
+export const environment = { ...process.env, HONGYAN_BIN: undefined, HONGYAN_APPS: `${KEY}:${SECRET}` };
 
 /** @param {string} url @param {string} name @returns {Promise<string>} a token for this user */
 export async function login(url, name) {
