@@ -1,0 +1,121 @@
+/** What the benchmarks of the server API have in common: a node, a fast HTTP client, chat load and figures. */
+
+import { execFileSync } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { RealNode } from '../../../sdk/js/test/support/real-node.js';
+import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
+
+const SECRET = 'only-for-this-benchmark';
+const CROCKFORD = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
+
+/**
+ * Starts a node without rate limits, with the apps `a` and `b`.
+ *
+ * @param {boolean} [pin] whether it runs on one core
+ * @returns {Promise<RealNode>}
+ */
+export async function startNode(pin = false) {
+  const unlimited = ['SENDS', 'BYTES', 'FRAMES'].map((what) => [`HONGYAN_LIMITS_${what}_PER_SECOND`, '0']);
+  const settings = { ...Object.fromEntries(unlimited), HONGYAN_APPS: `a:${SECRET},b:${SECRET}` };
+  const node = new RealNode(process.env.TEST_HONGYAN ?? 'target/release/hongyan', settings);
+  await node.start();
+  if (pin) {
+    const [core] = /(?<=: )\d+/.exec(execFileSync('taskset', ['-cp', `${node.process.pid}`], { encoding: 'utf8' })) ?? ['0'];
+    execFileSync('taskset', ['-acp', core, `${node.process.pid}`]);
+  }
+  return node;
+}
+
+/** @param {RealNode} node @returns {number} the CPU time that it has used, in microseconds */
+export function cpuTime(node) {
+  const fields = readFileSync(`/proc/${node.process.pid}/stat`, 'utf8').split(') ')[1].split(' ');
+  return (Number(fields[11]) + Number(fields[12])) * 10_000;
+}
+
+/**
+ * Makes signed calls over several connections. Fails if one does not succeed.
+ *
+ * @param {RealNode} node
+ * @param {string} app
+ * @param {string} path
+ * @param {(number: number) => string | undefined} body the body of each call; `undefined` ends them
+ * @param {number} [connections]
+ * @returns {Promise<number>} the number of calls
+ */
+export async function callMany(node, app, path, body, connections = 128) {
+  const { hostname, port } = new URL(node.url);
+  let count = 0;
+  const one = () => new Promise((resolve, reject) => {
+    const socket = connect({ host: hostname, port: Number(port), noDelay: true }).setEncoding('utf8').on('error', reject);
+    const next = () => {
+      const text = body(count);
+      if (text === undefined) return socket.end(() => resolve(undefined));
+      const [nonce, time] = [count++, Date.now()];
+      const signature = createHash('sha1').update(`${SECRET}${nonce}${time}`).digest('hex');
+      const signed = `App-Key: ${app}\r\nNonce: ${nonce}\r\nTimestamp: ${time}\r\nSignature: ${signature}`;
+      return socket.write(`POST /${path}.json HTTP/1.1\r\nHost: ${hostname}\r\n${signed}\r\nContent-Length: ${Buffer.byteLength(text)}\r\n\r\n${text}`);
+    };
+    let response = '';
+    socket.on('data', (data) => {
+      response += data;
+      if (!response.endsWith('}')) return;
+      if (!response.includes('{"code":200')) return reject(new Error(response));
+      response = '';
+      next();
+    });
+    next();
+  });
+  await Promise.all(Array.from({ length: connections }, one));
+  return count;
+}
+
+/**
+ * Opens a session that acknowledges what it gets.
+ *
+ * @param {RealNode} node
+ * @param {string} app
+ * @param {string} user
+ * @returns {Promise<{send: (frames: object[]) => void, close: () => void, events: EventTarget, onFrame: (frame: any) => void}>}
+ */
+export async function openSession(node, app, user) {
+  const signature = createHash('sha1').update(`${SECRET}11`).digest('hex');
+  const headers = { 'App-Key': app, Nonce: '1', Timestamp: '1', Signature: signature };
+  const response = await fetch(`${node.url}/user/getToken.json`, { method: 'POST', headers, body: `userId=${user}&name=${user}` });
+  const { token } = await response.json();
+  const socket = new TinyWebSocket(`${node.url}/v1/ws`);
+  const send = (/** @type {object[]} */ frames) => socket.send(JSON.stringify(frames));
+  const session = { send, close: () => socket.close(), events: new EventTarget(), onFrame: (/** @type {any} */ frame) => void frame };
+  socket.onopen = () => socket.send(JSON.stringify({ t: 'hello', v: 1, token, device: 'bench', window: 1024 }));
+  socket.onmessage = (/** @type {{data: string}} */ { data }) => {
+    for (const frame of [JSON.parse(data)].flat()) {
+      if (frame.t === 'error' || frame.t === 'kick') throw new Error(JSON.stringify(frame));
+      if (frame.t === 'cursor') send([{ t: 'ack', n: frame.n }]);
+      if (frame.t === 'live') session.events.dispatchEvent(new Event('live'));
+      session.onFrame(frame);
+    }
+  };
+  await once(session.events, 'live');
+  return session;
+}
+
+let requests = 0;
+
+/** @param {string} target @param {string} text @returns {object} the frame of a new private message */
+export function sendFrame(target, text) {
+  const time = [...Date.now().toString(32).padStart(10, '0')].map((digit) => CROCKFORD[parseInt(digit, 32)]).join('');
+  requests += 1;
+  return { t: 'send', r: requests, id: time + `${requests}`.padStart(16, '0'), kind: 1, target, type: 'RC:TxtMsg', content: { content: text } };
+}
+
+/** @param {number[]} values @param {number} share from 0 to 1 @returns {number} */
+export function percentile(values, share) {
+  return values.toSorted((a, b) => a - b)[Math.min(values.length - 1, Math.floor(values.length * share))];
+}
+
+/** Prints minimum, median and maximum. @param {string} label @param {number[]} values @param {number} [digits] */
+export function report(label, values, digits = 2) {
+  console.log(`${label.padEnd(58)} ${[0, 0.5, 1].map((share) => percentile(values, share).toFixed(digits)).join(' / ')}`);
+}

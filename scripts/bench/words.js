@@ -1,0 +1,84 @@
+/**
+ * Server CPU per message in an app with sensitive words, relative to an app without. Linux only.
+ *
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/words.js [--words 50000] [--seconds 1.2] [--rounds 5]
+ *
+ * Four words in five are Chinese. Texts have 200 bytes and the same characters as the words, but contain none of them.
+ */
+
+import { parseArgs } from 'node:util';
+import { callMany, cpuTime, openSession, report, sendFrame, startNode } from './support/api-load.js';
+
+const PAIRS = 16;
+const WINDOW = 16;
+const options = { words: '50000', seconds: '1.2', rounds: '5' };
+const { values } = parseArgs({ options: Object.fromEntries(Object.entries(options).map(([name, value]) => [name, { type: 'string', default: value }])) });
+
+let seed = 1;
+/** @param {number} below */
+const random = (below) => (seed = (seed * 48_271) % 2_147_483_647) % below;
+/** @param {number} length @param {number} first @param {number} count */
+const letters = (length, first, count) => String.fromCodePoint(...Array.from({ length }, () => first + random(count)));
+const chinese = (/** @type {number} */ length) => letters(length, 0x4e00, 3000);
+const latin = (/** @type {number} */ length) => letters(length, 0x61, 26);
+
+const words = new Set();
+while (words.size < Number(values.words)) words.add(random(5) ? chinese(2 + random(4)) : latin(4 + random(7)));
+
+/** @param {() => string} create @returns {string[]} texts without a word */
+function texts(create) {
+  const has = (/** @type {string} */ text) => [...text].some((_, at) => [2, 3, 4, 5, 6, 7, 8, 9, 10].some((length) => words.has(text.slice(at, at + length))));
+  return Array.from({ length: 3000 }, create).filter((text) => !has(text));
+}
+
+const languages = {
+  Chinese: texts(() => Array.from({ length: 6 }, () => chinese(10)).join('，')),
+  Latin: texts(() => Array.from({ length: 50 }, () => latin(2 + random(7))).join(' ').slice(0, 200)),
+};
+const node = await startNode();
+
+/** @param {Awaited<ReturnType<typeof openSession>>[]} senders @param {string[]} samples @returns {Promise<number>} µs per message */
+async function measure(senders, samples) {
+  const [end, cpu] = [performance.now() + Number(values.seconds) * 1000, cpuTime(node)];
+  let sent = 0;
+  await Promise.all(senders.map((sender, pair) => new Promise((resolve) => {
+    let open = 0;
+    const fill = () => {
+      if (performance.now() > end) return resolve(undefined);
+      open = WINDOW;
+      sender.send(Array.from({ length: WINDOW }, () => sendFrame(`receiver${pair}`, samples[sent++ % samples.length])));
+    };
+    sender.onFrame = (frame) => frame.t === 'ok' && --open === 0 && fill();
+    fill();
+  })));
+  return (cpuTime(node) - cpu) / sent;
+}
+
+const sessions = [];
+try {
+  const [list, start] = [[...words], performance.now()];
+  const batch = (/** @type {number} */ n) => (n * 50 < list.length ? JSON.stringify({ words: list.slice(n * 50, n * 50 + 50).map((word) => ({ word })) }) : undefined);
+  await callMany(node, 'a', 'sensitiveword/batch/add', batch, 1);
+  console.log(`${words.size} words added in ${((performance.now() - start) / 1000).toFixed(1)} s\nminimum / median / maximum`);
+  const senders = { a: [], b: [] };
+  for (const [app, ofApp] of Object.entries(senders)) {
+    for (let pair = 0; pair < PAIRS; pair++) {
+      ofApp.push(await openSession(node, app, `sender${pair}`));
+      sessions.push(ofApp.at(-1), await openSession(node, app, `receiver${pair}`));
+    }
+  }
+  await measure(senders.b, languages.Latin);
+  for (const [language, samples] of Object.entries(languages)) {
+    const rounds = [];
+    for (let round = 0; round < Number(values.rounds); round++) {
+      const cpu = {};
+      for (const app of round % 2 ? ['a', 'b'] : ['b', 'a']) cpu[app] = await measure(senders[app], samples);
+      rounds.push(cpu);
+    }
+    report(`${language}: server CPU per message without words, µs`, rounds.map(({ b }) => b), 1);
+    report(`${language}: with words, relative to without`, rounds.map(({ a, b }) => a / b));
+  }
+} finally {
+  for (const session of sessions) session.close();
+  await node.remove();
+}
