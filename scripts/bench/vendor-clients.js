@@ -2,7 +2,7 @@
  * Compares clients of RongCloud's protocol with native ones: CPU time of the node per private message, and memory per idle session.
  * It also shows whether idle clients of that protocol slow native ones down. Linux only.
  *
- *     TEST_HONGYAN=target/release/hongyan node scripts/bench/vendor-clients.js [--rounds 3] [--seconds 2] [--rate 2000] [--pairs 200] [--idle 3000]
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/vendor-clients.js [--rounds 3] [--seconds 1] [--rate 1000] [--pairs 100] [--idle 2000]
  *
  * With TEST_HONGYAN_BEFORE, native clients are also measured with that program.
  */
@@ -18,7 +18,7 @@ import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { RongClient } from '../../tests/services/support/rong-client.js';
 
-const defaults = { rounds: 3, seconds: 2, rate: 2000, pairs: 200, idle: 3000 };
+const defaults = { rounds: 3, seconds: 1, rate: 1000, pairs: 100, idle: 2000 };
 const options = Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { type: /** @type {const} */ ('string'), default: `${value}` }]));
 const { rounds, seconds, rate, pairs, idle } = Object.fromEntries(Object.entries(parseArgs({ options }).values).map(([name, value]) => [name, Number(value)]));
 const SETTINGS = { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SESSIONS_PER_ADDRESS: '0', HONGYAN_LIMITS_CONNECTIONS_PER_ADDRESS: '0' };
@@ -41,15 +41,17 @@ async function vendor(url, token, receive) {
   return { send: async (to, text) => assert.equal(await client.say(to, text), 0), close: () => client.close() };
 }
 
-/** Connects users, 50 at a time. @param {RealNode} node @param {Connect} connect @param {string} prefix @param {number} count @param {(text: string) => void} [receive] */
-async function crowd(node, connect, prefix, count, receive = () => {}) {
-  /** @type {Client[]} */
-  const clients = [];
-  while (clients.length < count) {
-    const users = Array.from({ length: Math.min(50, count - clients.length) }, (_, n) => `${prefix}${clients.length + n}`);
-    clients.push(...await Promise.all(users.map(async (userId) => connect(node.url, (await node.api('user/getToken', { userId, name: 'x' })).token, receive))));
-  }
-  return clients;
+/** Calls `work` for each value, 50 at a time. @template T, R @param {T[]} values @param {(value: T) => Promise<R>} work */
+async function inBatches(values, work) {
+  /** @type {R[]} */
+  const results = [];
+  while (results.length < values.length) results.push(...await Promise.all(values.slice(results.length, results.length + 50).map(work)));
+  return results;
+}
+
+/** Registers users. @param {RealNode} node @param {string} prefix @param {number} count @returns {Promise<string[]>} their tokens */
+function register(node, prefix, count) {
+  return inBatches(Array.from({ length: count }, (_, n) => prefix + n), async (userId) => (await node.api('user/getToken', { userId, name: 'x' })).token);
 }
 
 /** CPU time of all threads, in microseconds. @param {RealNode} node */
@@ -65,7 +67,7 @@ async function chat(node, connect) {
   const prefix = `chat${(runs += 1)}-`;
   /** @type {number[]} */
   const delays = [];
-  const clients = await crowd(node, connect, prefix, 2 * pairs, (text) => delays.push(performance.now() - parseFloat(text)));
+  const clients = await inBatches(await register(node, prefix, 2 * pairs), (token) => connect(node.url, token, (text) => delays.push(performance.now() - parseFloat(text))));
   const send = (/** @type {number} */ n) => clients[n % pairs].send(prefix + (pairs + (n % pairs)), `${performance.now()}`.padEnd(60));
   // The first message of a pair needs a read.
   await Promise.all(Array.from({ length: pairs }, (_, n) => send(n)));
@@ -97,10 +99,16 @@ const note = (/** @type {string} */ name, /** @type {number} */ value) => (resul
 
 for (let round = 0; round < rounds; round += 1) {
   const own = await withNode(process.env.TEST_HONGYAN, async (node) => {
+    const tokens = await register(node, 'idle', idle);
     const [alone, other] = [await chat(node, native), await chat(node, vendor)];
+    const wait = (/** @type {string} */ token) => vendor(node.url, token, () => {});
+    // The first half uses up the memory that earlier sessions have freed.
+    const waiting = await inBatches(tokens.splice(0, idle >> 1), wait);
     const before = memory(node);
-    const waiting = await crowd(node, vendor, 'idle', idle);
-    note('vendor: KiB per idle session, with its user', (memory(node) - before) / idle);
+    waiting.push(...await inBatches(tokens, wait));
+    // The node writes the first cursor of each browser within two seconds.
+    await sleep(2200);
+    note('vendor: KiB per idle session, with its user', (memory(node) - before) / tokens.length);
     const beside = await chat(node, native);
     await Promise.all(waiting.map((client) => client.close()));
     note('native: µs of CPU per message', alone.cpu);

@@ -31,7 +31,7 @@ async function sender(node) {
   await until('the socket is open', () => socket.readyState === 1);
   await call({ t: 'hello', v: 1, token: tokens.sender, device: node.name });
   /** Sends to the group, to the room, or to each user. */
-  return async (text, { time = Date.now(), kind = 3 } = {}) => {
+  const send = async (text, { time = Date.now(), kind = 3 } = {}) => {
     expected.push(text);
     for (const target of { 1: users, 3: ['club'], 4: ['hall'] }[kind]) {
       if (kind === 4) await call({ t: 'room_join', target });
@@ -39,6 +39,7 @@ async function sender(node) {
       await call({ t: 'send', id, kind, target, type: 'RC:TxtMsg', content: { content: text }, again: true });
     }
   };
+  return Object.assign(send, { close: () => socket.close() });
 }
 
 /** Waits until everybody has all messages. */
@@ -83,6 +84,7 @@ it('messages from behind a cut link arrive once: a minute late, and 50 in one mi
     await app.call('connect', tokens[users[n]]);
   });
   cluster.isCut = false;
+  near.close();
   await allArrive();
 });
 
