@@ -4,7 +4,7 @@
 
 use super::{errors::ClientError, nodes::Node};
 use crate::{
-    log::{Amend, ConversationSetting, Item, Vector},
+    log::{Amend, ConversationSetting, Item, RecallMarks, Vector},
     model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
     push::{Ended, Registration, Removal},
     read::{
@@ -103,6 +103,8 @@ pub enum ClientRequest {
         /// Whether it replaces the text so far.
         whole: bool,
     },
+    /// [`Self::Recall`] with its three fields, and how clients show it.
+    MarkedRecall(Conversation, MessageId, Arc<str>, RecallMarks),
     /// Receive `Presence` for these users.
     Watch(Vec<Arc<str>>),
     /// Accept no private messages from this user.

@@ -130,6 +130,7 @@ fn cost(frame: &Decoded) -> Cost {
         Of::SetAttribute { .. }
         | Of::Recall { .. }
         | Of::Amend(..)
+        | Of::MarkedRecall(..)
         | Of::SetGroup { .. }
         | Of::Setting { .. }
         | Of::EnterRoom { .. }
@@ -177,18 +178,19 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             Request::Read { conversation: supported(conversation)?, upto, newest, removed }
         }
         ClientRequest::Recall { conversation, cid, extra } => {
+            return convert(
+                session,
+                r,
+                ClientRequest::MarkedRecall(conversation, cid, extra, RecallMarks::default()),
+            );
+        }
+        ClientRequest::MarkedRecall(conversation, cid, extra, marks) => {
             let Conversation { kind, target: to } = supported(conversation)?;
             if extra.len() > MAX_PUSH {
                 return Err(ClientError::field("extra", format_args!("exceeds {MAX_PUSH} bytes")));
             }
             // The id contains a hash of the sender, so nobody can recall the messages of others.
-            Request::Recall {
-                kind,
-                to,
-                id: MessageId::of(&session.client.user, cid),
-                extra,
-                marks: RecallMarks::default(),
-            }
+            Request::Recall { kind, to, id: MessageId::of(&session.client.user, cid), extra, marks }
         }
         ClientRequest::Amend(conversation, id, change) => {
             match amending::amend(session, supported(conversation)?, id, change)? {

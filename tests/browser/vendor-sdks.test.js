@@ -58,9 +58,10 @@ for (const [number, sdk] of SDKS.entries()) {
     });
 
     it('sends private messages of all kinds of classes', async () => {
-      const sent = await say(ann, PRIVATE, BO, 'Hi é 鸿 😀');
+      const sent = await say(ann, PRIVATE, BO, 'Hi é 鸿 😀', { disableNotification: true, pushConfig: { pushTitle: 'Ann', pushContent: 'Hi' } });
       const got = await bo.receives('Hi é 鸿 😀');
       assert.deepEqual(pick(got, 'kind', 'from', 'target', 'id', 'time', 'messageDirection'), [PRIVATE, ANN, ANN, sent.id, sent.time, 2]);
+      assert.deepEqual([got.disableNotification, got.pushConfig.pushContent], [true, 'Hi']);
       await ann.call('send', PRIVATE, BO, 'app:Card', { title: 'card' });
       await ann.call('send', PRIVATE, BO, 'app:Signal', { title: 'signal' });
       await ann.call('send', PRIVATE, BO, 'RC:ImgMsg', { content: 'A'.repeat(100_000), imageUri: 'picture' });

@@ -22,7 +22,7 @@ pub const MAX_COUNT: usize = 100;
 const DEFAULT_COUNT: usize = 20;
 /// A page ends with the millisecond that makes it exceed this size, in bytes.
 const PAGE_BYTES: usize = 256 << 10;
-/// Reads for one page. A millisecond with more than 3,200 messages or 8 MiB is cut.
+/// Reads for one page. A millisecond with more than about 3,000 messages or 8 MiB is cut.
 const MAX_READS: usize = 32;
 
 /// The time of a message.

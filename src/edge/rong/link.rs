@@ -60,17 +60,11 @@ impl Link {
         }
     }
 
-    /// Checks a request. The caller has to submit the inputs.
-    pub fn prepare(&self, request: ClientRequest) -> (Vec<Input>, Pending) {
-        let (r, response) = self.tap.lock().expect_response();
-        (requests::process(&self.session, 0, vec![Ok(ClientFrame::Request(r, request))]), Pending(response))
-    }
-
     /// Makes a request. Those that start later do not overtake it.
     pub async fn start(&self, request: ClientRequest) -> Pending {
-        let (inputs, pending) = self.prepare(request);
-        self.submit(inputs).await;
-        pending
+        let (r, response) = self.tap.lock().expect_response();
+        self.process(0, vec![Ok(ClientFrame::Request(r, request))]).await;
+        Pending(response)
     }
 
     /// Makes a request and waits for the response.

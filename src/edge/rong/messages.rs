@@ -27,6 +27,7 @@ pub const PAGE_BYTES: usize = 64 << 10;
 const STORED: i64 = 16;
 const COUNTED: i64 = 32;
 const MENTIONED: i64 = 64;
+const SILENT: i64 = 512;
 const STATUS_MESSAGE: i64 = 64;
 
 /// Something that waits until the client pulls it.
@@ -111,13 +112,15 @@ fn of_message(user: &UserKey, message: &Message, id: MessageId) -> Down {
         make_recall(&mut down, id, "", RecallMarks::default());
         return down;
     }
+    let silent = if message.push.as_ref().is_some_and(|push| push.options.disabled) { SILENT } else { 0 };
     let flag = |flag, value: i64| if message.flags.has(flag) { value } else { 0 };
     Down {
         classname: message.class.to_string(),
         content: text(&message.content),
         status: flag(Flags::STORED, STORED)
             | flag(Flags::COUNTED, COUNTED)
-            | flag(Flags::MENTIONED, MENTIONED),
+            | flag(Flags::MENTIONED, MENTIONED)
+            | silent,
         ext_status: flag(Flags::STATUS, STATUS_MESSAGE),
         push_content: message.push.as_ref().map(|push| push.text.clone()).unwrap_or_default(),
         to_user_ids: message.only.iter().map(ToString::to_string).collect(),

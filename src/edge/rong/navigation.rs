@@ -3,10 +3,13 @@
 //! Any token gets an answer, and the connection checks it. After an error here, some versions send the token to the vendor's servers.
 
 use super::http::{json_response, parameter};
-use crate::edge::{Edge, nodes};
+use crate::{
+    edge::{Edge, nodes},
+    public::Caller,
+};
 use axum::{
     extract::State,
-    http::{HeaderMap, StatusCode, Uri, header},
+    http::{StatusCode, Uri, header},
     response::{IntoResponse as _, Response},
 };
 use serde_json::json;
@@ -16,7 +19,7 @@ use std::sync::Arc;
 const MAX_CALLBACK: usize = 64;
 
 /// The form of 2.x to 5.7: a call of the function that the client names.
-pub async fn script(State(edge): State<Arc<Edge>>, headers: HeaderMap, uri: Uri) -> Response {
+pub async fn script(State(edge): State<Arc<Edge>>, Caller { base, .. }: Caller, uri: Uri) -> Response {
     let callback = Some(parameter(&uri, "callBack")).filter(|name| !name.is_empty());
     let callback = callback.as_deref().unwrap_or("getServerEndpoint");
     if callback.len() > MAX_CALLBACK
@@ -24,17 +27,17 @@ pub async fn script(State(edge): State<Arc<Edge>>, headers: HeaderMap, uri: Uri)
     {
         return (StatusCode::BAD_REQUEST, "callBack must be the name of a function.\n").into_response();
     }
-    let body = format!("{callback}({});", answer(&edge, &base(&headers)));
+    let body = format!("{callback}({});", answer(&edge, base.as_str()));
     ([(header::CONTENT_TYPE, "application/javascript; charset=utf-8")], body).into_response()
 }
 
 /// The form of later versions. The body is read so that the connection stays usable.
-pub async fn json(State(edge): State<Arc<Edge>>, headers: HeaderMap, _body: bytes::Bytes) -> Response {
-    json_response(answer(&edge, &base(&headers)))
-}
-
-fn base(headers: &HeaderMap) -> String {
-    format!("http://{}", headers.get(header::HOST).and_then(|host| host.to_str().ok()).unwrap_or_default())
+pub async fn json(
+    State(edge): State<Arc<Edge>>,
+    Caller { base, .. }: Caller,
+    _body: bytes::Bytes,
+) -> Response {
+    json_response(answer(&edge, base.as_str()))
 }
 
 /// `base` is the address of this node.

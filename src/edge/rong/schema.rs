@@ -44,7 +44,13 @@ payloads! {
         #[prost(string, tag = "5")] pub app_data: String,
         #[prost(string, repeated, tag = "6")] pub user_id: Vec<String>,
         #[prost(string, tag = "11")] pub extra_content: String,
+        #[prost(message, optional, tag = "12")] pub push_ext: Option<PushExtra>,
         #[prost(string, tag = "13")] pub bus_channel: String,
+    }
+
+    /// Settings of a push notification.
+    struct PushExtra {
+        #[prost(string, tag = "1")] pub title: String,
     }
 
     /// A message for a client. `status` and `ext_status` contain flags.

@@ -14,9 +14,13 @@ use super::{
     status::Failure,
 };
 use crate::{
-    edge::protocol::{ClientRequest, NewMessage, Response},
-    model::{Content, Conversation, Kind, MessageId, Push, Timestamp},
-    replica::{Answer, Input, Request},
+    edge::{
+        protocol::{ClientRequest, NewMessage, Response},
+        requests,
+    },
+    log::RecallMarks,
+    model::{Content, Conversation, Kind, MessageId, Push, PushOptions, Timestamp},
+    replica::Answer,
 };
 use futures_util::FutureExt as _;
 use serde_json::Value;
@@ -25,6 +29,7 @@ use serde_json::Value;
 const STORED: i32 = 1;
 const COUNTED: i32 = 2;
 const MENTIONED: i32 = 4;
+const SILENT: i32 = 32;
 /// The time of an id is at most this far ahead of the clock, in milliseconds.
 const MAX_AHEAD: u64 = 1_000;
 
@@ -43,7 +48,7 @@ pub async fn publish(link: Link, call: Call, random: u64) -> Task {
     };
     let fail = |link: &Link, failure| {
         // No request is made, so this counts the frame.
-        crate::edge::requests::process_control(&link.session, 0);
+        requests::process_control(&link.session, 0);
         std::future::ready(respond(Err(failure))).boxed()
     };
     if call.topic == "recallMsg" {
@@ -130,7 +135,9 @@ pub async fn start(
         // During a catch-up, a session gets its own messages.
         link.tap.lock().inbox.remember(MessageId::of(link.user(), cid));
     }
-    let has_push = !up.push_text.is_empty() || !up.app_data.is_empty();
+    let options =
+        PushOptions { disabled: up.session_id & SILENT != 0, title: up.push_ext.unwrap_or_default().title };
+    let push = Push { text: up.push_text, data: up.app_data, options };
     let only =
         up.user_id.iter().filter(|_| to.kind != Kind::Private).map(|user| user.as_str().into()).collect();
     let message = NewMessage {
@@ -142,7 +149,7 @@ pub async fn start(
         status: is_status.then_some(true),
         mentioned: up.session_id & MENTIONED != 0,
         content,
-        push: has_push.then(|| Box::new(Push { text: up.push_text, data: up.app_data, ..Push::default() })),
+        push: (push != Push::default()).then(|| Box::new(push)),
         only,
         again: false,
         follows: None,
@@ -161,7 +168,7 @@ pub async fn finish(pending: Pending, kind: Kind) -> Sent {
 }
 
 async fn recall(link: &Link, up: &Up) -> Sent {
-    crate::edge::requests::process_control(&link.session, 0);
+    requests::process_control(&link.session, 0);
     let content: Value = serde_json::from_str(&up.content).map_err(|_| Failure::NO_MESSAGE_TO_RECALL)?;
     let text = |key: &str| content[key].as_str().unwrap_or_default();
     let kind = content["conversationType"].as_i64().and_then(|kind| kind.try_into().ok());
@@ -173,14 +180,9 @@ async fn recall(link: &Link, up: &Up) -> Sent {
     let message =
         item.message().filter(|message| message.from == *link.user()).ok_or(Failure::NOT_THE_SENDER)?;
     let (kind, extra) = (conversation.kind, text("extra").into());
-    let (mut inputs, pending) = link.prepare(ClientRequest::Recall { conversation, cid: message.cid, extra });
-    for input in &mut inputs {
-        if let Input::Request(_, _, Request::Recall { marks, .. }) = input {
-            marks.delete = content["isDelete"] == true;
-        }
-    }
-    link.submit(inputs).await;
-    pending.response().await.map_err(|error| Failure::of(&error, kind))?;
+    let marks = RecallMarks { admin: false, delete: content["isDelete"] == true };
+    let recalled = link.call(ClientRequest::MarkedRecall(conversation, message.cid, extra, marks)).await;
+    recalled.map_err(|error| Failure::of(&error, kind))?;
     link.tap.lock().inbox.remember(messages::recall_id(id));
     Ok((messages::recall_id(id), link.now()))
 }
