@@ -169,6 +169,28 @@ for (const [number, sdk] of SDKS.entries()) {
       }
     });
 
+    it('expands, deletes and clears messages', async () => {
+      const newest = async (app, target) => (await app.call('history', PRIVATE, target, 0, 20, 0)).list.at(-1);
+      const first = await say(ann, PRIVATE, BO, 'first');
+      const sent = await say(ann, PRIVATE, BO, 'vote', { canIncludeExpansion: true, expansion: { a: '1', b: '2' } });
+      await bo.call('expand', await bo.receives('vote'), { c: '3' });
+      await until('ann learns of it', async () => (await ann.seen('expansions')).some(({ updatedExpansion }) => updatedExpansion?.expansion.c === '3'));
+      await ann.call('unexpand', sent, ['a']);
+      await until('bo learns of it', async () => (await bo.seen('expansions')).some(({ deletedExpansion }) => deletedExpansion?.messageUId === sent.id));
+      assert.deepEqual((await newest(bo, ANN)).expansion, { b: '2', c: '3' });
+      await ann.call('deleteMessage', sent);
+      assert.deepEqual([(await newest(ann, BO)).id, (await newest(bo, ANN)).id], [first.id, sent.id]);
+      await bo.call('clearHistory', PRIVATE, ANN, first.time);
+      assert.deepEqual(contents(await bo.call('history', PRIVATE, ANN, 0, 20, 0)), ['vote']);
+    });
+
+    it('uploads a file', async () => {
+      await ann.call('upload', BO, '报告 1.txt', 'the report');
+      const { content } = await bo.receives('RC:FileMsg');
+      assert.ok(content.fileUrl.startsWith(node.url), content.fileUrl);
+      assert.deepEqual([content.name, await (await fetch(content.fileUrl)).text()], ['报告 1.txt', 'the report']);
+    });
+
     it('chats in a room', async () => {
       await ann.call('join', HALL, 10);
       for (const content of ['one', 'two', 'three']) await say(ann, ROOM, HALL, content);
@@ -201,6 +223,8 @@ for (const [number, sdk] of SDKS.entries()) {
 
     it("reports refusals with the vendor's codes", async () => {
       const code = async (kind, target) => (await ann.try('send', kind, target, 'RC:TxtMsg', { content: 'no' })).code;
+      await api('sensitiveword/add', { word: 'forbidden' });
+      await until('the word is refused', async () => (await ann.try('send', PRIVATE, CY, 'RC:TxtMsg', { content: 'forbidden' })).code === 21501);
       await api('user/blacklist/add', { userId: BO, blackUserId: ANN });
       await api('group/user/gag/add', { userId: ANN, groupId: CLUB, minute: '5' });
       await api('chatroom/user/gag/add', { userId: ANN, chatroomId: HALL, minute: '5' });

@@ -28,6 +28,7 @@ use crate::{
     },
     log::Vector,
     model::Timestamp,
+    public::Caller,
     read::CatchUp,
     replica::Input,
     store::StoreError,
@@ -39,7 +40,6 @@ use futures_util::{
     stream::FuturesUnordered,
 };
 use std::{
-    net::IpAddr,
     pin::Pin,
     sync::{Arc, atomic::Ordering},
     task::{Context, Poll},
@@ -81,9 +81,10 @@ impl Adapter {
         token: &str,
         dialect: Dialect,
         transport: Transport,
-        address: IpAddr,
+        caller: Caller,
     ) -> Result<Self, Code> {
-        let connected = Self::open(edge, token, dialect, transport, address).await;
+        let address = caller.address;
+        let connected = Self::open(edge, token, dialect, transport, caller).await;
         connected.map_err(|error| {
             edge.hub.metrics().requests_refused.get(error.code.word()).inc();
             tracing::debug!(code = error.code.word(), %address, %error, "RongCloud client refused");
@@ -96,7 +97,7 @@ impl Adapter {
         token: &str,
         dialect: Dialect,
         transport: Transport,
-        address: IpAddr,
+        caller: Caller,
     ) -> Result<Self, ClientError> {
         if !dialect.is_supported() {
             return Err(ClientError::new(Code::UnsupportedVersion, "the SDK is too old; use RongIMLib.js"));
@@ -109,9 +110,12 @@ impl Adapter {
         // Navigation addresses can follow the token. Tabs must not replace each other, so each connection is a device.
         let (token, device) =
             (token.split('@').next(), format!("rong-{:016x}", getrandom::u64().map_err(no_random)?));
-        let hello = serde_json::json!({ "t": "hello", "v": 1, "token": token, "device": device });
-        let (hello, tap) = (Bytes::from(hello.to_string()), Arc::new(Tap::new(edge.config.limits.outbox)));
-        let session = open::open_with(edge, &Json, &hello, transport, address, Some(tap.clone())).await?;
+        let hello =
+            serde_json::json!({ "t": "hello", "v": 1, "token": token, "device": device, "amendments": true });
+        let (hello, tap) =
+            (Bytes::from(hello.to_string()), Arc::new(Tap::new(caller.base, edge.config.limits.outbox)));
+        let session =
+            open::open_with(edge, &Json, &hello, transport, caller.address, Some(tap.clone())).await?;
         let link = Link { session, tap, dialect };
         let tasks = FuturesUnordered::new();
         let adapter = Self { link, tasks, out: Vec::new(), repeat: None, has_pulled: false, next_id };

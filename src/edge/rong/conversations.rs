@@ -3,6 +3,7 @@
 //! The vendor's list is sorted by time alone, and clients continue after a time. Pinned conversations therefore take their place by time.
 
 use super::{
+    amendments,
     frame::Call,
     history::{self, MAX_COUNT},
     link::{Link, Reply, conversation, first_id},
@@ -23,7 +24,7 @@ const MAX_LISTED: usize = 1_000;
 const READ: usize = 500;
 /// Reads for one answer. Clients that list from the oldest conversation on thus get at most the newest 10,000.
 const MAX_READS: usize = 20;
-/// Most conversations in a request that changes them.
+/// Most conversations or messages in a request that changes them.
 pub const MAX_CHANGES: usize = 100;
 
 fn time(listed: &Listed) -> i64 {
@@ -92,15 +93,15 @@ pub async fn remove(link: &Link, call: &Call) -> Reply {
 
 pub async fn remove_many(link: &Link, call: &Call) -> Reply {
     let Removals { relation, clean_msg } = link.dialect.decode(&call.payload)?;
-    if clean_msg {
-        return Err(Failure::NOT_SUPPORTED);
-    }
     if relation.len() > MAX_CHANGES {
         return Err(Failure::INVALID);
     }
     let all: Result<Vec<_>, _> = relation.iter().map(|of| conversation(of.kind, &of.target_id)).collect();
     for conversation in all? {
-        mark_read(link, conversation, i64::MAX, None, true).await?;
+        mark_read(link, conversation.clone(), i64::MAX, None, true).await?;
+        if clean_msg {
+            amendments::clear_until(link, conversation, 0).await?;
+        }
     }
     Ok(Vec::new())
 }

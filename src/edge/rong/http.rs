@@ -13,6 +13,7 @@ use crate::{
         http::{cors, limited, refuse_origin},
         polling::{PollRequest, request},
     },
+    public::Caller,
 };
 use axum::{
     Extension, Router,
@@ -81,7 +82,7 @@ async fn ping(State(edge): State<Arc<Edge>>) -> StatusCode {
 #[allow(clippy::too_many_arguments, reason = "each is an extractor")]
 async fn connect_or_send(
     State(edge): State<Arc<Edge>>,
-    crate::public::Caller { address, base }: crate::public::Caller,
+    caller: Caller,
     method: Method,
     uri: Uri,
     headers: HeaderMap,
@@ -89,7 +90,7 @@ async fn connect_or_send(
     upgrade: Result<WebSocketUpgrade, WebSocketUpgradeRejection>,
     body: Bytes,
 ) -> Response {
-    if let Some(refusal) = refuse_origin(&edge, &headers, &base) {
+    if let Some(refusal) = refuse_origin(&edge, &headers, &caller.base) {
         return refusal;
     }
     if method == Method::POST {
@@ -99,9 +100,9 @@ async fn connect_or_send(
     let dialect = Dialect::new(&parameter(&uri, "sdkVer"), upgrade.is_err());
     if let Ok(upgrade) = upgrade {
         return limited(&edge, upgrade)
-            .on_upgrade(move |socket| socket::run(edge, socket, token, dialect, address, connection));
+            .on_upgrade(move |socket| socket::run(edge, socket, token, dialect, caller, connection));
     }
-    let frame = match polling::begin(&edge, &token, dialect, address).await {
+    let frame = match polling::begin(&edge, &token, dialect, caller).await {
         Ok(accepted) => accepted,
         Err(code) => match status::refusal(code, dialect) {
             Some(refusal) => refusal,

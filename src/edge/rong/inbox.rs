@@ -12,7 +12,7 @@ use super::{
     schema::Pulled,
 };
 use crate::{
-    log::{Body, Item, Vector},
+    log::{Amend, Body, Item, Vector},
     model::{Flags, Message, MessageId, UserKey},
     read::Entry,
 };
@@ -138,13 +138,18 @@ impl Inbox {
                 messages::is_known(message.kind)
                     && !message.flags.has(Flags::RECALLED)
                     && (&*message.class != messages::READ_ELSEWHERE || message.from == *user)
-                    && self.remember(item.concerned().message)
+                    // The whole text of an interrupted stream can still arrive, with the same id.
+                    && (message.is_interrupted() || self.remember(item.concerned().message))
             }
             Body::Recall(recall) => {
                 messages::is_known(recall.kind) && self.remember(messages::recall_id(recall.id))
             }
             Body::Read(mark) if mark.user == *user => messages::is_known(mark.conversation.kind),
             Body::Read(mark) => mark.newest.is_some_and(|read| self.remember(messages::receipt_id(read))),
+            Body::Amendment(amendment) => {
+                matches!(amendment.change, Amend::Expansion(_))
+                    && messages::is_known(amendment.conversation.kind)
+            }
             _ => false,
         }
     }
@@ -237,7 +242,9 @@ impl Inbox {
             let mut progress = Progress::default();
             while let Some(popped) = self.pop(bytes <= PAGE_BYTES, &mut progress) {
                 bytes += popped.as_ref().map_or(0, Delivery::size);
-                list.extend(popped.and_then(|delivery| delivery.to_down(user)));
+                if let Some(delivery) = popped {
+                    delivery.add_to(user, &mut list);
+                }
             }
             self.unconfirmed = Some((id, asked, progress));
         }

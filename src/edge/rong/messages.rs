@@ -5,11 +5,11 @@
 
 use super::schema::Down;
 use crate::{
-    log::{Body, Item, ReadMark, RecallMarks},
+    log::{Amend, Amendment, Body, Item, ReadMark, RecallMarks},
     model::{Content, Conversation, Flags, Kind, Message, MessageId, UserKey},
     read::Gap,
 };
-use serde_json::json;
+use serde_json::{Map, Value, json};
 use std::sync::Arc;
 
 /// The class of a recall.
@@ -20,6 +20,8 @@ pub const RECEIPT: &str = "RC:ReadNtf";
 pub const GROUP_RECEIPT: &str = "RC:RRRspMsg";
 /// The class that tells a user's other devices what was read.
 pub const READ_ELSEWHERE: &str = "RC:SRSMsg";
+/// The class that changes the expansion of a message.
+pub const EXPANSION: &str = "RC:MsgExMsg";
 /// A page of new messages ends with the one that makes it exceed this size, in bytes. It takes 8 s at 64 kbit/s.
 pub const PAGE_BYTES: usize = 64 << 10;
 
@@ -28,6 +30,7 @@ const STORED: i64 = 16;
 const COUNTED: i64 = 32;
 const MENTIONED: i64 = 64;
 const SILENT: i64 = 512;
+const EXPANDABLE: i64 = 1_024;
 const STATUS_MESSAGE: i64 = 64;
 
 /// Something that waits until the client pulls it.
@@ -48,13 +51,17 @@ impl Delivery {
         }
     }
 
-    pub fn to_down(&self, user: &UserKey) -> Option<Down> {
+    /// Adds what `user` gets for it to `list`.
+    pub fn add_to(&self, user: &UserKey, list: &mut Vec<Down>) {
         match self {
-            Self::Item(item) => of_item(user, item),
+            Self::Item(item) => match item.amendment() {
+                Some(amendment) => list.extend(of_amendment(user, amendment, item.id.number)),
+                None => list.extend(of_item(user, item)),
+            },
             Self::Status(message) => {
-                Some(of_message(user, message, MessageId::of(&message.from, message.cid)))
+                list.push(of_message(user, message, MessageId::of(&message.from, message.cid)))
             }
-            Self::Gap(gap) => Some(of_gap(gap)),
+            Self::Gap(gap) => list.push(of_gap(gap)),
         }
     }
 }
@@ -82,7 +89,17 @@ pub const fn receipt_id(id: MessageId) -> MessageId {
 /// An item as `user` sees it. `None` if it has no such form.
 pub fn of_item(user: &UserKey, item: &Item) -> Option<Down> {
     Some(match &item.body {
-        Body::Message(message) => of_message(user, message, item.concerned().message),
+        Body::Message(message) => {
+            let mut down = of_message(user, message, item.concerned().message);
+            if let Some(amended) = item.amended().filter(|amended| !amended.expansion.is_empty()) {
+                let values = amended
+                    .expansion
+                    .iter()
+                    .map(|(key, (value, _))| (key.to_string(), json!({ "v": value })));
+                down.extra_content = Value::Object(values.collect()).to_string();
+            }
+            down
+        }
         Body::Recall(recall) => {
             let mut down = addressed(user, recall.kind, recall.from.id(), &recall.to);
             make_recall(&mut down, recall.id, &recall.extra, recall.marks);
@@ -112,12 +129,13 @@ fn of_message(user: &UserKey, message: &Message, id: MessageId) -> Down {
         make_recall(&mut down, id, "", RecallMarks::default());
         return down;
     }
+    let expandable = if matches!(message.kind, Kind::Private | Kind::Group) { EXPANDABLE } else { 0 };
     let silent = if message.push.as_ref().is_some_and(|push| push.options.disabled) { SILENT } else { 0 };
     let flag = |flag, value: i64| if message.flags.has(flag) { value } else { 0 };
     Down {
         classname: message.class.to_string(),
         content: text(&message.content),
-        status: flag(Flags::STORED, STORED)
+        status: flag(Flags::STORED, STORED | expandable)
             | flag(Flags::COUNTED, COUNTED)
             | flag(Flags::MENTIONED, MENTIONED)
             | silent,
@@ -143,6 +161,31 @@ fn make_recall(down: &mut Down, id: MessageId, extra: &str, marks: RecallMarks) 
         "extra": extra, "isAdmin": marks.admin, "isDelete": marks.delete,
     });
     (down.classname, down.content, down.status) = (RECALL.into(), content.to_string(), STORED);
+}
+
+/// The commands for a change of an expansion. Some clients read either the keys that are set or those that are removed, so each has its own.
+fn of_amendment(user: &UserKey, amendment: &Amendment, number: u64) -> Vec<Down> {
+    let Amendment { by, conversation, id, at, change: Amend::Expansion(keys), .. } = amendment else {
+        return Vec::new();
+    };
+    let put: Map<_, _> = keys
+        .iter()
+        .filter_map(|(key, value)| Some((key.to_string(), Value::from(value.as_deref()?))))
+        .collect();
+    let del: Vec<_> = keys.iter().filter(|(_, value)| value.is_none()).map(|(key, _)| key).collect();
+    let mid = id.to_string();
+    let contents = [
+        (!put.is_empty()).then(|| json!({ "mid": mid, "put": put })),
+        (!del.is_empty()).then(|| json!({ "mid": mid, "del": del })),
+    ];
+    let command = |(content, part): (Value, u128)| Down {
+        classname: EXPANSION.into(),
+        content: content.to_string(),
+        data_time: at.millis() as i64,
+        msg_id: MessageId((part << 64) | u128::from(number)).with_time(*at).to_string(),
+        ..addressed(user, conversation.kind, by.id(), &conversation.target)
+    };
+    contents.into_iter().flatten().zip(0..).map(command).collect()
 }
 
 fn of_read_mark(user: &UserKey, mark: &ReadMark, number: u64) -> Down {

@@ -13,6 +13,7 @@
 //! | `sending`, `topics` and the others | requests of clients |
 
 mod adapter;
+mod amendments;
 mod attributes;
 mod conversations;
 mod devices;
@@ -34,6 +35,7 @@ mod socket;
 mod status;
 mod tap;
 mod topics;
+mod uploads;
 
 pub use http::has_route;
 pub(super) use http::routes;

@@ -9,16 +9,19 @@ use super::{
     frame::{Incoming, Outgoing},
     status,
 };
-use crate::edge::{
-    Edge,
-    errors::{ClientError, Code},
-    polling::{PollRequest, PollResponse, create_sid, no_session},
-    session::{End, Transport},
+use crate::{
+    edge::{
+        Edge,
+        errors::{ClientError, Code},
+        polling::{PollRequest, PollResponse, create_sid, no_session},
+        session::{End, Transport},
+    },
+    public::Caller,
 };
 use bytes::Bytes;
 use parking_lot::Mutex;
 use serde_json::Value;
-use std::{collections::HashMap, net::IpAddr, sync::Arc, time::Duration};
+use std::{collections::HashMap, sync::Arc, time::Duration};
 use tokio::{
     sync::{mpsc, oneshot},
     time::{Instant, sleep_until, timeout},
@@ -77,9 +80,9 @@ pub async fn begin(
     edge: &Arc<Edge>,
     token: &str,
     dialect: Dialect,
-    address: IpAddr,
+    caller: Caller,
 ) -> Result<Outgoing, Code> {
-    let adapter = Adapter::connect(edge, token, dialect, Transport::Polling, address).await?;
+    let adapter = Adapter::connect(edge, token, dialect, Transport::Polling, caller).await?;
     let user = adapter.link.user().clone();
     let secret = edge.apps.secret(user.app()).unwrap_or_default();
     let sid = create_sid(edge.node(), &secret).map_err(|_| Code::Internal)?;

@@ -110,7 +110,9 @@ impl Room {
             bytes += delivery.size();
             let is_shown = matches!(&delivery, Delivery::Item(item)
                 if item.message().is_some() && shown.contains(&item.concerned().message));
-            list.extend(delivery.to_down(user).filter(|_| !is_shown));
+            if !is_shown {
+                delivery.add_to(user, &mut list);
+            }
         }
         self.bytes -= bytes;
         self.notice = Notice::Quiet;

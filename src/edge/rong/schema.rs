@@ -141,6 +141,47 @@ payloads! {
         #[prost(bool, tag = "2")] pub clean_msg: bool,
     }
 
+    /// A message to be deleted.
+    struct Deleted {
+        #[prost(string, tag = "1")] pub msg_id: String,
+    }
+
+    /// Deletes messages for the user.
+    struct Deletion {
+        #[prost(int32, tag = "1")] #[serde(rename = "type")] pub kind: i32,
+        #[prost(string, tag = "2")] pub conversation_id: String,
+        #[prost(message, repeated, tag = "3")] pub msgs: Vec<Deleted>,
+    }
+
+    /// Deletes the messages up to `data_time` for the user.
+    struct Clearing {
+        #[prost(string, tag = "1")] pub target_id: String,
+        #[prost(int64, tag = "2")] pub data_time: i64,
+        #[prost(int32, tag = "3")] pub conversation_type: i32,
+    }
+
+    /// The same for several conversations.
+    struct Clearings {
+        #[prost(message, repeated, tag = "1")] pub input: Vec<Clearing>,
+    }
+
+    /// Allows uploads until `deadline`, in seconds since 1970.
+    struct UploadToken {
+        #[prost(int64, required, tag = "1")] pub deadline: i64,
+        #[prost(string, required, tag = "2")] pub token: String,
+    }
+
+    /// Asks for the link of an uploaded file.
+    struct FileQuery {
+        #[prost(string, tag = "2")] pub key: String,
+        #[prost(string, tag = "3")] pub file_name: String,
+    }
+
+    /// The link of a file.
+    struct FileLink {
+        #[prost(string, required, tag = "1")] pub download_url: String,
+    }
+
     /// Asks for the settings of conversations. `time` is that of the newest one that the client has.
     struct StatesQuery {
         #[prost(int64, tag = "1")] pub time: i64,

@@ -5,11 +5,12 @@
 
 use super::{
     adapter::Task,
+    amendments,
     conversations::mark_read,
     frame::{Call, Outgoing},
     history,
     link::{Link, Pending, conversation},
-    messages::{self, GROUP_RECEIPT, READ_ELSEWHERE, RECEIPT},
+    messages::{self, EXPANSION, GROUP_RECEIPT, READ_ELSEWHERE, RECEIPT},
     schema::Up,
     status::Failure,
 };
@@ -18,7 +19,7 @@ use crate::{
         protocol::{ClientRequest, NewMessage, Response},
         requests,
     },
-    log::RecallMarks,
+    log::{Amend, RecallMarks},
     model::{Content, Conversation, Kind, MessageId, Push, PushOptions, Timestamp},
     replica::Answer,
 };
@@ -68,12 +69,34 @@ pub async fn publish(link: Link, call: Call, random: u64) -> Task {
         return async move { respond(mark_read(&link, to, time, None, false).await.map(|()| (id, now))) }
             .boxed();
     }
+    if up.classname == EXPANSION {
+        let (message, keys) = match amendments::parse_command(&up.content) {
+            Ok(change) => change,
+            Err(failure) => return fail(&link, failure),
+        };
+        let id = new_id(&link, random);
+        return async move {
+            respond(
+                amendments::amend(&link, to, Some(message), Amend::Expansion(keys)).await.map(|()| (id, now)),
+            )
+        }
+        .boxed();
+    }
+    let expansion = match amendments::parse_initial(&up.extra_content) {
+        Ok(keys) => keys.filter(|_| !is_status),
+        Err(failure) => return fail(&link, failure),
+    };
     let pending = match start(&link, to.clone(), up, is_status, random).await {
         Ok(pending) => pending,
         Err(failure) => return fail(&link, failure),
     };
     async move {
-        let sent = finish(pending, to.kind).await;
+        let mut sent = finish(pending, to.kind).await;
+        if let (Ok((id, _)), Some(keys)) = (sent, expansion) {
+            sent = Box::pin(amendments::amend(&link, to.clone(), Some(id), Amend::Expansion(keys)))
+                .await
+                .and(sent);
+        }
         if sent.is_ok()
             && let Some((time, newest)) = read.flatten()
         {

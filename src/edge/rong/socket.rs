@@ -15,11 +15,12 @@ use crate::{
         session::{End, Session, Transport},
         websocket::{CLOSE_WITHIN, CONTROL_HEADER, Closing, close, is_too_large},
     },
+    public::Caller,
 };
 use axum::extract::ws::{Message, WebSocket};
 use bytes::Bytes;
 use futures_util::SinkExt as _;
-use std::{net::IpAddr, sync::Arc};
+use std::sync::Arc;
 use tokio::time::timeout;
 
 /// Serves a connection until it ends. Steps that are rare are boxed, so that an idle session needs little memory.
@@ -28,10 +29,10 @@ pub async fn run(
     mut socket: WebSocket,
     token: String,
     dialect: Dialect,
-    address: IpAddr,
+    caller: Caller,
     connection: Arc<Connection>,
 ) {
-    let connected = Box::pin(Adapter::connect(&edge, &token, dialect, Transport::WebSocket, address)).await;
+    let connected = Box::pin(Adapter::connect(&edge, &token, dialect, Transport::WebSocket, caller)).await;
     drop(token);
     let (last, end) = match connected {
         Ok(mut adapter) => {

@@ -6,6 +6,7 @@ use crate::{
         errors::{ClientError, Code},
         session::End,
     },
+    files::FileError,
     model::Kind,
 };
 
@@ -21,6 +22,8 @@ impl Failure {
     pub const NOT_IN_ROOM: Self = Self(23_406);
     pub const NO_MESSAGE_TO_RECALL: Self = Self(25_101);
     pub const NOT_THE_SENDER: Self = Self(25_107);
+    pub const NO_MESSAGE_TO_EXPAND: Self = Self(22_201);
+    pub const BAD_EXPANSION: Self = Self(22_203);
     pub const SOME_ATTRIBUTES_FAILED: Self = Self(23_428);
     pub const TOO_MANY_CHANGES: Self = Self(23_429);
 
@@ -28,6 +31,7 @@ impl Failure {
     pub const fn of(error: &ClientError, kind: Kind) -> Self {
         Self(match (error.code, kind) {
             (Code::Blocked, _) => 405,
+            (Code::Sensitive, _) => 21_501,
             (Code::NotMember, Kind::Chatroom) => Self::NOT_IN_ROOM.0,
             (Code::NotMember, _) => 22_406,
             (Code::Muted, Kind::Chatroom) => 23_408,
@@ -46,6 +50,15 @@ impl Failure {
         })
     }
 
+    /// The status for an error when a message is changed.
+    pub const fn of_amendment(error: &ClientError, kind: Kind) -> Self {
+        match error.code {
+            Code::NotFound => Self::NO_MESSAGE_TO_EXPAND,
+            Code::Full => Self(34_010),
+            _ => Self::of(error, kind),
+        }
+    }
+
     /// The status for an error when an attribute of a chatroom is changed.
     pub const fn of_attribute(error: &ClientError) -> Self {
         match error.code {
@@ -60,6 +73,13 @@ impl Failure {
 impl From<ClientError> for Failure {
     fn from(error: ClientError) -> Self {
         Self::of(&error, Kind::Private)
+    }
+}
+
+impl From<FileError> for Failure {
+    fn from(error: FileError) -> Self {
+        tracing::debug!(%error, "a request of a RongCloud client about a file has failed");
+        Self(34_011)
     }
 }
 

@@ -19,6 +19,7 @@ use crate::{
     },
     log::{Body, Recall},
     model::{Kind, Message, UserKey},
+    public::BaseUrl,
     read::Entry,
     replica::RoomEnd,
 };
@@ -37,6 +38,8 @@ pub(super) type Outcome = Result<Response, ClientError>;
 pub struct Tap {
     state: Mutex<State>,
     pub(super) queries: Semaphore,
+    /// The address of this node, for links.
+    pub(super) base: BaseUrl,
     /// Bytes of status messages, and of messages of chatrooms, above which further ones are dropped.
     limit: usize,
 }
@@ -57,8 +60,8 @@ pub(super) struct State {
 }
 
 impl Tap {
-    pub(super) fn new(limit: usize) -> Self {
-        Self { state: Mutex::default(), queries: Semaphore::new(QUERIES), limit }
+    pub(super) fn new(base: BaseUrl, limit: usize) -> Self {
+        Self { state: Mutex::default(), queries: Semaphore::new(QUERIES), base, limit }
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, State> {

@@ -1,12 +1,13 @@
 //! The queries that this server answers. All others get an error status.
 
 use super::{
-    attributes, conversations,
+    amendments, attributes, conversations,
     frame::{Call, Outgoing},
     history,
     link::{Link, Reply},
     rooms, settings,
     status::Failure,
+    uploads,
 };
 use crate::model::Kind;
 
@@ -35,6 +36,11 @@ async fn reply(link: &Link, call: &Call, random: u64) -> Reply {
         "qryGMsg" => history::page(link, call, Kind::Group).await,
         "qrySMsg" => history::page(link, call, Kind::System).await,
         "qryCHMsg" => history::page(link, call, Kind::Chatroom).await,
+        "delMsg" => amendments::delete(link, call).await,
+        "cleanPMsg" => amendments::clear(link, call, Kind::Private).await,
+        "cleanGMsg" => amendments::clear(link, call, Kind::Group).await,
+        "cleanSMsg" => amendments::clear(link, call, Kind::System).await,
+        "cleanMsgBatch" => amendments::clear_many(link, call).await,
         "qryRelationR" => conversations::list(link, call).await,
         "delRelation" => conversations::remove(link, call).await,
         "delRelationBatch" => conversations::remove_many(link, call).await,
@@ -47,6 +53,8 @@ async fn reply(link: &Link, call: &Call, random: u64) -> Reply {
         "queryChrmI" => rooms::members(link, call).await,
         "pullKV" => attributes::pull(link, call).await,
         "setKV" | "delKV" => attributes::change(link, call, random).await,
+        "qnTkn" => uploads::token(link),
+        "qnUrl" | "aliUrl" | "s3Url" | "stcUrl" | "minioUrl" => uploads::file_link(link, call).await,
         "reportsdk" => Ok(Vec::new()),
         _ => Err(Failure::NOT_SUPPORTED),
     }
