@@ -61,7 +61,9 @@ for (const [number, sdk] of SDKS.entries()) {
       const sent = await say(ann, PRIVATE, BO, 'Hi é 鸿 😀', { disableNotification: true, pushConfig: { pushTitle: 'Ann', pushContent: 'Hi' } });
       const got = await bo.receives('Hi é 鸿 😀');
       assert.deepEqual(pick(got, 'kind', 'from', 'target', 'id', 'time', 'messageDirection'), [PRIVATE, ANN, ANN, sent.id, sent.time, 2]);
-      assert.deepEqual([got.disableNotification, got.pushConfig.pushContent], [true, 'Hi']);
+      assert.equal(got.disableNotification, true);
+      // 4.x does not pass this field to the application.
+      if (sdk.major !== 4) assert.equal(got.pushConfig.pushContent, 'Hi');
       await ann.call('send', PRIVATE, BO, 'app:Card', { title: 'card' });
       await ann.call('send', PRIVATE, BO, 'app:Signal', { title: 'signal' });
       await ann.call('send', PRIVATE, BO, 'RC:ImgMsg', { content: 'A'.repeat(100_000), imageUri: 'picture' });
