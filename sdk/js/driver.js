@@ -150,6 +150,11 @@ export class Driver {
     this.#run({ type: 'disconnect' });
   }
 
+  /** Ends the attempts to connect, unless one has succeeded. @param {HongyanError} error */
+  fail(error) {
+    this.#run({ type: 'fail', error });
+  }
+
   /** @param {any} frame a `send` frame without `r` @returns {Promise<Message>} */
   send(frame) {
     return new Promise((resolve, reject) => {

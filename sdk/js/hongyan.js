@@ -10,6 +10,8 @@ import { check } from './arguments.js';
 import { Driver } from './driver.js';
 import { HongyanError } from './errors.js';
 import { Files } from './files.js';
+import { Emitter } from './events.js';
+import { checkDefaultUrl, defaultUrl } from './home.js';
 import { DISCUSSION, toConversation, toMessage } from './message.js';
 import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, userPage } from './paging.js';
 import { StreamWriter } from './streams.js';
@@ -23,6 +25,8 @@ export { applyAmendment, HongyanError, smallestUlid, ulidTime };
 /** @typedef {import('./amendments.js').Amendment} Amendment */
 /** @typedef {{kind: number, target: string, id: string}} MessageRef a `Message`, or these fields of it */
 /** @typedef {import('./driver.js').Welcome} Welcome */
+/** @typedef {import('./events.js').Events} Events */
+/** @typedef {import('./events.js').State} State */
 /** @typedef {{key: string, value: string, by: string, at: number}} Attribute of a chatroom. `by`: the user who has set it; `at`: ms */
 
 export const VERSION = '0.1.0';
@@ -32,8 +36,9 @@ const SEND_OPTIONS = ['id', 'to', 'counted', 'stored', 'status', 'mentioned', 'p
 
 /**
  * @typedef {object} Options
- * @property {string} [url] `http(s)://host[:port]` of a node; default: the host that served this module
+ * @property {string} [url] `http(s)://host[:port][/path]` of a node; default: the node that served this module
  * @property {'nearest' | 'home'} [node] `nearest` (default): move to the nearest node of the service; `home`: stay at `url`
+ * @property {'nearest' | 'home'} [relay] the former name of `node`
  * @property {string[]} [transports] `ws` and `poll`, tried in this order
  * @property {string} [device] device name, 1 to 64 bytes; default: a separate one for each tab
  * @property {import('./storage.js').StorageLike} [storage] default: `localStorage`, or memory if it is not available
@@ -48,7 +53,7 @@ const SEND_OPTIONS = ['id', 'to', 'counted', 'stored', 'status', 'mentioned', 'p
  * @property {boolean} [secure] use only https nodes; default: true if the page or `url` uses https
  */
 
-export class Hongyan extends EventTarget {
+export class Hongyan extends Emitter {
   #driver;
   #files;
   #push;
@@ -56,18 +61,25 @@ export class Hongyan extends EventTarget {
   /** @param {Options} [options] */
   constructor(options = {}) {
     super();
-    const url = (options.url ?? new URL(import.meta.url).origin).replace(/\/+$/, '');
+    const url = (options.url ?? defaultUrl(import.meta.url)).replace(/\/+$/, '');
     if (!/^https?:\/\//.test(url)) throw new TypeError(`url is ${JSON.stringify(url)}, but must begin with http:// or https://, such as "https://im.example.com"`);
     const transports = options.transports ?? ['ws', 'poll'];
     if (transports.length === 0 || transports.some((name) => name !== 'ws' && name !== 'poll')) {
       throw new TypeError(`transports is ${JSON.stringify(transports)}, but must be a list of "ws" and "poll"`);
     }
-    const { node = 'nearest' } = options;
+    const { node = options.relay ?? 'nearest' } = options;
     if (node !== 'nearest' && node !== 'home') throw new TypeError(`node is ${JSON.stringify(node)}, but must be "nearest" or "home"`);
     const emit = (/** @type {string} */ name, /** @type {any} */ detail) => void this.dispatchEvent(new CustomEvent(name, { detail }));
     this.#driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, emit);
     this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, user: () => this.user, fetch: options.fetch });
     this.#push = new PushRegistration(this, this.#request, url, options.storage);
+    this.addEventListener('node', () => emit('relay', this.relay));
+    if (options.url === undefined || options.url === null) {
+      this.addEventListener('state', async ({ detail }) => {
+        const error = detail.state === 'waiting' && this.user === null && (await checkDefaultUrl(url, options.fetch ?? fetch));
+        if (error) this.#driver.fail(error);
+      });
+    }
   }
 
   /** @returns {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} */
@@ -93,6 +105,11 @@ export class Hongyan extends EventTarget {
   /** The node of the current or last session; null before the first `welcome`. @returns {{name: string, region: string, url: string, rtt: number | null} | null} */
   get node() {
     return this.#driver.session.node;
+  }
+
+  /** The former name of `node`, with the name of the node in the field `node`. */
+  get relay() {
+    return this.node && { ...this.node, node: this.node.name };
   }
 
   /** Server time minus local time, ms. */
@@ -319,7 +336,7 @@ export class Hongyan extends EventTarget {
   /**
    * @param {number} kind
    * @param {string} target
-   * @param {{before?: string, after?: string, limit?: number}} [options] exclusive message ids; `limit`: 1 to 100
+   * @param {{before?: string | number, after?: string | number, limit?: number}} [options] exclusive message ids, or times like `at`; `limit`: 1 to 100
    * @returns {Promise<{messages: Message[], more: boolean}>} oldest first. Not empty if there are more
    */
   async history(kind, target, { before, after, limit } = {}) {

@@ -21,7 +21,7 @@ const MAX_ATTEMPTS = 10;
  * The next page of the history that has messages, or the last one.
  *
  * @param {Request} request
- * @param {{kind: number, target: string, before?: string, after?: string, limit?: number}} query
+ * @param {{kind: number, target: string, before?: string | number, after?: string | number, limit?: number}} query
  * @returns {Promise<{messages: any[], more: boolean}>}
  */
 export async function historyPage(request, query) {

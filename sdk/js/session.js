@@ -178,6 +178,7 @@ export class Session {
       case 'wake': return this.#connection.wake(now, input.networkChanged === true);
       case 'visibility': return this.#setHidden(now, input.hidden);
       case 'disconnect': return this.#disconnect(now);
+      case 'fail': return this.#connectSettled ? undefined : this.#ended(input.error);
       case 'tick': return this.#tick(now);
       case 'opened': return; // the connection already carries the session
       default: throw new TypeError(`unknown input ${input.type}`);

@@ -1,0 +1,39 @@
+/** The types of the SDK's events. docs/sdk.md says when they are emitted. */
+
+/** @typedef {import('./message.js').Message} Message */
+/** @typedef {import('./errors.js').HongyanError} HongyanError */
+/** @typedef {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} State */
+/** @typedef {{name: string, region: string, url: string, rtt: number | null}} NodeInfo `rtt`: ms; null until it is measured */
+
+/**
+ * The `detail` of each event, by its name.
+ *
+ * @typedef {object} Events
+ * @property {{state: State, retryIn?: number, error?: HongyanError}} state
+ * @property {Message} message
+ * @property {Message} sent
+ * @property {{kind: number, target: string, type: string, content?: any, error: HongyanError}} unsent
+ * @property {{what: 'read' | 'delivered', kind: number, target: string, id: string}} receipt
+ * @property {{kind: number, target: string, id?: string, removed?: boolean}} read
+ * @property {{kind: number, target: string, id: string, by: string, extra?: string, admin?: boolean, delete?: boolean}} recall
+ * @property {{kind: number, target: string, missed: number, since: string}} gap
+ * @property {{user: string, online: boolean}} presence
+ * @property {{kind: number, target: string, dnd?: boolean, pinned?: boolean}} setting
+ * @property {{target: string, attributes?: {key: string, value?: string, by?: string, at?: number}[], end?: string, missed?: boolean}} room
+ * @property {Record<string, never>} live
+ * @property {Record<string, never>} progress
+ * @property {NodeInfo} node
+ * @property {NodeInfo & {node: string}} relay
+ * @property {{why: string}} reset
+ * @property {HongyanError} kick
+ */
+
+/**
+ * @typedef {{
+ *   addEventListener<K extends keyof Events>(type: K, listener: (event: CustomEvent<Events[K]>) => void, options?: Parameters<EventTarget['addEventListener']>[2]): void,
+ *   removeEventListener<K extends keyof Events>(type: K, listener: (event: CustomEvent<Events[K]>) => void, options?: Parameters<EventTarget['removeEventListener']>[2]): void,
+ * }} Listeners
+ */
+
+/** `EventTarget`, with the types of these events. */
+export const Emitter = /** @type {new () => Listeners & EventTarget} */ (/** @type {unknown} */ (EventTarget));

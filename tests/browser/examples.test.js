@@ -1,0 +1,172 @@
+/** Builds the examples from the packed SDK, outside the checkout, and uses them with a real node. */
+
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { cp, mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { createServer } from 'node:http';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
+import { client, text, until } from '../../sdk/js/test/support/clients.js';
+import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { launch } from './support/browser.js';
+import { binary } from './support/server.js';
+
+const root = join(import.meta.dirname, '../..');
+const folder = await mkdtemp(join(tmpdir(), 'hongyan-examples-'));
+const node = new RealNode(binary);
+const LONG = 60_000;
+let browser;
+
+async function run(directory, command, ...list) {
+  try {
+    return (await promisify(execFile)(command, list, { cwd: directory })).stdout;
+  } catch (error) {
+    assert.fail(`${command} ${list.join(' ')}\n${error.stdout}${error.stderr}`);
+  }
+}
+
+const installed = {};
+function install(name) {
+  const directory = join(folder, 'examples', name);
+  installed[name] ??= (async () => {
+    await cp(join(root, 'examples', name), directory, { recursive: true, filter: (path) => !/(node_modules|package-lock\.json|bot-state)$/.test(path) });
+    await run(directory, 'npm', 'install', '--prefer-offline', '--no-audit', '--no-fund');
+    return directory;
+  })();
+  return installed[name];
+}
+
+/** A web server for a single-page application: unknown paths return the start page. */
+async function site(t, directory) {
+  const server = createServer(async ({ url }, response) => {
+    const isScript = /^[\w/-]+(\.min)?\.js$/.test(url);
+    response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
+    response.end(await readFile(join(directory, isScript ? url : 'index.html')).catch(() => ''));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  const page = await browser.newPage();
+  t.after(async () => {
+    await page.close();
+    server.close().closeAllConnections();
+  });
+  await page.goto(`http://127.0.0.1:${server.address().port}/`);
+  return page;
+}
+
+async function connect(t, name) {
+  const one = client(node);
+  t.after(() => one.disconnect());
+  await one.connect(await node.token(name));
+  return one;
+}
+
+before(async () => {
+  await mkdir(join(folder, 'sdk/js'), { recursive: true });
+  await run(join(root, 'sdk/js'), 'npm', 'pack', '--pack-destination', join(folder, 'sdk/js'));
+  await node.start();
+  browser = await launch();
+});
+
+after(async () => {
+  await browser?.close();
+  await node.remove();
+  await rm(folder, { recursive: true });
+});
+
+for (const name of ['react', 'vue']) {
+  test(`the ${name} example shows history, sends and receives`, async (t) => {
+    const directory = await install(name);
+    await run(directory, 'npm', 'run', 'build');
+    const peer = await connect(t, `${name}-peer`);
+    const token = await node.token(name);
+    await peer.send(text('earlier', name));
+    const page = await site(t, join(directory, 'dist'));
+    for (const [field, value] of Object.entries({ url: node.url, token, peer: peer.user })) await page.locator(`[name=${field}]`).fill(value);
+    await page.click('button');
+    const lines = () => page.$$eval('li', (items) => items.map((item) => item.textContent));
+    await until(async () => (await lines()).length === 1, 'history is shown', LONG);
+    await page.locator('[name=text]').fill('<b>hello</b>');
+    await page.click('button');
+    await until(() => peer.texts().includes('<b>hello</b>'), 'the message arrives', LONG);
+    await peer.send(text('answer', name));
+    await until(async () => (await lines()).length >= 3, 'the answer is shown', LONG);
+    assert.deepEqual(await lines(), [`${name}-peer: earlier`, `${name}: <b>hello</b>`, `${name}-peer: answer`]);
+  });
+}
+
+test('the declarations type methods and events, and reject mistakes', async () => {
+  const directory = await install('react');
+  await writeFile(join(directory, 'types.ts'), `
+    import { Hongyan, HongyanError, type Options } from 'hongyan';
+    import { Hongyan as Minified } from 'hongyan/hongyan.min.js';
+    const options: Options = { url: 'https://im.example.com', node: 'home' };
+    const client: Hongyan = new Minified(options);
+    client.addEventListener('presence', ({ detail }) => detail.online satisfies boolean);
+    client.addEventListener('kick', ({ detail }) => detail satisfies HongyanError);
+    client satisfies EventTarget;
+    (await client.history(1, 'bo')).messages[0].id satisfies string;
+    // @ts-expect-error
+    client.addEventListener('presence', ({ detail }) => detail.content);
+    // @ts-expect-error
+    client.addEventListener('mesage', ({ detail }) => detail);
+    // @ts-expect-error
+    client.send({ kind: 'private', target: 'bo', type: 'RC:TxtMsg', content: {} });
+  `);
+  for (const [module, resolution] of [['nodenext', 'nodenext'], ['esnext', 'bundler']]) {
+    const options = ['--ignoreConfig', '--noEmit', '--strict', '--target', 'es2022', '--module', module, '--moduleResolution', resolution];
+    await run(directory, 'npx', '--no-install', 'tsc', ...options, 'types.ts');
+  }
+});
+
+test('each documented event has a type', async () => {
+  const table = /^## Events[^]*?\n\n(\|[^]*?)\n\n/m.exec(await readFile(join(root, 'docs/sdk.md'), 'utf8'))[1];
+  const documented = [...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
+  const typed = [...(await readFile(join(root, 'sdk/js/events.js'), 'utf8')).matchAll(/@property .*\} (\w+)$/gm)].map(([, name]) => name);
+  assert.deepEqual(typed.sort(), documented.sort());
+});
+
+test('the minified bundle works, and says that it lacks a url if another server hosts it', async (t) => {
+  const directory = join(await install('bot'), 'node_modules/hongyan/dist');
+  const page = await site(t, directory);
+  const result = await page.evaluate(async (url, token) => {
+    const { Hongyan } = await import('/hongyan.min.js');
+    const lost = new Hongyan();
+    const { code, message } = await lost.connect(token).catch((error) => error);
+    const { user } = await new Hongyan({ url }).connect(token);
+    return { code, advice: message.includes('new Hongyan({ url'), state: lost.state, user };
+  }, node.url, await node.token('minified'));
+  assert.deepEqual(result, { code: 'no_url', advice: true, state: 'closed', user: 'minified' });
+  const { Hongyan } = await import(pathToFileURL(join(directory, 'hongyan.min.js')));
+  assert.throws(() => new Hongyan(), /url is missing/);
+});
+
+test('the bot answers once, although it is killed and loses its state', async (t) => {
+  const directory = await install('bot');
+  const env = { HY_URL: node.url, HY_TOKEN: await node.token('bot') };
+  let bot;
+  const start = () => (bot = spawn(process.execPath, ['bot.js'], { cwd: directory, env, stdio: ['ignore', 'ignore', 'inherit'] }));
+  const kill = () => bot.kill('SIGKILL') && once(bot, 'exit');
+  t.after(kill);
+  const ann = await connect(t, 'ann');
+  const questions = [];
+  const ask = () => ann.send(text(`${questions.push(0)}`, 'bot'));
+  const answered = () => until(() => ann.texts().length >= questions.length, 'all questions are answered', LONG);
+  for (const losesState of [false, false, true, false]) {
+    await ask();
+    start();
+    await answered();
+    await ask();
+    await kill();
+    if (losesState) await rm(join(directory, 'bot-state'), { recursive: true });
+  }
+  await ask();
+  start();
+  await answered();
+  const { messages } = await ann.history(1, 'bot', { limit: 100 });
+  const answers = messages.filter((message) => !message.mine).map((message) => message.content.content);
+  assert.deepEqual(answers, questions.map((_, index) => `You wrote: ${index + 1}`));
+});
