@@ -92,6 +92,15 @@ const SWIM_QUEUE: usize = 1_024;
 /// Maximum time for closing the links, and for the close frames to arrive.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(2);
 
+/// Loads and verifies the certificates of a node like [`Mesh::bind`], without binding a socket.
+///
+/// # Errors
+/// If they cannot be used.
+pub fn check_certificates(directory: &std::path::Path, node: &str) -> Result<(), MeshError> {
+    Tls::load(directory, node)?;
+    Ok(())
+}
+
 /// A mesh that is bound to its address. It is idle until [`Mesh::run`] is called.
 pub struct Mesh {
     shared: Arc<Shared>,

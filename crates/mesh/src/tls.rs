@@ -16,7 +16,7 @@ use rustls::{
         verify_server_cert_signed_by_trust_anchor,
     },
     crypto::{CryptoProvider, verify_tls12_signature, verify_tls13_signature},
-    pki_types::{CertificateDer, PrivateKeyDer, ServerName, UnixTime, pem::PemObject},
+    pki_types::{CertificateDer, ServerName, UnixTime},
     server::{ParsedCertificate, WebPkiClientVerifier, danger::ClientCertVerifier},
 };
 use sha2::{Digest as _, Sha256};
@@ -107,18 +107,17 @@ impl Tls {
     /// Reads the files again. Returns the new credentials if the files have changed.
     ///
     /// # Errors
-    /// If the new files cannot be used. The old credentials remain in use. Invalid contents are reported only once.
+    /// If the new files cannot be used. The old credentials remain in use. The next call tries again, because a
+    /// certificate can become valid later.
     pub(super) fn reload(&self) -> Result<Option<Credentials>, TlsError> {
         let files = Files::read(&self.dir, &self.node)?;
         let digest = files.digest();
         if self.current.read().0 == digest {
             return Ok(None);
         }
-        let credentials = files.credentials(&self.dir, &self.node);
-        let mut current = self.current.write();
-        current.0 = digest;
-        current.1 = credentials?;
-        Ok(Some(current.1.clone()))
+        let credentials = files.credentials(&self.dir, &self.node)?;
+        *self.current.write() = (digest, credentials.clone());
+        Ok(Some(credentials))
     }
 }
 
@@ -153,7 +152,7 @@ impl Files {
         let roots = roots(&self.ca).map_err(invalid_file("ca.pem"))?;
         let chain = chain(&self.certificate).map_err(invalid_file(&pem))?;
         let key =
-            PrivateKeyDer::from_pem_slice(&self.key).map_err(|e| invalid_file(&key_name)(e.to_string()))?;
+            hongyan_pem::parse_private_key(&self.key).map_err(|e| invalid_file(&key_name)(e.to_string()))?;
         let actual = chain.first().and_then(node_of);
         if actual.as_deref() != Some(node) {
             return Err(TlsError::OtherNode { path: dir.join(&pem), actual, node: node.to_owned() });
@@ -220,9 +219,7 @@ fn client_verifier(roots: &Arc<RootCertStore>) -> Result<Arc<dyn ClientCertVerif
 }
 
 fn chain(pem: &[u8]) -> Result<Vec<CertificateDer<'static>>, String> {
-    let chain: Vec<_> =
-        CertificateDer::pem_slice_iter(pem).collect::<Result<_, _>>().map_err(|e| e.to_string())?;
-    if chain.is_empty() { Err("it contains no certificate".into()) } else { Ok(chain) }
+    hongyan_pem::parse_certificates(pem).map_err(|e| e.to_string())
 }
 
 fn roots(pem: &[u8]) -> Result<Arc<RootCertStore>, String> {
@@ -313,7 +310,7 @@ mod tests {
         assert!(tls.reload().unwrap().is_none());
         fs::write(dir.path().join("eu-1.pem"), "").unwrap();
         assert!(tls.reload().is_err());
-        assert!(tls.reload().unwrap().is_none(), "an error is returned once");
+        assert!(tls.reload().is_err(), "invalid files are tried again");
         renew(dir.path(), "eu-1");
         assert!(tls.reload().unwrap().is_some());
     }

@@ -35,5 +35,11 @@ pub fn is_endpoint(text: &str) -> bool {
 /// Whether a text is an HTTP or HTTPS URL, perhaps with a path, but without a slash at its end. At most 128 bytes, like [`is_endpoint`].
 #[must_use]
 pub fn is_url(text: &str) -> bool {
-    text.len() <= 128 && is_origin(text) && text.contains("://")
+    let Some((scheme, rest)) = text.split_once("://") else { return false };
+    let (origin, path) = text.split_at(scheme.len() + 3 + rest.find('/').unwrap_or(rest.len()));
+    let is_segment = |segment: &str| {
+        !matches!(segment, "" | "." | "..")
+            && segment.bytes().all(|b| b.is_ascii_alphanumeric() || b"-._~%+".contains(&b))
+    };
+    text.len() <= 128 && is_origin(origin) && path.split('/').skip(1).all(is_segment)
 }
