@@ -1,6 +1,8 @@
 //! `hongyan import`: copy the messages of another store, for example from files to a database.
 
-use super::output;
+mod legacy;
+
+use super::{UsageError, output};
 use crate::{
     config::{self, Config, Sources},
     hub::now,
@@ -18,14 +20,31 @@ const REPORT_EVERY: u64 = 1_000_000;
 /// Options of `hongyan import`.
 #[derive(Debug, Args)]
 pub(super) struct Arguments {
-    /// Configuration file of the store from which to copy. Stop the node that uses it first. The configuration with the new store is that
-    /// of --config
-    from: PathBuf,
+    /// Configuration file of the store from which to copy, or the data directories of all nodes of commit 921edc7. Stop the nodes
+    /// first. The configuration with the new store is that of --config
+    #[arg(required = true)]
+    from: Vec<PathBuf>,
 }
 
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
-    let sources = Sources { file: Some(arguments.from.clone()), ..Sources::default() };
+    let file = match &arguments.from[..] {
+        [file] if !file.is_dir() => file,
+        directories => {
+            if let Some(other) = directories.iter().find(|data| !legacy::is_legacy(data)) {
+                let why = format!(
+                    "{} is not a data directory of commit 921edc7. To copy the store of a later version, name its configuration file",
+                    other.display()
+                );
+                return Err(UsageError(why).into());
+            }
+            return legacy::import(directories, config);
+        }
+    };
+    let sources = Sources { file: Some(file.clone()), ..Sources::default() };
     let old = config::load(&sources)?.config;
+    if old.store.url.is_empty() && legacy::is_legacy(&old.data) {
+        return legacy::import(&[old.data], config);
+    }
     let are_files = old.store.url.is_empty();
     anyhow::ensure!(
         old.store.url != config.store.url || are_files && old.store_directory() != config.store_directory(),

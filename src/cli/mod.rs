@@ -7,6 +7,7 @@ mod backup;
 mod bench;
 mod certs;
 mod check;
+mod completions;
 mod demo;
 mod drain;
 mod forget;
@@ -78,6 +79,8 @@ enum Command {
     Repair(repair::Arguments),
     /// Measure the performance on this machine
     Bench(bench::Arguments),
+    /// Print the completion script for a shell
+    Completions(completions::Arguments),
     /// Run the echo server that `bench` uses for comparison
     #[command(hide = true)]
     BenchEcho,
@@ -160,6 +163,9 @@ pub fn main() -> ExitCode {
 fn run(arguments: Arguments) -> anyhow::Result<()> {
     let sources = arguments.settings.sources();
     let loaded = config::load(&sources)?;
+    if matches!(arguments.command, None | Some(Command::Serve(_) | Command::Check)) {
+        loaded.former_keys().iter().for_each(|warning| eprintln!("hongyan: warning: {warning}"));
+    }
     match arguments.command.unwrap_or_else(|| Command::Serve(serve::Arguments::default())) {
         Command::Serve(arguments) => serve::run(&arguments, loaded, sources),
         Command::Demo(arguments) => demo::run(&arguments, &loaded.config),
@@ -177,6 +183,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Import(arguments) => import::run(&arguments, &loaded.config),
         Command::Repair(arguments) => repair::run(&arguments, &loaded.config),
         Command::Bench(arguments) => bench::run(&arguments, &loaded),
+        Command::Completions(arguments) => completions::run(&arguments),
         Command::BenchEcho => bench::serve_echo(),
     }
 }

@@ -4,7 +4,7 @@
 //! earlier ones. Then, combinations of values are validated.
 
 use super::{
-    Config, Origin, Problem, Problems, apps,
+    Config, Origin, Problem, Problems, apps, former,
     keys::{KEYS, Key, Kind, similar},
     source::{self, Entry},
     typed,
@@ -52,11 +52,12 @@ pub struct Loaded {
 /// # Errors
 /// The problems of all sources.
 pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
-    let sources_in_order = [
+    let mut sources_in_order = [
         sources.file.as_deref().map(source::file).unwrap_or_default(),
-        source::environment(&sources.environment),
+        former::environment(&sources.environment),
         source::flags(&sources.flags),
     ];
+    let former = former::translate(&mut sources_in_order);
     let mut problems = Vec::new();
     let mut invalid = BTreeSet::new();
     let mut valid: BTreeMap<String, (Value, Origin)> = BTreeMap::new();
@@ -88,6 +89,7 @@ pub fn load(sources: &Sources) -> Result<Loaded, Problems> {
         Config::default()
     });
     let mut origins: BTreeMap<_, _> = valid.into_iter().map(|(key, (_, origin))| (key, origin)).collect();
+    origins.extend(former);
     if let Some((_, origin)) = apps.first() {
         origins.insert("apps".into(), origin.clone());
     }

@@ -10,6 +10,7 @@ pub mod apps_file;
 mod doubts;
 mod files;
 pub mod formats;
+mod former;
 pub mod keys;
 mod load;
 mod problem;

@@ -41,6 +41,7 @@ pub(super) fn router(edge: &Arc<Edge>) -> Router {
         .route("/v1/ws", any(upgrade))
         .merge(json::polling::routes())
         .route("/v1/nodes", get(all_nodes))
+        .route("/v1/relays", get(all_relays))
         .route("/v1/ping", get(ping))
         .layer(DefaultBodyLimit::max(edge.config.limits.frame))
         .layer(from_fn_with_state(edge.clone(), cors));
@@ -95,6 +96,11 @@ const NO_STORE: (HeaderName, HeaderValue) = (header::CACHE_CONTROL, HeaderValue:
 async fn all_nodes(State(edge): State<Arc<Edge>>) -> Response {
     let body = json::node_list(&edge.config.node, &nodes::list(&edge));
     ([NO_STORE, JSON], body).into_response()
+}
+
+/// The same, for clients of commit `921edc7`.
+async fn all_relays(State(edge): State<Arc<Edge>>) -> Response {
+    ([NO_STORE, JSON], json::relay_list(&edge.config.node, &nodes::list(&edge))).into_response()
 }
 
 /// Lets clients measure the round trip.

@@ -126,6 +126,17 @@ pub enum ClientRequest {
         /// Maximum number of messages.
         limit: Option<u64>,
     },
+    /// Reads a page of messages that begins at a time.
+    HistoryAt {
+        /// The conversation.
+        conversation: Conversation,
+        /// The time. A message with exactly this time is not returned.
+        time: crate::model::Timestamp,
+        /// Whether to return older messages instead of newer ones.
+        before: bool,
+        /// Maximum number of messages.
+        limit: Option<u64>,
+    },
     /// A page of the conversation list.
     Conversations {
         /// Return conversations whose newest message is older than this one.

@@ -115,6 +115,18 @@ pub(super) async fn history(
     page.await?.map(Response::History).ok_or_else(not_member)
 }
 
+pub(super) async fn history_at(
+    session: Arc<Session>,
+    conversation: Conversation,
+    time: crate::model::Timestamp,
+    before: bool,
+    limit: usize,
+) -> Result {
+    let id = conversation.id(&session.client.user);
+    let direction = session.hub.read(move |view| read::direction_at(view, id, time, before)).await?;
+    history(session, conversation, direction, limit).await
+}
+
 pub(super) fn not_member() -> ClientError {
     ClientError::new(Code::NotMember, "the user is not a member of the group")
 }

@@ -228,6 +228,10 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             let (conversation, limit) = (supported(conversation)?, page_size(limit, 20, 100)?);
             return read(session, r, reads::history(session.clone(), conversation, direction, limit));
         }
+        ClientRequest::HistoryAt { conversation, time, before, limit } => {
+            let (conversation, limit) = (supported(conversation)?, page_size(limit, 20, 100)?);
+            return read(session, r, reads::history_at(session.clone(), conversation, time, before, limit));
+        }
         ClientRequest::Conversations { before, limit, preview } => {
             let (before, limit) = (before.unwrap_or(MessageId::MAX), page_size(limit, 100, 500)?);
             return read(session, r, reads::conversations(session.clone(), before, limit, preview));

@@ -38,9 +38,9 @@ impl Storage {
         let old = config.data.join("store");
         anyhow::ensure!(
             !old.exists(),
-            "this version cannot read {}, which an earlier build has written. Move it away, or use another data directory \
-             (--data)",
-            old.display()
+            "{} is the store of commit 921edc7. Convert it with: hongyan import {} (see docs/upgrade-921edc7.md)",
+            old.display(),
+            config.data.display()
         );
         let options = Options {
             cache: mib(settings.cache_size),

@@ -194,7 +194,7 @@ async fn a_wrong_field_is_an_error_and_the_session_continues() {
         json!({ "t": "recall", "kind": 1, "target": "bo", "cid": "no id" }),
         json!({ "t": "recall", "kind": 1, "target": "bo", "id": id }),
         json!({ "t": "history", "kind": 1, "target": "bo", "limit": 0 }),
-        json!({ "t": "history", "kind": 1, "target": "bo", "before": 5 }),
+        json!({ "t": "history", "kind": 1, "target": "bo", "before": -5 }),
         json!({ "t": "history", "kind": 1, "target": "bo", "after": "5" }),
         json!({ "t": "conversations", "before": "no id" }),
         json!({ "t": "conversations", "limit": 501 }),

@@ -16,6 +16,7 @@ pub mod permissions;
 pub mod records;
 mod rows;
 mod summaries;
+mod times;
 mod unread;
 
 pub use amendments::{amendments, expansion};
@@ -36,6 +37,7 @@ pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable,
 };
 pub use summaries::marks;
+pub use times::direction_at;
 pub use unread::{MAX_UNREAD, Unread, unread};
 
 use crate::{

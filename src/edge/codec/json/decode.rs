@@ -8,7 +8,7 @@ use crate::{
         protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage, PushRequest},
     },
     log::{Amend, Vector},
-    model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, check_id},
+    model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, Timestamp, check_id},
     push::{Registration, Removal, Service},
 };
 use bytes::Bytes;
@@ -69,9 +69,9 @@ struct RawFrame<'a> {
     cid: Cow<'a, str>,
     again: bool,
     follows: Option<u64>,
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "super::former::text_or_time")]
     before: Cow<'a, str>,
-    #[serde(borrow)]
+    #[serde(borrow, deserialize_with = "super::former::text_or_time")]
     after: Cow<'a, str>,
     limit: Option<u64>,
     #[serde(borrow)]
@@ -250,6 +250,14 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         "unblock" => ClientRequest::Unblock((*frame.user).into()),
         "blocks" => ClientRequest::Blocks,
         "blocked" => ClientRequest::IsBlocked((*frame.user).into()),
+        "history" if frame.before.is_empty() != frame.after.is_empty() && time(&frame).is_some() => {
+            ClientRequest::HistoryAt {
+                conversation: conversation(&frame)?,
+                time: time(&frame).unwrap_or_default(),
+                before: frame.after.is_empty(),
+                limit: frame.limit,
+            }
+        }
         "history" => ClientRequest::History {
             conversation: conversation(&frame)?,
             before: id("before", &frame.before)?,
@@ -416,6 +424,12 @@ fn group_after(text: &str) -> Result<Option<Conversation>, ClientError> {
 fn id(name: &str, text: &str) -> Result<Option<MessageId>, ClientError> {
     let id = (!text.is_empty()).then(|| text.parse()).transpose();
     id.map_err(|bad: crate::model::BadId| ClientError::field(name, bad))
+}
+
+/// The time in `before` or `after`, if it is not a message id.
+fn time(frame: &RawFrame<'_>) -> Option<Timestamp> {
+    let text = if frame.before.is_empty() { &frame.after } else { &frame.before };
+    text.parse().ok().filter(|_| text.len() < 26).map(|time| Timestamp(time).min(Timestamp::MAX))
 }
 
 fn cursor(name: &str, text: &str) -> Result<Vector, ClientError> {

@@ -3,10 +3,12 @@
 mod amendments;
 mod decode;
 mod encode;
+mod former;
 mod object;
 pub mod polling;
 
 pub use decode::MAX_FRAMES;
+pub use former::relay_list;
 
 use super::{Codec, Delimiters};
 use crate::{
@@ -33,11 +35,11 @@ impl Codec for Json {
     }
 
     fn decode_hello(&self, message: &Bytes) -> Result<Hello, ClientError> {
-        decode::hello(message)
+        decode::hello(message).map_err(|error| former::explain_hello(message, error))
     }
 
     fn decode(&self, message: &Bytes, max_content: usize) -> Result<Vec<Decoded>, ClientError> {
-        decode::frames(message, max_content)
+        decode::frames(message, max_content).map(|frames| former::explain(message, frames))
     }
 
     fn encode(&self, out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) {

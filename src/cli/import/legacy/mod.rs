@@ -1,0 +1,127 @@
+//! Converts data directories of commit `921edc7`, which stored a mailbox for each user.
+//!
+//! `source` opens a copy of the old store and `rows` decodes it. `timeline` sorts messages and read marks by time on disk, and
+//! appends them to a new log.
+//!
+//! Invariants: the old store is never changed. The new one appears completely or not at all.
+
+mod rows;
+mod source;
+mod timeline;
+
+use crate::{
+    config::{Config, apps_file},
+    hub::now,
+    metrics::Metrics,
+    model::NodeId,
+    node::Storage,
+    store::copy,
+};
+use anyhow::{Context as _, ensure};
+use hongyan_support::{output, subprocess::TempDir};
+use source::Source;
+use std::{
+    fs::{self, File},
+    os::unix::fs::DirBuilderExt as _,
+    path::{Path, PathBuf},
+    sync::Arc,
+};
+use timeline::Timeline;
+
+/// The old store within its data directory.
+const STORE: &str = "store";
+/// Its name after a conversion in the same data directory.
+const CONVERTED: &str = "store-921edc7";
+
+/// Whether a data directory has a store of that commit.
+pub(super) fn is_legacy(data: &Path) -> bool {
+    data.join(STORE).join(source::WITNESS).exists()
+}
+
+/// Converts the data directories of all nodes into the store of `config`, which must be new.
+pub(super) fn import(from: &[PathBuf], config: &Config) -> anyhow::Result<()> {
+    let metrics = Arc::new(Metrics::default());
+    let own = fs::canonicalize(&config.data).ok();
+    let in_place = from.iter().any(|data| fs::canonicalize(data).ok() == own);
+    ensure!(
+        in_place || !is_legacy(&config.data),
+        "{} contains an old store, too. Add it to the directories to import, or use another --data",
+        config.data.display()
+    );
+    let database = (!config.store.url.is_empty()).then(|| Storage::open(config, &metrics)).transpose()?;
+    let target = config.store_directory();
+    match &database {
+        Some(database) => ensure!(
+            database.store().state()?.seq == 0,
+            "the database of store.url already contains data. Import into an empty one"
+        ),
+        None => ensure!(
+            !target.exists(),
+            "{} already exists. Import into a new data directory (--data), before a node starts with it",
+            target.display()
+        ),
+    }
+    let created = fs::DirBuilder::new().recursive(true).mode(0o700).create(&config.data);
+    created.with_context(|| format!("cannot create {}", config.data.display()))?;
+    let work = TempDir::new_in(&config.data, "import")?;
+
+    let timeline = Timeline::create(&work.path().join("timeline"))?;
+    let mut locks = Vec::new();
+    for data in from {
+        let store = data.join(STORE);
+        let context = || format!("cannot import {}", store.display());
+        let lock = source::lock(&store).with_context(context)?;
+        let scratch = TempDir::new_in(work.path(), "source")?;
+        Source::open(&store, scratch.path())
+            .and_then(|source| source.read_into(&timeline))
+            .with_context(context)?;
+        locks.push(lock);
+    }
+    let mut files = Config { data: work.path().to_owned(), ..config.clone() };
+    files.store.url.clear();
+    let converted = Storage::open(&files, &metrics)?.store();
+    let counts = timeline.append_to(&*converted, NodeId::of(&config.node), now())?;
+    from.iter().try_for_each(|data| copy_apps(data, config))?;
+    if let Some(database) = database {
+        copy(&*converted, &*database.store(), now(), drop)?;
+    } else {
+        drop(converted);
+        fs::rename(files.store_directory(), &target)?;
+    }
+    if in_place {
+        fs::rename(config.data.join(STORE), config.data.join(CONVERTED))?;
+    }
+    File::open(&config.data)?.sync_all()?;
+    output::line(&format!(
+        "Imported {} messages and {} users. Start the node.",
+        counts.messages, counts.users
+    ))?;
+    if in_place {
+        let old = config.data.join(CONVERTED);
+        output::line(&format!("The old store is in {}. The node does not need it.", old.display()))?;
+    }
+    Ok(())
+}
+
+/// Adds the apps of an old data directory that the new one lacks, so that their tokens stay valid.
+fn copy_apps(data: &Path, config: &Config) -> anyhow::Result<()> {
+    let (old, new) = (apps_file::path(data), apps_file::path(&config.data));
+    if old.exists() && !new.exists() {
+        return fs::copy(&old, &new).map(drop).with_context(|| format!("cannot copy {}", old.display()));
+    }
+    let known = config.all_apps()?;
+    for app in apps_file::load(data)? {
+        match known.iter().find(|other| other.key == app.key) {
+            Some(other) if other.secret == app.secret => {}
+            None if !app.disabled => {
+                apps_file::create(&config.data, Some(&app.key), Some(&app.secret), &app.name)?;
+            }
+            _ => eprintln!(
+                "hongyan: the app {} of {} is not copied, because it is disabled or exists with another secret",
+                app.key,
+                old.display()
+            ),
+        }
+    }
+    Ok(())
+}

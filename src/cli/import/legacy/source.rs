@@ -1,0 +1,179 @@
+//! Reads an old store. The storage engine changes the files that it opens, so it gets a copy.
+
+use super::{
+    rows::{self, Entry, Progress},
+    timeline::{Mark, Timeline},
+};
+use crate::model::{Conversation, Flags, Timestamp, UserKey};
+use anyhow::{Context as _, bail, ensure};
+use fjall::{Database, Keyspace, KeyspaceCreateOptions};
+use std::{
+    collections::BTreeMap,
+    fs::{self, File, TryLockError},
+    io,
+    path::Path,
+};
+
+/// The file with the number of the last acknowledged commit. A running node locks it.
+pub(super) const WITNESS: &str = "witness";
+/// The first key of each keyspace. Its value is the number of a commit.
+const MARK: &[u8] = &[0];
+const DAMAGED: &str = "the store is damaged. Run `hongyan repair` of the old version on it first";
+
+/// Keeps nodes from opening the store until the file is dropped.
+pub(super) fn lock(store: &Path) -> anyhow::Result<File> {
+    let file = File::open(store.join(WITNESS))?;
+    match file.try_lock() {
+        Ok(()) => Ok(file),
+        Err(TryLockError::WouldBlock) => bail!("it is in use, or named twice. Stop its node first"),
+        Err(TryLockError::Error(error)) => Err(error.into()),
+    }
+}
+
+/// An old store.
+pub(super) struct Source(Database);
+
+impl Source {
+    /// Copies the store to the directory `scratch` and opens it.
+    pub fn open(store: &Path, scratch: &Path) -> anyhow::Result<Self> {
+        copy_directory(store, scratch).context("cannot copy it")?;
+        let source = Self(Database::builder(scratch).open().context(DAMAGED)?);
+        // The engine silently drops a journal from its first invalid byte on.
+        let number = |row: &[u8], at: usize| Some(u64::from_be_bytes(row.get(at..at + 8)?.try_into().ok()?));
+        let witness = fs::read(scratch.join(WITNESS))?;
+        let slots = witness.chunks(4_096).filter(|slot| slot.starts_with(b"HYwitns\x01"));
+        let acknowledged = slots.filter_map(|slot| number(slot, 16)).max().unwrap_or(0);
+        let found = source.keyspace("meta")?.get("batch")?.and_then(|row| number(&row, 8)).unwrap_or(0);
+        ensure!(found >= acknowledged, "{found} of {acknowledged} commits can be read: {DAMAGED}");
+        Ok(source)
+    }
+
+    /// Adds all messages, read marks and facts to a timeline.
+    pub fn read_into(&self, timeline: &Timeline) -> anyhow::Result<()> {
+        self.scan("bodies", &[], |key, value| timeline.add_message(valid(rows::message(key, value))?))?;
+        self.scan("outbox", &[], |key, value| {
+            valid(rows::parcels(key, value))?
+                .into_iter()
+                .try_for_each(|message| timeline.add_message(message))
+        })?;
+        self.scan("facts", &[], |key, value| {
+            let (key, fact) = valid(rows::fact(key, value))?;
+            timeline.add_fact(key, fact)
+        })?;
+        // A user can have rows in either keyspace alone. The timeline ignores marks that it already has.
+        for keyspace in ["conversations", "entries"] {
+            let mut last = Vec::new();
+            self.scan(keyspace, &[], |key, _| {
+                let (prefix, user) = valid(rows::owner(key))?;
+                if prefix != last {
+                    last = prefix.to_vec();
+                    self.read_mailbox(prefix, &user, timeline)?;
+                }
+                Ok(())
+            })?;
+        }
+        Ok(())
+    }
+
+    /// Adds the read marks of a user, and those that the user's receipts stand for.
+    fn read_mailbox(&self, prefix: &[u8], user: &UserKey, timeline: &Timeline) -> anyhow::Result<()> {
+        let mut all: BTreeMap<Conversation, Progress> = BTreeMap::new();
+        self.scan("conversations", prefix, |key, value| {
+            all.extend([valid(rows::checkpoint(&key[prefix.len()..], value))?]);
+            Ok(())
+        })?;
+        let mut newest = BTreeMap::new();
+        self.entries(prefix, |position, conversation, entry| {
+            let progress = all.entry(conversation.clone()).or_default();
+            match entry {
+                Entry::Message { flags, .. } if flags.has(Flags::STORED) => {
+                    newest.insert(conversation, position);
+                }
+                Entry::Read { upto, removed } => {
+                    progress.read = progress.read.max(upto);
+                    if removed {
+                        // If the entries of the messages have expired, the checkpoint has the position.
+                        let last = newest.get(&conversation).copied().unwrap_or(progress.last.min(position));
+                        progress.removed = progress.removed.max(last);
+                    }
+                }
+                Entry::Receipt { at } => progress.peer_read = progress.peer_read.max(at),
+                Entry::Message { .. } | Entry::Recall => {}
+            }
+        })?;
+        // A message from another node can be older than a position that precedes its own. It stays unread.
+        let mut first_unread: BTreeMap<Conversation, Timestamp> = BTreeMap::new();
+        self.entries(prefix, |position, conversation, entry| {
+            if let Entry::Message { at, mine: false, .. } = entry
+                && all.get(&conversation).is_some_and(|progress| position > progress.read)
+            {
+                let first = first_unread.entry(conversation).or_insert(at);
+                *first = at.min(*first);
+            }
+        })?;
+        for (conversation, progress) in all {
+            let limit = first_unread.get(&conversation).map_or(Timestamp::MAX, |first| first.minus(1));
+            timeline.add_mark(user, &conversation, progress.read.min(limit), Mark::Read)?;
+            timeline.add_mark(user, &conversation, progress.removed.min(limit), Mark::Removed)?;
+            let theirs = Conversation { kind: conversation.kind, target: user.id().into() };
+            timeline.add_mark(
+                &user.sibling(&conversation.target)?,
+                &theirs,
+                progress.peer_read,
+                Mark::Receipt,
+            )?;
+        }
+        Ok(())
+    }
+
+    fn entries(
+        &self,
+        prefix: &[u8],
+        mut each: impl FnMut(Timestamp, Conversation, Entry),
+    ) -> anyhow::Result<()> {
+        self.scan("entries", prefix, |key, value| {
+            let (position, conversation, entry) = valid(rows::entry(&key[prefix.len()..], value))?;
+            each(position, conversation, entry);
+            Ok(())
+        })
+    }
+
+    fn scan(
+        &self,
+        keyspace: &str,
+        prefix: &[u8],
+        mut each: impl FnMut(&[u8], &[u8]) -> anyhow::Result<()>,
+    ) -> anyhow::Result<()> {
+        for row in self.keyspace(keyspace)?.prefix(prefix) {
+            let (key, value) = row.into_inner().context(DAMAGED)?;
+            if *key != *MARK {
+                each(&key, &value)?;
+            }
+        }
+        Ok(())
+    }
+
+    fn keyspace(&self, name: &str) -> anyhow::Result<Keyspace> {
+        ensure!(self.0.keyspace_exists(name), "the keyspace {name} is missing: {DAMAGED}");
+        Ok(self.0.keyspace(name, KeyspaceCreateOptions::default)?)
+    }
+}
+
+fn valid<T>(row: Option<T>) -> anyhow::Result<T> {
+    row.context("a row does not have the format of commit 921edc7")
+}
+
+fn copy_directory(from: &Path, to: &Path) -> io::Result<()> {
+    fs::create_dir_all(to)?;
+    for entry in fs::read_dir(from)? {
+        let entry = entry?;
+        let (from, to) = (entry.path(), to.join(entry.file_name()));
+        if from.is_dir() {
+            copy_directory(&from, &to)?;
+        } else {
+            // Unlike `fs::copy`, this makes the copy of a read-only file writable.
+            io::copy(&mut File::open(from)?, &mut File::create(to)?)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,193 @@
+//! Sorts the content of old stores on disk, and turns it into a log.
+//!
+//! Messages are numbered in the order of their times. A read mark follows the last message that it covers, so its vector is the end
+//! of the log at that point.
+
+use crate::{
+    log::{Body, Fact, FactKey, Item, ItemId, ReadMark, Series, Vector},
+    model::{Conversation, ConversationId, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserKey},
+    store::{Batch, Store},
+};
+use fjall::{Database, Keyspace, KeyspaceCreateOptions};
+use serde::{Deserialize, Serialize};
+use std::{collections::HashMap, path::Path};
+
+/// Items that are appended at a time, and their maximum size in bytes.
+const ITEMS: usize = 1_000;
+const BYTES: usize = 8 << 20;
+
+/// What a read mark says.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Mark {
+    /// The user has read the messages.
+    Read,
+    /// The user has also removed the conversation from the list.
+    Removed,
+    /// The other user knows that they were read.
+    Receipt,
+}
+
+/// What was imported.
+#[derive(Default)]
+pub(super) struct Counts {
+    pub messages: u64,
+    pub users: u64,
+}
+
+/// Messages, read marks and facts of any number of old stores, without duplicates.
+pub(super) struct Timeline {
+    /// Old id → message. Several nodes can have the same message.
+    messages: Keyspace,
+    /// Time, 0 and old id of a message; or time, 1 and a mark. The values are empty.
+    order: Keyspace,
+    /// Key → fact.
+    facts: Keyspace,
+    _database: Database,
+}
+
+impl Timeline {
+    pub fn create(path: &Path) -> anyhow::Result<Self> {
+        let database = Database::builder(path).manual_journal_persist(true).open()?;
+        let keyspace = |name| database.keyspace(name, KeyspaceCreateOptions::default);
+        let (messages, order, facts) = (keyspace("messages")?, keyspace("order")?, keyspace("facts")?);
+        Ok(Self { messages, order, facts, _database: database })
+    }
+
+    /// Adds a message whose `cid` is its old id. Of several copies, a recalled one wins.
+    pub fn add_message(&self, message: Message) -> anyhow::Result<()> {
+        let id = message.cid.0.to_be_bytes();
+        if !self.messages.contains_key(id)? {
+            self.order.insert([&message.at.0.to_be_bytes()[..], &[0], &id].concat(), "")?;
+        } else if !message.flags.has(Flags::RECALLED) {
+            return Ok(());
+        }
+        Ok(self.messages.insert(&id[..], postcard::to_stdvec(&message)?)?)
+    }
+
+    /// Adds a mark that covers the messages up to the time `upto`.
+    pub fn add_mark(
+        &self,
+        user: &UserKey,
+        conversation: &Conversation,
+        upto: Timestamp,
+        mark: Mark,
+    ) -> anyhow::Result<()> {
+        if upto > Timestamp::ZERO {
+            let key = [&upto.0.to_be_bytes()[..], &[1]].concat();
+            self.order.insert(postcard::to_extend(&(user, conversation, mark), key)?, "")?;
+        }
+        Ok(())
+    }
+
+    /// Adds a fact, unless there is a later one.
+    pub fn add_fact(&self, key: FactKey, fact: Fact) -> anyhow::Result<()> {
+        let key = postcard::to_stdvec(&key)?;
+        let known = self.facts.get(&key)?.map(|row| postcard::from_bytes::<Fact>(&row)).transpose()?;
+        if known.is_none_or(|known| known < fact) {
+            self.facts.insert(key, postcard::to_stdvec(&fact)?)?;
+        }
+        Ok(())
+    }
+
+    /// Appends everything to an empty store, as the first epoch of `node`.
+    pub fn append_to(&self, store: &dyn Store, node: NodeId, now: Timestamp) -> anyhow::Result<Counts> {
+        let mut log = Log { store, node, end: Vector::new(), batch: Batch::default(), bytes: 0 };
+        let mut counts = Counts::default();
+        let mut newest: HashMap<ConversationId, Newest> = HashMap::new();
+        for row in self.order.iter() {
+            let key = row.key()?;
+            let at = Timestamp(u64::from_be_bytes(key[..8].try_into()?));
+            let body = if key[8] == 0 {
+                let row =
+                    self.messages.get(&key[9..])?.ok_or_else(|| anyhow::anyhow!("a message is missing"))?;
+                let mut message: Message = postcard::from_bytes(&row)?;
+                message.at = at;
+                newest.entry(message.conversation_id()).or_default().assign_id(&mut message);
+                counts.messages += 1;
+                Body::Message(message)
+            } else {
+                let (user, conversation, mark): (UserKey, Conversation, Mark) =
+                    postcard::from_bytes(&key[9..])?;
+                // Without messages, there is nothing to cover.
+                let Some(newest) = newest.get(&conversation.id(&user)) else { continue };
+                let has_receipt = mark == Mark::Receipt && conversation.kind == Kind::Private;
+                let newest = has_receipt
+                    .then(|| newest.sent_by[usize::from(*conversation.target < *user.id())])
+                    .flatten();
+                Body::Read(ReadMark {
+                    user,
+                    conversation,
+                    upto: log.end.clone(),
+                    newest,
+                    removed: mark == Mark::Removed,
+                    at,
+                })
+            };
+            log.push(body, at.min(now))?;
+        }
+        log.flush()?;
+        // Otherwise, retention would count the age of the last messages from the import.
+        store.write_checkpoint(log.batch.at)?;
+        for row in self.facts.iter() {
+            let (key, value) = row.into_inner()?;
+            let key: FactKey = postcard::from_bytes(&key)?;
+            counts.users += u64::from(matches!(key, FactKey::Registered(_)));
+            log.push(Body::Fact(key, postcard::from_bytes(&value)?), now)?;
+        }
+        (log.batch.at, log.batch.complete) = (now, true);
+        log.flush()?;
+        Ok(counts)
+    }
+}
+
+/// The newest messages of a conversation.
+#[derive(Default)]
+struct Newest {
+    id: MessageId,
+    /// The newest of the user with the greater id, and of the one with the smaller id.
+    sent_by: [Option<MessageId>; 2],
+}
+
+impl Newest {
+    /// Gives the next message a `cid` with which it sorts last. Ids of the same millisecond have a random order, so it may get a
+    /// later one.
+    fn assign_id(&mut self, message: &mut Message) {
+        message.cid = message.cid.with_time(message.at.max(self.id.time()));
+        if MessageId::of(&message.from, message.cid) <= self.id {
+            message.cid = message.cid.with_time(self.id.time().plus(1_000));
+        }
+        self.id = MessageId::of(&message.from, message.cid);
+        self.sent_by[usize::from(*message.from.id() < *message.to)] = Some(self.id);
+    }
+}
+
+/// Numbers items and appends them in batches.
+struct Log<'a> {
+    store: &'a dyn Store,
+    node: NodeId,
+    end: Vector,
+    batch: Batch,
+    bytes: usize,
+}
+
+impl Log<'_> {
+    fn push(&mut self, body: Body, at: Timestamp) -> anyhow::Result<()> {
+        let series = Series { node: self.node, epoch: 1, facts: body.is_fact() };
+        let id = ItemId { series, number: self.end.get(series) + 1 };
+        let item = Item::new(id, body)?;
+        self.end.add(id);
+        self.bytes += item.bytes().len();
+        self.batch.extend(vec![item], at);
+        if self.batch.items.len() >= ITEMS || self.bytes >= BYTES {
+            self.flush()?;
+        }
+        Ok(())
+    }
+
+    fn flush(&mut self) -> anyhow::Result<()> {
+        while !self.store.append(&self.batch)?.done {}
+        self.batch.items.clear();
+        self.bytes = 0;
+        Ok(())
+    }
+}

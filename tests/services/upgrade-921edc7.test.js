@@ -1,0 +1,143 @@
+/** Data, settings, routes and clients of commit 921edc7. `scripts/record-921edc7.js` has written the fixture. */
+
+import assert from 'node:assert/strict';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { client, text, until } from '../../sdk/js/test/support/clients.js';
+import { RealNode, callApi } from '../../sdk/js/test/support/real-node.js';
+import { open, view } from './support/frames.js';
+
+const binary = process.env.TEST_HONGYAN;
+const fixture = join(import.meta.dirname, 'fixtures/921edc7');
+const { time, tokens, late, peers, views } = JSON.parse(readFileSync(join(fixture, 'views.json'), 'utf8'));
+const faketime = readdirSync('/usr/lib').map((name) => `/usr/lib/${name}/faketime/libfaketimeMT.so.1`).find(existsSync);
+
+/** A directory with the old data directories `a` and `b`. */
+function unpack(t, env = {}) {
+  const cwd = mkdtempSync(join(tmpdir(), 'hongyan-921edc7-'));
+  const nodes = [];
+  const stop = () => Promise.all(nodes.splice(0).map((node) => node.kill('SIGKILL') && once(node, 'exit')));
+  t.after(() => stop().then(() => rmSync(cwd, { recursive: true })));
+  execFileSync('tar', ['--no-same-owner', '-xzf', join(fixture, 'data.tar.gz')], { cwd });
+  const run = (...list) => spawnSync(binary, list, { cwd, env, encoding: 'utf8', timeout: 120_000 });
+  const serve = async (data) => {
+    const node = spawn(binary, ['--data', data, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--set', 'groups.sample=false'], { cwd, env });
+    nodes.push(node);
+    let output = '';
+    for (const stream of [node.stdout, node.stderr]) stream.on('data', (chunk) => (output += chunk));
+    await until(() => /127\.0\.0\.1:[1-9]/.test(output) || node.exitCode !== null, 'the node is up', 60_000);
+    return `http://${/127\.0\.0\.1:[1-9]\d*/.exec(output)?.[0] ?? assert.fail(output)}`;
+  };
+  const sums = (directory) => execFileSync('sh', ['-c', 'find . -type f -exec cksum {} + | sort'], { cwd: join(cwd, directory), encoding: 'utf8' });
+  return { cwd, run, serve, stop, sums };
+}
+
+function succeeds({ status, stdout, stderr }) {
+  assert.equal(status, 0, stderr);
+  return stdout + stderr;
+}
+
+function fails({ status, stderr }, pattern) {
+  assert.ok(status > 0, stderr);
+  assert.match(stderr, pattern);
+}
+
+describe('commit 921edc7', { skip: !binary && 'TEST_HONGYAN is not set' }, () => {
+  test('after an import, users see what they saw, and can go on', async (t) => {
+    const { run, serve, stop, sums } = unpack(t);
+    const before = sums('b');
+    assert.match(succeeds(run('--data', 'new', 'import', 'a', 'b')), /Imported 53 messages and 7 users/);
+    assert.equal(sums('b'), before);
+    let url = await serve('new');
+    for (const user of ['ann', 'bo', '雁', 'dee', 'revoked']) assert.deepEqual(await view(url, tokens[user], peers), views[user], user);
+    assert.deepEqual((await view(url, late, peers)).histories[0][1].map(({ content }) => content), [{ content: 'in the outbox' }]);
+
+    const [ann, dee] = [client({ url }), client({ url })];
+    t.after(() => [ann, dee].forEach((one) => one.disconnect()));
+    await Promise.all([ann.connect(tokens.ann), dee.connect(tokens.dee)]);
+    await assert.rejects(dee.send(text('blocked', 'ann')), { code: /block|blacklist/ });
+    await ann.recall((await ann.history(1, 'bo', { limit: 100 })).messages[0]);
+    await ann.send(text('new'));
+    await stop();
+    url = await serve('new');
+    const [, history] = (await view(url, tokens.bo, peers)).histories[0];
+    assert.deepEqual([history[0].recalled, history.at(-1).content.content], [true, 'new']);
+  });
+
+  test('a ban lasts', { skip: !faketime && 'faketime is not installed' }, async (t) => {
+    // One hour after the recording.
+    const offset = Math.round((time - Date.now()) / 1000) + 3600;
+    const FAKETIME = offset < 0 ? `${offset}` : `+${offset}`;
+    const { run, serve } = unpack(t, { LD_PRELOAD: faketime, FAKETIME, FAKETIME_DONT_FAKE_MONOTONIC: '1', FAKETIME_FORCE_MONOTONIC_FIX: '0' });
+    succeeds(run('--data', 'new', 'import', 'a', 'b'));
+    const url = await serve('new');
+    assert.deepEqual(await view(url, tokens.banned, peers), { refused: 'banned' });
+    assert.deepEqual((await callApi(url, 'user/block/query', {})).users.map(({ userId }) => userId), ['banned']);
+  });
+
+  test('a node names the command, which also works in place', async (t) => {
+    const { cwd, run, serve, sums } = unpack(t);
+    const before = sums('a/store');
+    fails(run('--data', 'a', '--listen', '127.0.0.1:0', '--admin-listen', 'off'), /hongyan import a/);
+    fails(run('--data', 'a', 'import', 'b'), /contains an old store, too/);
+    succeeds(run('--data', 'a', 'import', 'a', 'b'));
+    assert.deepEqual(readdirSync(join(cwd, 'a')).sort(), ['apps.toml', 'db', 'store-921edc7']);
+    assert.equal(sums('a/store-921edc7'), before);
+    fails(run('--data', 'a', 'import', 'b'), /already exists/);
+    assert.deepEqual(await view(await serve('a'), tokens.ann, peers), views.ann);
+  });
+
+  test('a damaged store or another directory is refused, and nothing is written', (t) => {
+    const { cwd, run } = unpack(t);
+    fails(run('--data', 'new', 'import', '.'), /not a data directory of commit 921edc7/);
+    truncateSync(join(cwd, 'b/store', readdirSync(join(cwd, 'b/store')).find((name) => name.endsWith('.jnl'))), 3000);
+    fails(run('--data', 'new', 'import', 'a', 'b'), /cannot import b\/store: .*damaged/);
+    assert.deepEqual(readdirSync(join(cwd, 'new')), []);
+  });
+
+  test('its configuration keys are aliases', (t) => {
+    const check = (env, ...list) => unpack(t, env).run('check', ...list);
+    const set = (...settings) => settings.flatMap((setting) => ['--set', setting]);
+    assert.match(succeeds(check({}, '--config', join(fixture, 'local.toml'))), /limits.mailboxes has no effect/);
+    const output = succeeds(check({ HONGYAN_STORE_CACHE: '16', HONGYAN_SESSIONS_PING: '5' }, ...set('sessions.ping=7', 'sessions.poll_wait_max=9', 'store.journals=128')));
+    for (const line of ['store.cache_size = 16', 'sessions.ping_interval = 7', 'sessions.poll_timeout = 9', 'store.journal_size = 128']) assert.ok(output.includes(line), output);
+    assert.match(succeeds(check({}, ...set('retention.private=30', 'retention.system=90'))), /retention.messages = 90/);
+    assert.match(succeeds(check({}, ...set('retention.private=30'))), /Its value is 0 /);
+    assert.match(succeeds(check({}, ...set('retention.private=30', 'retention.messages=7'))), /retention.messages = 7/);
+    fails(check({}, ...set('store.cache=1')), /store.cache = 1/);
+  });
+
+  test('its routes, SDK options and times in history work, and its frames get advice', async (t) => {
+    const node = new RealNode(binary);
+    t.after(() => node.remove());
+    await node.start();
+    const { relays } = await (await fetch(`${node.url}/v1/relays`)).json();
+    assert.deepEqual(relays, [{ node: 'local', region: '', url: '', load: 0, draining: false }]);
+    const token = await node.token('ann');
+    assert.throws(() => client(node, { relay: 'far' }), /"far"/);
+    const ann = client(node, { relay: 'home' });
+    t.after(() => ann.disconnect());
+    const event = once(ann, 'relay');
+    await ann.connect(token);
+    assert.deepEqual([(await event)[0].detail.node, ann.relay.node], ['local', 'local']);
+
+    const sent = await Promise.all([0, 1, 2, 3].map((number) => ann.send(text(number))));
+    const texts = async (options) => (await ann.history(1, 'bo', options)).messages.map(({ content }) => content.content);
+    assert.deepEqual(await texts({ before: sent[2].at }), [0, 1]);
+    assert.deepEqual(await texts({ after: sent[2].at }), [3]);
+    assert.deepEqual([await texts({ before: 5 }), await texts({ after: 5 }), await texts({ before: 2 ** 53 - 1 })], [[], [0, 1, 2, 3], [0, 1, 2, 3]]);
+
+    const old = await open(node.url, { token, cursor: 1764000000000000 });
+    assert.equal(old.first.code, 'unsupported_version');
+    assert.match(old.first.msg, /load the current SDK/);
+    const fresh = await open(node.url, { token });
+    t.after(fresh.close);
+    for (const frame of [{ t: 'ack', pos: 5 }, { t: 'read' }, { t: 'read', upto: 5 }, { t: 'remove' }, { t: 'recall', id: sent[0].id, at: 5 }, { t: 'conversations', before: 5 }]) {
+      assert.match((await fresh.ask({ kind: 1, target: 'bo', ...frame })).msg, /load the current SDK/, frame.t);
+    }
+  });
+});
