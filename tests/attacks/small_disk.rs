@@ -6,7 +6,6 @@ use crate::{
     honest::Chat,
     in_background,
 };
-use rustix::process::geteuid;
 use serde_json::json;
 use std::{fs, process::Command, time::Duration};
 use tempfile::TempDir;
@@ -48,11 +47,9 @@ async fn is_refused(device: &mut Device) -> bool {
     response["t"] != "ok"
 }
 
+#[hongyan_needs::needs(root)]
 #[test]
 fn a_full_disk() {
-    if !geteuid().is_root() {
-        return println!("skipped, because only root can mount a small disk");
-    }
     let disk = Disk::mount();
     let data = disk.0.path().join("data");
     let node = NodeProcess::start(&format!(

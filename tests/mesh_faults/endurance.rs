@@ -15,7 +15,7 @@ const DRAINED: usize = 1;
 #[ignore = "takes 45 minutes, or TEST_ENDURANCE_MINUTES"]
 async fn memory_does_not_grow() {
     let minutes = std::env::var("TEST_ENDURANCE_MINUTES").map_or(45, |text| text.parse().expect("a number"));
-    let run = TestRun::begin().expect("network namespaces are available");
+    let run = TestRun::begin();
     let mut cluster =
         Cluster::with(run.seed, "[retention]\nmessages = 0.0035\n[store]\ncache_size = 8\n").await;
     let mut workload = Workload::start(&cluster, run.seed, &[0, 4, 8]).await;

@@ -45,12 +45,10 @@ async fn start(run: &TestRun) -> (Database, Cluster, Workload) {
 }
 
 /// The short version of the next test. Failures of nodes are in `region`.
+#[hongyan_needs::needs(namespaces, patroni)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_loses_nothing_when_the_primary_is_killed() {
-    let Some(run) = TestRun::begin() else { return };
-    if !Database::missing_packages().is_empty() && std::env::var_os("TEST_NEED_POSTGRES").is_none() {
-        return eprintln!("skipped: Patroni, etcd or PostgreSQL is not installed");
-    }
+    let run = TestRun::begin();
     let (mut database, cluster, mut workload) = start(&run).await;
     workload.run_for(2 * SECOND).await;
     let old = database.until_redundant().await;
@@ -67,7 +65,7 @@ async fn a_region_loses_nothing_when_the_primary_is_killed() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "takes four minutes"]
 async fn a_region_loses_nothing_when_its_database_fails_over() {
-    let run = TestRun::begin().expect("network namespaces are available");
+    let run = TestRun::begin();
     let (mut database, mut cluster, mut workload) = start(&run).await;
     workload.run_for(5 * SECOND).await;
 

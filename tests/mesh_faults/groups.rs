@@ -246,9 +246,10 @@ async fn create(cluster: &Cluster) -> String {
     created["target"].as_str().expect("a target").to_owned()
 }
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_group_on_all_nodes_survives_a_partition_a_crash_and_a_drain() {
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let seconds = std::env::var("TEST_FAULTS_PARTITION").ok().and_then(|seconds| seconds.parse().ok());
     let partition = Duration::from_secs(seconds.unwrap_or(10));
     let mut cluster = Cluster::start(run.seed).await;

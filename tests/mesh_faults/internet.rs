@@ -44,12 +44,12 @@ fn shell(namespace: &Namespace, script: &str) {
 }
 
 impl Internet {
-    /// Runs a test on a new router. Skips it without network namespaces.
+    /// Runs a test on a new router.
     ///
     /// * `names`: the nodes that get a certificate.
     /// * `hosts`: `/etc/hosts` of all machines.
     pub fn test(names: &[&str], hosts: &str, test: impl AsyncFnOnce(&Self) + Send) {
-        let Some(_run) = TestRun::begin() else { return };
+        let _run = TestRun::begin();
         let (router, dir) =
             (Namespace::new().expect("a namespace"), tempfile::tempdir().expect("a directory"));
         shell(

@@ -28,9 +28,10 @@ fn assert_no_reconnects(workload: &Workload) {
     }
 }
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_link_is_interrupted_in_both_directions_and_then_in_one() {
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let cluster = Cluster::start(run.seed).await;
     let mut workload = Workload::start(&cluster, run.seed, TWO_DEVICES).await;
     workload.run_for(2 * SECOND).await;
@@ -66,9 +67,10 @@ async fn a_link_is_interrupted_in_both_directions_and_then_in_one() {
     cluster.assert_no_errors_logged();
 }
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn both_sides_of_a_partition_continue_and_synchronise_afterwards() {
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let seconds = std::env::var("TEST_FAULTS_PARTITION").ok().and_then(|seconds| seconds.parse().ok());
     let duration = Duration::from_secs(seconds.unwrap_or(10));
     let cluster = Cluster::start(run.seed).await;
@@ -138,9 +140,10 @@ async fn both_sides_of_a_partition_continue_and_synchronise_afterwards() {
     cluster.assert_no_errors_logged();
 }
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_are_delivered_over_slow_and_lossy_links() {
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let cluster = Cluster::start(run.seed).await;
     cluster.network.update_all(|conditions| {
         conditions.delay = Duration::from_millis(40);

@@ -53,16 +53,13 @@ struct TestRun {
 }
 
 impl TestRun {
-    /// Waits for other tests to end. `None` if network namespaces are not available.
-    fn begin() -> Option<Self> {
+    /// Waits for other tests to end. The test has to be marked with `needs(namespaces)`.
+    fn begin() -> Self {
         let exclusive = EXCLUSIVE.lock();
-        if !namespace::are_available() {
-            return None;
-        }
         let seed = std::env::var("HONGYAN_SEED").ok().and_then(|seed| seed.parse().ok());
         let seed = seed.unwrap_or_else(|| u64::from(std::process::id()) << 20 | common::now_ms() & 0xf_ffff);
         println!("HONGYAN_SEED={seed}");
-        Some(Self { seed, _exclusive: exclusive })
+        Self { seed, _exclusive: exclusive }
     }
 }
 

@@ -6,7 +6,7 @@
 
 use std::{
     fs::File,
-    io::{self, Read as _, Write as _},
+    io::{self, Read as _},
     net::{SocketAddr, TcpStream},
     os::fd::{AsFd as _, AsRawFd as _},
     process::{Command, Stdio},
@@ -14,8 +14,6 @@ use std::{
     time::Duration,
 };
 
-/// If set, a machine without network namespaces makes the tests fail. Otherwise, they are skipped.
-const REQUIRED: &str = "TEST_NEED_NAMESPACES";
 /// Timeout for connections within a namespace.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -75,19 +73,4 @@ impl Namespace {
         });
         tokio::net::TcpStream::from_std(connected.await.map_err(io::Error::other)??)
     }
-}
-
-/// Whether the tests can create namespaces. If not, prints a warning, or panics if they are required.
-pub fn are_available() -> bool {
-    let Err(error) = Namespace::new() else { return true };
-    let required = std::env::var_os(REQUIRED).is_some_and(|value| !value.is_empty() && value != "0");
-    assert!(!required, "{REQUIRED} is set, but network namespaces are not available: {error}");
-    let line = "=".repeat(100);
-    // Written to the file descriptor, because the test harness captures `eprintln!`.
-    let _ = writeln!(
-        io::stderr(),
-        "\n{line}\nSKIPPED: fault injection needs network namespaces (root on Linux, `unshare`, `ip`): {error}\n\
-         Nothing was tested. Set {REQUIRED}=1 to make this a failure.\n{line}\n"
-    );
-    false
 }

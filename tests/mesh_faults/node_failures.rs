@@ -22,10 +22,11 @@ const SHORT: Duration = Duration::from_millis(800);
 /// Maximum time from reconnecting to the first message. It should take less than 1 s, but the machine can be busy.
 const MAX_RECONNECT: Duration = Duration::from_secs(5);
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_that_only_a_killed_node_had_are_delivered_after_its_restart() {
     const NODE: usize = 1;
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let mut cluster = Cluster::start(run.seed).await;
     let mut workload = Workload::start(&cluster, run.seed, TWO_DEVICES).await;
     workload.run_for(4 * SECOND).await;
@@ -102,10 +103,11 @@ async fn messages_that_only_a_killed_node_had_are_delivered_after_its_restart() 
 /// Messages are acknowledged when a second node has stored them.
 const ACKS: &str = "[replication]\nacks = 1";
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_messages_survive_the_loss_of_a_disk() {
     const NODE: usize = 1;
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let mut cluster = Cluster::with(run.seed, ACKS).await;
     let mut workload = Workload::start(&cluster, run.seed, TWO_DEVICES).await;
     workload.run_for(4 * SECOND).await;
@@ -137,10 +139,11 @@ async fn acknowledged_messages_survive_the_loss_of_a_disk() {
     .await;
 }
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn acknowledged_messages_survive_the_restoration_of_an_old_copy() {
     const NODE: usize = 2;
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let mut cluster = Cluster::with(run.seed, ACKS).await;
     let mut workload = Workload::start(&cluster, run.seed, TWO_DEVICES).await;
     workload.run_for(3 * SECOND).await;
@@ -203,9 +206,10 @@ fn copy(from: &Path, to: &Path) {
     }
 }
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn draining_each_node_in_turn_does_not_delay_messages() {
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let mut cluster = Cluster::start(run.seed).await;
     let mut workload = Workload::start(&cluster, run.seed, TWO_DEVICES).await;
     workload.run_for(2 * SECOND).await;

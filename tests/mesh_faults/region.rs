@@ -62,10 +62,11 @@ impl Link {
     }
 }
 
+#[hongyan_needs::needs(namespaces, postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_region_loses_nothing_while_its_parts_fail() {
-    let Some(run) = TestRun::begin() else { return };
-    let Some(mut server) = Server::start() else { return };
+    let run = TestRun::begin();
+    let mut server = Server::start();
     let mut links = Vec::new();
     let settings = format!(
         "[store]\nurl = \"{}\"",

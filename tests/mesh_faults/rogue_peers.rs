@@ -73,9 +73,10 @@ async fn wait_for_warning(node: &Node, text: &str) {
     common::until(text, async || node.warned(text)).await;
 }
 
+#[hongyan_needs::needs(namespaces)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn rogue_peers_are_refused_without_affecting_users() {
-    let Some(run) = TestRun::begin() else { return };
+    let run = TestRun::begin();
     let mut cluster = Cluster::start(run.seed).await;
     let mut workload = Workload::start(&cluster, run.seed, &[]).await;
     workload.run_for(2 * SECOND).await;

@@ -8,9 +8,10 @@ use crate::common::{TestNode, until};
 use hongyan::{model::UserId, store::Seq};
 use std::time::Duration;
 
+#[hongyan_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn check_status_and_metrics_describe_the_database() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let check = |url: &str, max_size: usize| {
         run(&["check", "--set", &format!("store.url={url}"), "--set", &format!("store.max_size={max_size}")])
     };
@@ -39,9 +40,10 @@ async fn check_status_and_metrics_describe_the_database() {
     assert_eq!((metrics.database_max_size.get(), metrics.disk_reserve.get()), (500 << 20, 0));
 }
 
+#[hongyan_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn the_size_limit_applies_without_an_admin_address() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let node =
         TestNode::with_config(|config| (config.store.url, config.store.max_size) = (server.url(), 1)).await;
     until("the size is known", async || node.hub.metrics().store_size.get() > 0).await;
@@ -56,24 +58,32 @@ async fn the_size_limit_applies_without_an_admin_address() {
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn a_quiet_node_deletes_messages_and_then_writes_nothing() {
+    assert_becomes_quiet(String::new()).await;
+}
+
+#[hongyan_needs::needs(postgres)]
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_quiet_node_with_a_database_deletes_messages_and_then_writes_nothing() {
     let server = Server::start();
-    for url in [String::new()].into_iter().chain(server.as_ref().map(Server::url)) {
-        let age = Duration::from_millis(400);
-        let node =
-            TestNode::with_config(|config| (config.store.url, config.retention.messages) = (url, age)).await;
-        node.connect("ann").await.say("bo", "hi").await;
-        let bo = UserId::of(&crate::common::user("bo"));
-        let inbox = async || node.hub.read(move |view| view.store.inbox(bo, 0, Seq::MAX, 9)).await.unwrap();
-        until("the message is deleted", async || inbox().await.is_empty()).await;
-        // The record of the embedded store changes with each write.
-        let record = hongyan::config::store_directory(node.data()).join("acknowledged");
-        let written =
-            async || (std::fs::read(&record).ok(), node.hub.read(|view| view.store.state()).await.unwrap());
-        until("nothing is written for several runs", async || {
-            let before = written().await;
-            tokio::time::sleep(age).await;
-            written().await == before
-        })
-        .await;
-    }
+    assert_becomes_quiet(server.url()).await;
+}
+
+async fn assert_becomes_quiet(url: String) {
+    let age = Duration::from_millis(400);
+    let node =
+        TestNode::with_config(|config| (config.store.url, config.retention.messages) = (url, age)).await;
+    node.connect("ann").await.say("bo", "hi").await;
+    let bo = UserId::of(&crate::common::user("bo"));
+    let inbox = async || node.hub.read(move |view| view.store.inbox(bo, 0, Seq::MAX, 9)).await.unwrap();
+    until("the message is deleted", async || inbox().await.is_empty()).await;
+    // The record of the embedded store changes with each write.
+    let record = hongyan::config::store_directory(node.data()).join("acknowledged");
+    let written =
+        async || (std::fs::read(&record).ok(), node.hub.read(|view| view.store.state()).await.unwrap());
+    until("nothing is written for several runs", async || {
+        let before = written().await;
+        tokio::time::sleep(age).await;
+        written().await == before
+    })
+    .await;
 }

@@ -53,10 +53,14 @@ fn the_runbook_explains_all_alerts() {
         words(&runbook, "Hongyan").into_iter().filter(|word| *word != "Hongyan").collect::<BTreeSet<_>>(),
         alerts
     );
+}
+
+#[hongyan_needs::needs(promtool)]
+#[test]
+fn prometheus_accepts_the_rules() {
     let rules = Path::new(env!("CARGO_MANIFEST_DIR")).join("config/prometheus-rules.yml");
-    if let Some((valid, output)) = run("promtool", &["check", "rules", rules.to_str().unwrap()]) {
-        assert!(valid, "{output}");
-    }
+    let (valid, output) = run("promtool", &["check", "rules", rules.to_str().unwrap()]).unwrap();
+    assert!(valid, "{output}");
 }
 
 /// The arguments if this line runs `hongyan` with some.
@@ -94,6 +98,7 @@ fn the_commands_of_the_runbook_exist() {
     }
 }
 
+#[hongyan_needs::needs(systemd_analyze)]
 #[test]
 fn the_systemd_unit_is_valid() {
     let directory = tempfile::tempdir().unwrap();
@@ -101,7 +106,6 @@ fn the_systemd_unit_is_valid() {
     let installed =
         read("config/hongyan.service").replace("/usr/local/bin/hongyan", env!("CARGO_BIN_EXE_hongyan"));
     fs::write(&unit, installed).unwrap();
-    if let Some((valid, output)) = run("systemd-analyze", &["verify", unit.to_str().unwrap()]) {
-        assert!(valid && !output.contains("hongyan.service"), "{output}");
-    }
+    let (valid, output) = run("systemd-analyze", &["verify", unit.to_str().unwrap()]).unwrap();
+    assert!(valid && !output.contains("hongyan.service"), "{output}");
 }

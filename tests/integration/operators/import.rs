@@ -4,9 +4,10 @@ use super::{postgres_server::Server, program::run};
 use crate::common::TestNode;
 use std::{fs, path::Path};
 
+#[hongyan_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn messages_move_to_a_database_and_back() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let node = TestNode::start().await;
     let mut ann = node.connect("ann").await;
     for number in 0..100 {

@@ -105,9 +105,10 @@ async fn released_data_directories_give_the_recorded_answers() {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn released_databases_give_the_recorded_answers() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     for (number, fixture) in fixtures().iter().enumerate() {
         let recording = fixture.join("database");
         let url = restore(&server, &format!("release{number}"), &recording);

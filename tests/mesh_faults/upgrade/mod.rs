@@ -33,7 +33,7 @@ async fn nodes_with_files_are_upgraded_one_by_one_under_load() {
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "needs the program of an older version: scripts/test-upgrade.sh COMMIT"]
 async fn nodes_with_a_shared_database_are_upgraded_one_by_one_under_load() {
-    let server = Server::start().expect("PostgreSQL is installed");
+    let server = Server::start();
     Upgrade::start(Some(&server)).await.run("rolling upgrade with a shared database").await;
 }
 
@@ -56,7 +56,7 @@ impl Upgrade {
     /// Starts a cluster of the old version, and its users.
     async fn start(database: Option<&Server>) -> Self {
         let old = std::env::var_os("TEST_UPGRADE_FROM").map(PathBuf::from).expect("TEST_UPGRADE_FROM is set");
-        let run = TestRun::begin().expect("network namespaces are available");
+        let run = TestRun::begin();
         let url =
             |server: &Server| server.url().replace(&server.port.to_string(), &DATABASE.port().to_string());
         let settings = format!("[store]\nurl = \"{}\"", database.map(url).unwrap_or_default());

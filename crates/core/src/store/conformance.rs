@@ -72,11 +72,12 @@ impl Provider for Memory {
 }
 
 /// Defines a test for each function of this module. The argument is an expression that creates a [`Provider`].
+/// An attribute for the tests and `=>` can precede it.
 #[macro_export]
 macro_rules! store_conformance {
-    ($provider:expr) => {
+    (#[$attribute:meta] => $provider:expr) => {
         $crate::store_conformance!(
-            $provider,
+            #[$attribute] => $provider,
             an_empty_store_has_nothing,
             a_message_is_in_history_and_in_both_inboxes,
             the_state_covers_what_was_appended,
@@ -101,13 +102,17 @@ macro_rules! store_conformance {
             same_as_memory
         );
     };
-    ($provider:expr, $($name:ident),+) => {
+    (#[$attribute:meta] => $provider:expr, $($name:ident),+) => {
         $(
+            #[$attribute]
             #[test]
             fn $name() {
                 $crate::store::conformance::$name(&mut $provider);
             }
         )+
+    };
+    ($provider:expr $(, $name:ident)*) => {
+        $crate::store_conformance!(#[cfg(test)] => $provider $(, $name)*);
     };
 }
 

@@ -57,10 +57,7 @@ impl Provider for Database {
     }
 }
 
-hongyan_core::store_conformance!(match Server::start() {
-    Some(server) => Database { server, indexer: Indexer::default() },
-    None => return,
-});
+hongyan_core::store_conformance!(#[hongyan_needs::needs(postgres)] => Database { server: Server::start(), indexer: Indexer::default() });
 
 /// Appends batches until `stop`, and repeats those that fail. Returns the items that it has written and all that it has read.
 fn write(url: &str, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<ItemId>) {
@@ -91,9 +88,10 @@ fn write(url: &str, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<ItemId>) 
     (written, read)
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn nothing_is_lost_or_stored_twice_when_the_server_crashes() {
-    let Some(mut server) = Server::start() else { return };
+    let mut server = Server::start();
     let (url, stop) = (server.url(), AtomicBool::new(false));
     let (results, log) = thread::scope(|scope| {
         let writers = [1, 2, 3].map(|node| {
@@ -146,9 +144,10 @@ pub fn query(url: &str, sql: &str) -> Vec<String> {
     })
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn the_certificate_of_the_server_is_checked() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let directory = tempfile::tempdir().unwrap();
     // An authority and its certificate for the server.
     let authority = |name: &str| {
@@ -187,9 +186,10 @@ fn the_certificate_of_the_server_is_checked() {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_node_opens_another_connection_if_the_server_does_not_respond() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let url = server.url();
     let store = Postgres::open(&url, None, Indexer::default()).unwrap();
     let item = Author::new(1).message("ann", Kind::Private, "bo", 1_000, "hi");
@@ -200,9 +200,10 @@ fn a_node_opens_another_connection_if_the_server_does_not_respond() {
     assert_eq!(store.append(&batch).unwrap().items, batch.items);
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_node_that_stops_while_others_wait_does_not_block_them() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let [one, two] = [(); 2].map(|()| Postgres::open(&server.url(), None, Indexer::default()).unwrap());
     let [first, second] = [1, 2].map(|node| {
         let items = vec![Author::new(node).message("ann", Kind::Private, "bo", 1_000, "hi")];
@@ -241,9 +242,10 @@ impl Drop for Paused {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_commit_that_the_standby_has_not_confirmed_is_repeated() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (url, mut author) = (server.url(), Author::new(1));
     let store = Postgres::open(&url, None, Indexer::default()).unwrap();
     // Commits wait for this standby, which does not exist.
@@ -274,9 +276,10 @@ fn a_commit_that_the_standby_has_not_confirmed_is_repeated() {
     assert_eq!(log.iter().filter(|(_, item)| *item == batch.items[0]).count(), 1);
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn large_items_of_other_nodes_are_read_in_pages() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let [one, two] = [(); 2].map(|()| Postgres::open(&server.url(), None, Indexer::default()).unwrap());
     write_18_megabytes(&one);
     let [first, second] = [(); 2].map(|()| two.append(&Batch::default()).unwrap());
@@ -292,9 +295,10 @@ fn write_18_megabytes(store: &Postgres) {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_node_that_stops_while_it_receives_items_does_not_block_others() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (listener, port) = (TcpListener::bind("127.0.0.1:0").unwrap(), server.port);
     let url = format!("postgres://hongyan@{}/postgres", listener.local_addr().unwrap());
     // Forwards only the first 100 kB to the node, and leaves the connections open.

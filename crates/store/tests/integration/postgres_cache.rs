@@ -9,9 +9,10 @@ use crate::{
 use hongyan_core::store::{Batch, Store as _, conformance::Author};
 use std::{thread, time::Duration};
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn cached_commits_are_not_read_from_the_database() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let ([one, two], mut author) = ([(); 2].map(|()| open(&server.url())), Author::new(1));
     for own in [Batch::default(), batch(&mut Author::new(2), 2)] {
         let [first, second] = [(); 2].map(|()| one.append(&batch(&mut author, 3)).unwrap());
@@ -24,9 +25,10 @@ fn cached_commits_are_not_read_from_the_database() {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn nodes_read_the_same_log_if_copies_are_lost_late_repeated_or_changed() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let mut nodes = [1, 2, 3].map(|node| (open(&server.url()), Author::new(node), Vec::new()));
     let (mut random, mut copies) = (Random::new(), Vec::new());
     let mut below = |limit: usize| random.below(limit as u64) as usize;
@@ -54,9 +56,10 @@ fn nodes_read_the_same_log_if_copies_are_lost_late_repeated_or_changed() {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_commit_that_the_database_has_lost_is_ignored() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (admin, url) = (server.url(), format!("{}_chat", server.url()));
     execute(&admin, "create database postgres_chat");
     drop(open(&url));
@@ -73,9 +76,10 @@ fn a_commit_that_the_database_has_lost_is_ignored() {
     assert_eq!(reader.append(&Batch::default()).unwrap().items, stored.items);
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn the_cache_does_not_hide_a_failure_of_the_database() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let [one, two] = [(); 2].map(|()| open(&server.url()));
     two.cache(one.append(&batch(&mut Author::new(1), 1)).unwrap().commit.unwrap());
     execute(&server.url(), "drop table ends");

@@ -29,9 +29,10 @@ fn assert_refused(url: &str, expected: &str) {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn errors_say_what_to_do() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let admin = server.url();
     let user = |login: &str| admin.replace("hongyan", login);
     execute(&admin, "create role guest login password 'secret'");
@@ -70,9 +71,10 @@ pub fn opening_fails_if_the_server_does_not_respond() {
     assert!(error.contains("has not responded for 15 s. Check"), "{error}");
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn older_tables_are_upgraded() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (url, mut author) = (server.url(), Author::new(1));
     let schema = || Postgres::inspect(&url, None).unwrap().schema;
     assert_eq!([schema(), schema()], [Schema::Missing; 2]);
@@ -92,9 +94,10 @@ fn older_tables_are_upgraded() {
     assert_eq!(query(&url, "select count(*) from ends"), ["1"]);
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_node_notices_that_a_backup_was_restored() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (admin, mut author) = (server.url(), Author::new(1));
     let url = format!("{admin}_chat");
     execute(&admin, "create database postgres_chat");
@@ -116,9 +119,10 @@ fn a_node_notices_that_a_backup_was_restored() {
     assert_stops(&late);
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_node_that_gives_up_waiting_leaves_no_connection_behind() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (url, store) = (server.url(), open(&server.url()));
     thread::scope(|scope| {
         let block =
@@ -136,9 +140,10 @@ fn a_node_that_gives_up_waiting_leaves_no_connection_behind() {
     });
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn a_node_that_starts_waits_for_the_standby() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let url = server.url();
     drop(open(&url));
     let set_standby = |name: &str| {

@@ -30,16 +30,11 @@ struct Pooler {
 }
 
 impl Pooler {
-    /// A pool of one connection, so that all clients share a server process. `TEST_PGBOUNCER` selects another program. Returns `None` if
-    /// PgBouncer is not installed, or panics if `TEST_NEED_POSTGRES` is set.
-    fn start(server: &Server, mode: &str) -> Option<Self> {
+    /// A pool of one connection, so that all clients share a server process. `TEST_PGBOUNCER` selects another program.
+    fn start(server: &Server, mode: &str) -> Self {
         let debian = Some(PathBuf::from("/usr/sbin/pgbouncer")).filter(|path| path.is_file());
         let selected = std::env::var_os("TEST_PGBOUNCER").map(PathBuf::from);
-        let Some(pgbouncer) = selected.or_else(|| program("pgbouncer")).or(debian) else {
-            assert!(std::env::var_os("TEST_NEED_POSTGRES").is_none(), "PgBouncer is not installed");
-            eprintln!("skipped: PgBouncer is not installed");
-            return None;
-        };
+        let pgbouncer = selected.or_else(|| program("pgbouncer")).or(debian).expect("PgBouncer is installed");
         let directory = tempfile::tempdir().unwrap();
         fs::set_permissions(directory.path(), Permissions::from_mode(0o755)).unwrap();
         // Free at this moment.
@@ -56,7 +51,7 @@ impl Pooler {
         let pooler =
             Self { process, url: format!("postgres://hongyan@{address}/postgres"), _directory: directory };
         eventually("PgBouncer listens", || TcpStream::connect(address).ok());
-        Some(pooler)
+        pooler
     }
 }
 
@@ -78,10 +73,10 @@ fn eventually<T>(what: &str, mut attempt: impl FnMut() -> Option<T>) -> T {
     }
 }
 
-fn pooled(mode: &str) -> Option<(Server, Pooler)> {
-    let server = Server::start()?;
-    let pooler = Pooler::start(&server, mode)?;
-    Some((server, pooler))
+fn pooled(mode: &str) -> (Server, Pooler) {
+    let server = Server::start();
+    let pooler = Pooler::start(&server, mode);
+    (server, pooler)
 }
 
 struct Through<'a>(&'a str, Indexer);
@@ -116,9 +111,10 @@ fn assert_conforms(url: &str) {
     conformance::superseded_facts_are_deleted(&mut provider);
 }
 
+#[hongyan_needs::needs(pgbouncer, postgres)]
 #[test]
 fn everything_works_in_transaction_mode_and_leaves_nothing_in_the_session() {
-    let Some((server, pooler)) = pooled("transaction") else { return };
+    let (server, pooler) = pooled("transaction");
     assert_conforms(&pooler.url);
     let left = "select name from pg_settings where source = 'session' and name not in ('application_name', 'client_encoding') \
         union all select name from pg_prepared_statements union all select locktype from pg_locks where locktype = 'advisory'";
@@ -127,16 +123,18 @@ fn everything_works_in_transaction_mode_and_leaves_nothing_in_the_session() {
     assert_eq!((is_pooled(&pooler.url), is_pooled(&server.url())), (true, false));
 }
 
+#[hongyan_needs::needs(pgbouncer, postgres)]
 #[test]
 fn statement_mode_is_refused_with_the_name_of_the_pooler() {
-    let Some((_server, pooler)) = pooled("statement") else { return };
+    let (_server, pooler) = pooled("statement");
     let error = Postgres::inspect(&pooler.url, None).unwrap_err().to_string();
     assert!(error.contains("PgBouncer") && error.contains("pool_mode"), "{error}");
 }
 
+#[hongyan_needs::needs(pgbouncer, postgres)]
 #[test]
 fn acknowledged_messages_survive_a_crash_behind_a_pooler() {
-    let Some((mut server, pooler)) = pooled("transaction") else { return };
+    let (mut server, pooler) = pooled("transaction");
     // The server keeps commits that do not wait for the disk in memory for this long.
     execute(&server.url(), "alter system set wal_writer_delay = '10s'");
     execute(&server.url(), "select pg_reload_conf()");
@@ -154,9 +152,10 @@ fn acknowledged_messages_survive_a_crash_behind_a_pooler() {
     assert_eq!(eventually("the store writes again", || store.append(&next).ok()).state.seq, 31);
 }
 
+#[hongyan_needs::needs(pgbouncer, postgres)]
 #[test]
 fn a_node_behind_a_pooler_notices_that_a_backup_was_restored() {
-    let Some((server, pooler)) = pooled("transaction") else { return };
+    let (server, pooler) = pooled("transaction");
     let (admin, mut author) = (server.url(), Author::new(1));
     let direct = format!("{admin}_chat");
     execute(&admin, "create database postgres_chat");
@@ -175,9 +174,10 @@ fn a_node_behind_a_pooler_notices_that_a_backup_was_restored() {
     assert!(matches!(result, Err(StoreError::RolledBack)), "{result:?}");
 }
 
+#[hongyan_needs::needs(pgbouncer, postgres)]
 #[test]
 fn a_cancelled_commit_is_not_acknowledged_even_if_warnings_are_hidden() {
-    let Some((server, pooler)) = pooled("transaction") else { return };
+    let (server, pooler) = pooled("transaction");
     let (admin, mut author) = (server.url(), Author::new(1));
     execute(&admin, "alter database postgres set client_min_messages = error");
     let set_standby = |name: &str| {
@@ -212,9 +212,10 @@ fn a_cancelled_commit_is_not_acknowledged_even_if_warnings_are_hidden() {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn the_defaults_of_the_database_change_no_result() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let url = server.url();
     for setting in [
         "synchronous_commit = off",

@@ -39,13 +39,10 @@ pub fn command(program: &Path) -> Command {
 }
 
 impl Server {
-    /// Starts a server. Returns `None` if PostgreSQL is not installed, or panics if `TEST_NEED_POSTGRES` is set.
-    pub fn start() -> Option<Self> {
-        let (Some(initdb), Some(postgres)) = (program("initdb"), program("postgres")) else {
-            assert!(std::env::var_os("TEST_NEED_POSTGRES").is_none(), "PostgreSQL is not installed");
-            eprintln!("skipped: PostgreSQL is not installed");
-            return None;
-        };
+    /// Starts a server. The test has to be marked with `needs(postgres)`.
+    pub fn start() -> Self {
+        let [initdb, postgres] =
+            ["initdb", "postgres"].map(|name| program(name).expect("PostgreSQL is installed"));
         let directory = tempfile::tempdir().unwrap();
         if rustix::process::geteuid().is_root() {
             chown(directory.path(), Some(USER), Some(USER)).unwrap();
@@ -65,7 +62,7 @@ impl Server {
         let process = Self::spawn(&postgres, directory.path(), port);
         let server = Self { directory, process, port };
         server.wait();
-        Some(server)
+        server
     }
 
     /// The value of `store.url`, for a superuser.

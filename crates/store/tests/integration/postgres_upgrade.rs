@@ -108,9 +108,10 @@ impl Older {
     }
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn what_older_nodes_write_is_indexed_before_and_after_the_upgrade() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (url, mut older) = (server.url(), Older::new(&server));
     // More than one page of each table.
     older.write(1, 2_100);
@@ -131,9 +132,10 @@ fn what_older_nodes_write_is_indexed_before_and_after_the_upgrade() {
     assert_eq!(Postgres::inspect(&url, None).unwrap().schema, Schema::Current);
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn items_that_were_noted_as_unreadable_are_indexed_at_the_start() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (url, key) = (server.url(), FactKey::Forgotten(NodeId(1)));
     let items = vec![Author::new(1).fact(key.clone(), 1, Some(FactValue::Number(1)))];
     open(&url).append(&Batch { items, ..Batch::default() }).unwrap();
@@ -146,9 +148,10 @@ fn items_that_were_noted_as_unreadable_are_indexed_at_the_start() {
     assert_eq!(execute(&url, "select from notes where get_byte(key, 0) = 1"), 0);
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn facts_of_a_later_version_do_not_fail_a_read() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (url, mut author) = (server.url(), Author::new(1));
     let store = open(&url);
     let keys = [FactKey::Name(user("ann")), FactKey::Forgotten(NodeId(1))];
@@ -175,9 +178,10 @@ fn facts_of_a_later_version_do_not_fail_a_read() {
     assert_eq!(store.fact(&keys[0]).unwrap().unwrap().at, Timestamp(5), "an older value does not replace it");
 }
 
+#[hongyan_needs::needs(postgres)]
 #[test]
 fn older_nodes_cannot_start_after_the_level_has_risen() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     let (url, level) = (server.url(), Author::new(1).fact(FactKey::Level(1), 1, Some(FactValue::Number(1))));
     open(&url).append(&Batch { items: vec![level], ..Batch::default() }).unwrap();
     assert_eq!(open(&url).state().unwrap().seq, 1);

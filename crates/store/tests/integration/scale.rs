@@ -85,6 +85,6 @@ fn embedded() {
 #[test]
 #[ignore = "a measurement"]
 fn postgres() {
-    let Some(server) = Server::start() else { return };
+    let server = Server::start();
     measure(&open(&server.url()));
 }
