@@ -1,0 +1,95 @@
+#!/usr/bin/env bash
+# Installs Hongyan outside the checkout in each supported way, and exchanges a message.
+#
+#     scripts/test-packages.sh [tarball] [debian] [crates] [git]
+#
+# Default: all four. `crates` and `git` compile the last commit. PACKAGE_BINARY names a built program for the other two.
+# `debian` needs root. It installs into overlays of the system's directories, so the machine does not change.
+set -euo pipefail
+binary=${PACKAGE_BINARY:+$(realpath "$PACKAGE_BINARY")}
+cd "$(dirname "$0")/.."
+
+root=$PWD
+work=$(mktemp -d)
+trap 'rm -rf "$work"' EXIT
+
+exchange() {
+    (cd "$work" && node "$root/scripts/package/exchange.js" "$@")
+}
+
+build_packages() {
+    [ -d "$work/packages" ] || PACKAGE_DIR=$work/packages scripts/package.sh ${binary:+"$binary"} >/dev/null
+}
+
+test_tarball() {
+    build_packages
+    mkdir "$work/local"
+    tar -C "$work/local" --strip-components=1 -xzf "$work"/packages/*.tar.gz
+    test -s "$work/local/lib/systemd/system/hongyan.service"
+    bash -ec 'source "$1"; complete -p hongyan' - "$work/local/share/bash-completion/completions/hongyan" >/dev/null
+    exchange "$work/local/bin/hongyan" --config "$work/local/share/doc/hongyan/examples/hongyan.toml" --data "$work/local/data"
+}
+
+# Runs in a mount namespace of its own.
+install_debian() {
+    local directory command
+    mount -t tmpfs tmpfs "$work/overlay"
+    for directory in etc usr var; do
+        mkdir -p "$work/overlay/$directory"/{upper,work}
+        mount -t overlay overlay -o "lowerdir=/$directory,upperdir=$work/overlay/$directory/upper,workdir=$work/overlay/$directory/work" "/$directory"
+    done
+    # Hides the machine's systemd from the package's scripts.
+    mount -t tmpfs tmpfs /run
+    dpkg --install "$work"/packages/*.deb >/dev/null
+    read -ra command < <(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/hongyan.service)
+    exchange setpriv --reuid hongyan --regid hongyan --clear-groups "${command[@]}"
+
+    echo '# edited' >>/etc/hongyan/hongyan.toml
+    dpkg --install "$work"/packages/*.deb >/dev/null
+    grep -q '# edited' /etc/hongyan/hongyan.toml
+    [ "$(stat -c '%a %U %G' /etc/hongyan/hongyan.toml)" = '640 root hongyan' ]
+    dpkg --purge hongyan >/dev/null
+    test ! -e /usr/bin/hongyan
+    test ! -e /etc/hongyan
+    test -d /var/lib/hongyan/db
+}
+
+test_debian() {
+    if ! unshare --mount true 2>/dev/null; then
+        result="skipped, because it needs root"
+    elif [ -e /etc/hongyan ] || [ -e /var/lib/hongyan ]; then
+        result="skipped, because Hongyan is installed on this machine"
+    else
+        build_packages
+        mkdir "$work/overlay"
+        root=$root work=$work unshare --mount bash -euc "$(declare -f exchange install_debian); install_debian"
+    fi
+}
+
+test_crates() {
+    local crate name patches=()
+    git clone --quiet . "$work/clone"
+    # The installation below compiles the packages.
+    (cd "$work/clone" && cargo package --workspace --locked --no-verify --quiet --target-dir "$work/packaged")
+    for crate in "$work"/packaged/package/*.crate; do
+        name=$(basename "${crate%-*}")
+        mkdir -p "$work/crates/$name"
+        tar -C "$work/crates/$name" --strip-components=1 -xzf "$crate"
+        [ "$name" = hongyan ] || patches+=(--config "patch.crates-io.$name.path='$work/crates/$name'")
+    done
+    cargo install --quiet --path "$work/crates/hongyan" "${patches[@]}" --root "$work/from-crates" --target-dir "$work/target"
+    exchange "$work/from-crates/bin/hongyan" --data "$work/from-crates/data"
+}
+
+test_git() {
+    cargo install --quiet --locked --git "file://$root" --rev "$(git rev-parse HEAD)" hongyan --root "$work/from-git" --target-dir "$work/target"
+    exchange "$work/from-git/bin/hongyan" --data "$work/from-git/data"
+}
+
+[ $# -gt 0 ] || set -- tarball debian crates git
+for kind in "$@"; do
+    declare -F "test_$kind" >/dev/null || { echo "$kind: must be tarball, debian, crates or git" >&2; exit 2; }
+    result=passed
+    "test_$kind"
+    echo "$kind: $result"
+done
