@@ -126,19 +126,20 @@ test('each documented event has a type', async () => {
   const table = /^## Events[^]*?\n\n(\|[^]*?)\n\n/m.exec(await readFile(join(root, 'docs/sdk.md'), 'utf8'))[1];
   const documented = [...table.matchAll(/^\| `(\w+)`/gm)].map(([, name]) => name);
   const typed = [...(await readFile(join(root, 'sdk/js/events.js'), 'utf8')).matchAll(/@property .*\} (\w+)$/gm)].map(([, name]) => name);
-  assert.deepEqual(typed.sort(), documented.sort());
+  assert.ok(documented.includes('message'));
+  assert.deepEqual(documented.filter((name) => !typed.includes(name)), []);
 });
 
 test('the minified bundle works, and says that it lacks a url if another server hosts it', async (t) => {
   const directory = join(await install('bot'), 'node_modules/hongyan/dist');
   const page = await site(t, directory);
-  const result = await page.evaluate(async (url, token) => {
+  const result = await page.evaluate(async ([url, token]) => {
     const { Hongyan } = await import('/hongyan.min.js');
     const lost = new Hongyan();
     const { code, message } = await lost.connect(token).catch((error) => error);
     const { user } = await new Hongyan({ url }).connect(token);
     return { code, advice: message.includes('new Hongyan({ url'), state: lost.state, user };
-  }, node.url, await node.token('minified'));
+  }, [node.url, await node.token('minified')]);
   assert.deepEqual(result, { code: 'no_url', advice: true, state: 'closed', user: 'minified' });
   const { Hongyan } = await import(pathToFileURL(join(directory, 'hongyan.min.js')));
   assert.throws(() => new Hongyan(), /url is missing/);

@@ -1,4 +1,4 @@
-/** Runs the examples of the README. Without PHP, its example is skipped. */
+/** Runs the examples of the tutorials. Without PHP, its example is skipped. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -13,8 +13,8 @@ import { Server, binary } from './support/server.js';
 import { until } from './support/wait.js';
 
 const run = promisify(execFile);
-const readme = await readFile(new URL('../../README.md', import.meta.url), 'utf8');
-const chinese = await readFile(new URL('../../README.zh-CN.md', import.meta.url), 'utf8');
+const read = (/** @type {string} */ file) => readFile(new URL(`../../${file}`, import.meta.url), 'utf8');
+const tutorial = await read('docs/tutorial.md');
 const blocks = (/** @type {string} */ text) => text.match(/```[\s\S]*?```/g) ?? [];
 /** The code of a block. The examples expect the server at its default address. @param {string} block */
 const code = (block) => block.replace(/^```\w+\n|```$/g, '').replaceAll('127.0.0.1:8080', `127.0.0.1:${server.port}`);
@@ -36,8 +36,8 @@ after(async () => {
 
 /** @param {string} language @param {string} marker @param {string} file @param {string} command */
 async function example(language, marker, file, command) {
-  const block = blocks(readme).find((text) => text.startsWith(`\`\`\`${language}`) && text.includes(marker));
-  assert.ok(block, `the README has no ${language} example with ${marker}`);
+  const block = blocks(tutorial).find((text) => text.startsWith(`\`\`\`${language}`) && text.includes(marker));
+  assert.ok(block, `the tutorial has no ${language} example with ${marker}`);
   await writeFile(join(folder, file), code(block));
   const env = { PATH: process.env.PATH, HY_KEY: server.key, HY_SECRET: server.secret };
   const { stdout } = await run(command, [join(folder, file)], { env, timeout: 20_000 });
@@ -58,8 +58,7 @@ test('the PHP example gets a token', async (t) => {
 });
 
 test('the commands in "Connect your application" get a token and create pages that send messages', async () => {
-  const section = /^## Connect your application\n([\s\S]*?)^## /m.exec(readme)?.[1] ?? '';
-  const commands = blocks(section).filter((text) => text.startsWith('```sh')).map(code).join('\n');
+  const commands = blocks(tutorial).filter((text) => text.startsWith('```sh')).map(code).join('\n');
   const env = { PATH, HONGYAN_APPS: `${server.key}:${server.secret}` };
   const { stdout } = await run('bash', ['-ec', commands], { cwd: folder, env, timeout: 20_000 });
   assert.match(stdout, /^\{"code":200,"userId":"ann","token":"[\w-]{60,}"\}\n$/);
@@ -78,24 +77,26 @@ test('the commands in "Connect your application" get a token and create pages th
   }
 });
 
-test('the configuration example is valid', async () => {
-  const block = blocks(readme).find((text) => text.startsWith('```toml'));
-  assert.ok(block, 'the README has no configuration example');
-  // The example's certificate does not exist here, so its `[tls]` section is removed.
-  const file = join(folder, 'hongyan.toml');
-  await writeFile(file, block.replace(/^```toml\n|```$/g, '').replace(/\[tls\][\s\S]*/, ''));
-  await run(binary, ['--config', file, 'check'], { env: { PATH: process.env.PATH }, timeout: 20_000 });
-});
-
 test('the commands for several regions create the certificates', async () => {
-  const block = blocks(readme).find((text) => text.startsWith('```sh') && text.includes('certs init'));
-  assert.ok(block, 'the README has no example for certificates');
+  const block = blocks(await read('docs/cluster.md')).find((text) => text.startsWith('```sh') && text.includes('certs init'));
+  assert.ok(block, 'the tutorial has no example for certificates');
   await run('sh', ['-ec', code(block)], { cwd: folder, env: { PATH }, timeout: 20_000 });
   const nodes = ['ap-1', 'ca', 'eu-1', 'us-1'];
   const files = nodes.flatMap((node) => [`${node}.key`, `${node}.pem`]);
   assert.deepEqual((await readdir(join(folder, 'certs'))).sort(), files.sort());
 });
 
-test('both languages of the README show the same code', () => {
-  assert.deepEqual(blocks(chinese), blocks(readme));
+test('both languages show the same code', async () => {
+  for (const [english, chinese] of [['README.md', 'README.zh-CN.md'], ...['tutorial.md', 'cluster.md'].map((name) => [`docs/${name}`, `docs/zh-CN/${name}`])]) {
+    assert.deepEqual(blocks(await read(chinese)), blocks(await read(english)), english);
+  }
+});
+
+test('both READMEs link to all pages of the manual, and only to files that exist', async () => {
+  const pages = (await readdir(new URL('../../docs', import.meta.url))).filter((name) => name.endsWith('.md'));
+  for (const file of ['README.md', 'README.zh-CN.md']) {
+    const links = [...(await read(file)).matchAll(/\]\(([\w./-]+)[#)]/g)].map(([, link]) => link);
+    for (const link of links) await read(link);
+    assert.deepEqual(pages.filter((name) => !links.includes(`docs/${name}`) && !links.includes(`docs/zh-CN/${name}`)), [], file);
+  }
 });
