@@ -2,13 +2,14 @@
 //!
 //! An invalid frame does not affect the others of the same message.
 
+use super::former::Place;
 use crate::{
     edge::{
         errors::{ClientError, Code},
         protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage, PushRequest},
     },
     log::{Amend, Vector},
-    model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, Timestamp, check_id},
+    model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, check_id},
     push::{Registration, Removal, Service},
 };
 use bytes::Bytes;
@@ -69,10 +70,8 @@ struct RawFrame<'a> {
     cid: Cow<'a, str>,
     again: bool,
     follows: Option<u64>,
-    #[serde(borrow, deserialize_with = "super::former::text_or_time")]
-    before: Cow<'a, str>,
-    #[serde(borrow, deserialize_with = "super::former::text_or_time")]
-    after: Cow<'a, str>,
+    before: Place,
+    after: Place,
     limit: Option<u64>,
     #[serde(borrow)]
     extra: Cow<'a, str>,
@@ -225,6 +224,7 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         _ => {}
     }
     let Some(r) = frame.r else { return Err(missing(&format!("{}: r", short(&frame.t)))) };
+    let time = frame.before.time.or(frame.after.time);
     let request = match &*frame.t {
         "send" => ClientRequest::Send(new_message(frame, max_content)?),
         "read" | "remove" => ClientRequest::Read {
@@ -250,10 +250,10 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         "unblock" => ClientRequest::Unblock((*frame.user).into()),
         "blocks" => ClientRequest::Blocks,
         "blocked" => ClientRequest::IsBlocked((*frame.user).into()),
-        "history" if frame.before.is_empty() != frame.after.is_empty() && time(&frame).is_some() => {
+        "history" if frame.before.is_empty() != frame.after.is_empty() && time.is_some() => {
             ClientRequest::HistoryAt {
                 conversation: conversation(&frame)?,
-                time: time(&frame).unwrap_or_default(),
+                time: time.unwrap_or_default(),
                 before: frame.after.is_empty(),
                 limit: frame.limit,
             }
@@ -424,12 +424,6 @@ fn group_after(text: &str) -> Result<Option<Conversation>, ClientError> {
 fn id(name: &str, text: &str) -> Result<Option<MessageId>, ClientError> {
     let id = (!text.is_empty()).then(|| text.parse()).transpose();
     id.map_err(|bad: crate::model::BadId| ClientError::field(name, bad))
-}
-
-/// The time in `before` or `after`, if it is not a message id.
-fn time(frame: &RawFrame<'_>) -> Option<Timestamp> {
-    let text = if frame.before.is_empty() { &frame.after } else { &frame.before };
-    text.parse().ok().filter(|_| text.len() < 26).map(|time| Timestamp(time).min(Timestamp::MAX))
 }
 
 fn cursor(name: &str, text: &str) -> Result<Vector, ClientError> {

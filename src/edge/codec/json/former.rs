@@ -5,13 +5,16 @@ use crate::edge::{
     nodes::Node,
     protocol::Decoded,
 };
+use crate::model::Timestamp;
 use serde::{
-    Deserializer,
+    Deserialize, Deserializer,
     de::{Error, Visitor},
 };
 use serde_json::{Value, json};
-use std::{borrow::Cow, fmt};
+use std::{fmt, ops::Deref};
 
+/// Positions were 0, or times in microseconds after this one.
+const FIRST_POSITION: u64 = 1_000_000_000_000_000;
 const ADVICE: &str =
     "this client uses an earlier protocol. Reload the page, or load the current SDK from /sdk/hongyan.js";
 
@@ -20,7 +23,7 @@ fn is_former(frame: &Value) -> bool {
     match frame["t"].as_str() {
         // After a session with this server, that SDK has the position `NaN`, which it sends as null.
         Some("hello") => {
-            frame["cursor"].is_number()
+            frame["cursor"].as_u64().is_some_and(|position| position == 0 || position >= FIRST_POSITION)
                 || frame.get("cursor") == Some(&Value::Null) && frame["sdk"] == "hongyan-js/0.1.0"
         }
         Some("ack") => frame["pos"].is_number(),
@@ -64,27 +67,41 @@ pub(super) fn explain(message: &[u8], mut decoded: Vec<Decoded>) -> Vec<Decoded>
     decoded
 }
 
-/// Decodes a text, or a time as its digits.
-pub(super) fn text_or_time<'de: 'a, 'a, D: Deserializer<'de>>(
-    deserializer: D,
-) -> Result<Cow<'a, str>, D::Error> {
-    struct Text;
-    impl Visitor<'_> for Text {
-        type Value = String;
+/// The value of `before` or `after`: a text, or a time. The text of a time is its digits.
+#[derive(Debug, Default)]
+pub(super) struct Place {
+    text: String,
+    pub time: Option<Timestamp>,
+}
 
-        fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-            f.write_str("a string, or a time in microseconds")
-        }
+impl Deref for Place {
+    type Target = str;
 
-        fn visit_str<E: Error>(self, text: &str) -> Result<String, E> {
-            Ok(text.into())
-        }
-
-        fn visit_u64<E: Error>(self, time: u64) -> Result<String, E> {
-            Ok(time.to_string())
-        }
+    fn deref(&self) -> &str {
+        &self.text
     }
-    deserializer.deserialize_any(Text).map(Cow::Owned)
+}
+
+impl<'de> Deserialize<'de> for Place {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        struct PlaceVisitor;
+        impl Visitor<'_> for PlaceVisitor {
+            type Value = Place;
+
+            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+                f.write_str("a string, or a time in microseconds")
+            }
+
+            fn visit_str<E: Error>(self, text: &str) -> Result<Place, E> {
+                Ok(Place { text: text.into(), time: None })
+            }
+
+            fn visit_u64<E: Error>(self, time: u64) -> Result<Place, E> {
+                Ok(Place { text: time.to_string(), time: Some(Timestamp(time).min(Timestamp::MAX)) })
+            }
+        }
+        deserializer.deserialize_any(PlaceVisitor)
+    }
 }
 
 /// The response of `/v1/relays`: that of `/v1/nodes` with its former names.
