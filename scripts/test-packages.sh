@@ -10,6 +10,8 @@ binary=${PACKAGE_BINARY:+$(realpath "$PACKAGE_BINARY")}
 cd "$(dirname "$0")/.."
 
 root=$PWD
+# The default, xz, takes long.
+export DPKG_DEB_COMPRESSOR_TYPE=gzip DPKG_DEB_COMPRESSOR_LEVEL=1
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 

@@ -8,6 +8,8 @@ steps=0
 started=$SECONDS
 target=${CARGO_TARGET_DIR:-$PWD/target}
 binary=$target/debug/hongyan
+tools=$target/tools
+export PATH=$PATH:$tools
 export CARGO_TERM_COLOR=${CARGO_TERM_COLOR:-never}
 trap 'code=$?; if [ $code -ne 0 ]; then printf "\nFAILED in step: %s (after %d s, %d steps passed)\n" "$step_name" "$((SECONDS - started))" "$steps" >&2; fi' EXIT
 
@@ -37,7 +39,10 @@ install_packages() {
     { command -v initdb || ls /usr/lib/postgresql/*/bin/initdb; } >/dev/null 2>&1 || missing+=(postgresql)
     { command -v psql || ls /usr/lib/postgresql/*/bin/psql; } >/dev/null 2>&1 || missing+=(postgresql-client)
     command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] || missing+=(pgbouncer)
-    # The examples of the README, and tests/vendor.
+    command -v nginx >/dev/null || [ -x /usr/sbin/nginx ] || missing+=(nginx-light)
+    command -v faketime >/dev/null || missing+=(faketime)
+    command -v objdump >/dev/null || missing+=(binutils)
+    # The examples of the tutorial, and tests/vendor.
     php -r 'exit(extension_loaded("curl") ? 0 : 1);' >/dev/null 2>&1 || missing+=(php-cli php-curl)
     python3 -m pip --version >/dev/null 2>&1 || missing+=(python3-pip)
     command -v curl >/dev/null || missing+=(curl)
@@ -52,16 +57,25 @@ install_packages() {
     # The browser tests render Chinese text and emoji.
     grep -qi 'noto.*cjk' <<<"$fonts" || missing+=(fonts-noto-cjk)
     grep -qi 'noto.*emoji' <<<"$fonts" || missing+=(fonts-noto-color-emoji)
-    [ ${#missing[@]} -eq 0 ] && return
-    if ! command -v apt-get >/dev/null; then
-        echo "apt-get not found. Install these packages: ${missing[*]}" >&2
-        return 1
+    if [ ${#missing[@]} -gt 0 ] && ! apt_install "${missing[@]}"; then
+        echo "Cannot install ${missing[*]}. Tests that need them are skipped or fail." >&2
     fi
-    local as_root=()
-    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
-    "${as_root[@]}" apt-get update -qq
-    DEBIAN_FRONTEND=noninteractive "${as_root[@]}" apt-get install -y -qq "${missing[@]}" >/dev/null
+    command -v promtool >/dev/null || unpack_promtool || echo "Cannot install promtool. Its test is skipped." >&2
 }
+
+apt_install() {
+    local as_root=(env)
+    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
+    command -v apt-get >/dev/null && "${as_root[@]}" apt-get update -qq &&
+        "${as_root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >/dev/null
+}
+
+# Installing the package would start a Prometheus server on the admin port of nodes. Debian 13 has promtool in a package of its own.
+unpack_promtool() (
+    command -v apt-get >/dev/null && mkdir -p "$tools" && cd "$tools" &&
+        { apt-get download -qq promtool || apt-get download -qq prometheus; } 2>/dev/null &&
+        dpkg-deb --fsys-tarfile ./prom*.deb | tar -x --strip-components=3 ./usr/bin/promtool && rm ./prom*.deb
+)
 
 node_packages() {
     local directory
@@ -76,11 +90,12 @@ node_packages() {
 # features of shared dependencies.
 rust_tests() {
     export FUZZ_SECONDS=${FUZZ_SECONDS:-5}
-    # As root, a test that cannot create network namespaces fails instead of being skipped.
-    [ "$(id -u)" -ne 0 ] || export TEST_NEED_NAMESPACES=${TEST_NEED_NAMESPACES:-1}
-    export TEST_NEED_POSTGRES=1
+    # As root, everything could be installed, so these tests fail instead of being skipped.
+    if [ "$(id -u)" -eq 0 ]; then
+        export TEST_NEED_NAMESPACES=${TEST_NEED_NAMESPACES:-1} TEST_NEED_POSTGRES=${TEST_NEED_POSTGRES:-1}
+    fi
     if cargo nextest --version >/dev/null 2>&1; then
-        cargo nextest run --workspace --no-fail-fast
+        cargo nextest run --workspace --no-fail-fast --final-status-level skip
     else
         cargo test --workspace --lib --bins --tests --no-fail-fast
     fi
@@ -115,7 +130,19 @@ browser_tests() {
     (cd tests/browser && HONGYAN_BIN="$binary" npm test --silent)
 }
 
+package_tests() {
+    cargo package --workspace --no-verify --allow-dirty --quiet
+    if command -v dpkg-deb >/dev/null; then
+        PACKAGE_BINARY=$binary PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian
+    else
+        echo "tarball, debian: skipped, because dpkg-deb is not installed"
+    fi
+}
+
 step "packages" install_packages
+# Whether a Rust test is skipped is decided when it is compiled, see crates/needs. A change of this value compiles the tests again.
+TEST_TOOLS=$(id -u; PATH=$PATH:/usr/sbin type -P ip pgbouncer patroni etcd promtool systemd-analyze; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
+export TEST_TOOLS
 step "node packages" node_packages
 step "format" cargo fmt --all --check
 step "ESLint" scripts/lint.sh
@@ -126,6 +153,7 @@ step "types of SDK and page" types
 step "SDK and page" page_tests
 step "RongCloud's server SDKs" vendor_tests
 step "push, webhooks, files, deployment" service_tests
+step "tarball and Debian package" package_tests
 step "browser" browser_tests
 
 printf '\nAll steps passed in %d s.\n%d passed, 0 failed\n' "$((SECONDS - started))" "$steps"

@@ -17,6 +17,8 @@
  * @property {{kind: number, target: string, id?: string, removed?: boolean}} read
  * @property {{kind: number, target: string, id: string, by: string, extra?: string, admin?: boolean, delete?: boolean}} recall
  * @property {{kind: number, target: string, missed: number, since: string}} gap
+ * @property {import('./amendments.js').Amendment} amended
+ * @property {Message} stream
  * @property {{user: string, online: boolean}} presence
  * @property {{kind: number, target: string, dnd?: boolean, pinned?: boolean}} setting
  * @property {{target: string, attributes?: {key: string, value?: string, by?: string, at?: number}[], end?: string, missed?: boolean}} room
