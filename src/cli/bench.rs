@@ -29,7 +29,7 @@ impl Configuration for Loaded {
     }
 
     fn select_app(&self, key: Option<&str>) -> anyhow::Result<App> {
-        let apps = self.config.all_apps()?;
+        let apps = super::app::all(&self.config)?;
         let app = select_app(&apps, key)?;
         Ok(App { key: app.key.clone(), secret: app.secret.clone() })
     }

@@ -27,6 +27,10 @@ pub(super) fn obstacles(config: &Config) -> Vec<String> {
             Err(error) => found.push(format!("{error:#}")),
         }
     }
+    if config.mesh.listen.is_some() {
+        let checked = hongyan_mesh::check_certificates(&config.mesh.certs, &config.node);
+        found.extend(checked.err().map(|error| format!("{:#}", anyhow::Error::new(error))));
+    }
     found.extend(crate::push::check(config).err().map(|error| format!("{error:#}")));
     found.extend(addresses(config));
     if config.store.url.is_empty() {
@@ -107,7 +111,10 @@ fn other_node(config: &Config) -> Option<String> {
 fn data(config: &Config) -> Result<(), String> {
     let absolute = std::path::absolute(&config.data).map_err(|error| error.to_string())?;
     if absolute.join("store").exists() {
-        return Err("this version cannot read its directory store. See docs/upgrade.md".into());
+        return Err(
+            "it has the store of commit 921edc7. Convert it with hongyan import, see docs/upgrade-921edc7.md"
+                .into(),
+        );
     }
     let store = crate::config::store_directory(&absolute);
     let nearest = store.ancestors().find(|path| path.symlink_metadata().is_ok()).unwrap_or(&store);
