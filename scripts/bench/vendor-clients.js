@@ -2,7 +2,7 @@
  * Compares clients of RongCloud's protocol with native ones: CPU time of the node per private message, and memory per idle session.
  * It also shows whether idle clients of that protocol slow native ones down. Linux only.
  *
- *     TEST_HONGYAN=target/release/hongyan node scripts/bench/vendor-clients.js [--rounds 3] [--seconds 1] [--rate 1000] [--pairs 100] [--idle 2000]
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/vendor-clients.js [--rounds 3] [--seconds 1] [--rate 1000] [--pairs 50] [--idle 2000]
  *
  * With TEST_HONGYAN_BEFORE, native clients are also measured with that program.
  */
@@ -18,7 +18,7 @@ import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { RongClient } from '../../tests/services/support/rong-client.js';
 
-const defaults = { rounds: 3, seconds: 1, rate: 1000, pairs: 100, idle: 2000 };
+const defaults = { rounds: 3, seconds: 1, rate: 1000, pairs: 50, idle: 2000 };
 const options = Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { type: /** @type {const} */ ('string'), default: `${value}` }]));
 const { rounds, seconds, rate, pairs, idle } = Object.fromEntries(Object.entries(parseArgs({ options }).values).map(([name, value]) => [name, Number(value)]));
 const SETTINGS = { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SESSIONS_PER_ADDRESS: '0', HONGYAN_LIMITS_CONNECTIONS_PER_ADDRESS: '0' };

@@ -99,7 +99,7 @@ for (const [number, sdk] of SDKS.entries()) {
     it('sends to groups, with mentions, directed messages and receipts', async () => {
       await say(ann, GROUP, CLUB, 'only cy', { only: [CY] });
       const content = { content: '@bo', mentionedInfo: { type: 2, userIdList: [BO] } };
-      const sent = await ann.call('send', GROUP, CLUB, 'RC:TxtMsg', content, { isMentioned: true });
+      const sent = await ann.call('send', GROUP, CLUB, 'RC:TxtMsg', content, { isMentioned: true, mentionedType: 2, mentionedUserIdList: [BO] });
       const got = await bo.receives('@bo');
       assert.deepEqual([got.from, got.target, got.content.mentionedInfo.userIdList], [ANN, CLUB, [BO]]);
       assert.ok(!(await bo.texts()).includes('only cy'));
@@ -243,7 +243,7 @@ for (const [number, sdk] of SDKS.entries()) {
     it('ends with a ban', async () => {
       const banned = await token(ANN);
       await api('user/block', { userId: ANN, minute: '5' });
-      await until('ann learns of the ban', async () => (await ann.seen('states')).includes(sdk.major === 5 ? 31011 : 9));
+      await until('ann learns of the ban', async () => (await ann.seen('states')).includes(sdk.major === 5 && sdk.minor >= 7 ? 31011 : 9));
       await ann.load();
       assert.equal((await ann.try('connect', banned)).code, sdk.major === 2 ? 30002 : 31009);
     });

@@ -34,6 +34,11 @@ impl Dialect {
         self.version >= (5, 7)
     }
 
+    /// Whether the client puts the scheme of its page before the address for uploads, even if that has one.
+    pub fn adds_upload_scheme(self) -> bool {
+        self.version < (5, 7)
+    }
+
     /// The time for a notice of new messages, if pulls are answered with `device`.
     ///
     /// Up to 5.3, a later time makes clients pull without end. Versions such as 5.28 ignore a time before that of the user's newest message.

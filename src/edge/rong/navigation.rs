@@ -2,7 +2,10 @@
 //!
 //! Any token gets an answer, and the connection checks it. After an error here, some versions send the token to the vendor's servers.
 
-use super::http::{json_response, parameter};
+use super::{
+    dialect::Dialect,
+    http::{json_response, parameter},
+};
 use crate::{
     edge::{Edge, nodes},
     public::Caller,
@@ -27,7 +30,8 @@ pub async fn script(State(edge): State<Arc<Edge>>, Caller { base, .. }: Caller, 
     {
         return (StatusCode::BAD_REQUEST, "callBack must be the name of a function.\n").into_response();
     }
-    let body = format!("{callback}({});", answer(&edge, base.as_str()));
+    let dialect = Dialect::new(&parameter(&uri, "v"), false);
+    let body = format!("{callback}({});", answer(&edge, base.as_str(), dialect.adds_upload_scheme()));
     ([(header::CONTENT_TYPE, "application/javascript; charset=utf-8")], body).into_response()
 }
 
@@ -37,11 +41,11 @@ pub async fn json(
     Caller { base, .. }: Caller,
     _body: bytes::Bytes,
 ) -> Response {
-    json_response(answer(&edge, base.as_str()))
+    json_response(answer(&edge, base.as_str(), false))
 }
 
 /// `base` is the address of this node.
-fn answer(edge: &Edge, base: &str) -> String {
+fn answer(edge: &Edge, base: &str, adds_upload_scheme: bool) -> String {
     let (scheme, own) = base.split_once("://").unwrap_or(("http", base));
     let mut others = nodes::list(edge).split_off(1);
     others.sort_by_key(|node| (*node.region != *edge.config.region, node.load));
@@ -55,11 +59,12 @@ fn answer(edge: &Edge, base: &str) -> String {
     }
     // Clients keep the list for hours, so a node that refuses them at the moment stays in it.
     hosts.insert(if super::accepts_clients(edge) { 0 } else { hosts.len() }, own);
+    let uploads = if adds_upload_scheme { own } else { base };
     let answer = json!({
         "code": 200, "server": hosts[0], "backupServer": hosts[1..].join(","),
         "kvStorage": 1, "joinMChrm": true, "historyMsg": true, "chatroomMsg": true, "grpRRVer": 0, "logSwitch": 0,
         // Without these, 5.7 uploads files to the vendor's storage.
-        "uploadServer": base, "ossConfig": json!([{ "qiniu": base, "p": "1" }]).to_string(),
+        "uploadServer": base, "ossConfig": json!([{ "qiniu": uploads, "p": "1" }]).to_string(),
     });
     answer.to_string()
 }

@@ -1,0 +1,23 @@
+/** Push notifications and clients of RongCloud's protocol. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { PushService, absent, call, expectOutcome, startNodes } from './support/push.js';
+import { RongClient, encode } from './support/rong-client.js';
+
+test('a confirmed page counts as seen, and a sender can disable or title the notification', async (t) => {
+  const [service, cluster] = [await PushService.start(), await startNodes(['one'], { delay: '2' })];
+  t.after(() => Promise.all([service.stop(), cluster.stop()]));
+  const node = cluster.nodes.get('one');
+  const connect = async (userId) => RongClient.connect(node.url, (await call(node, 'user/getToken', { userId, name: userId })).token);
+  const subscription = await absent(node, service, 'bo');
+  const [ann, bo] = [await connect('ann'), await connect('bo')];
+  await bo.live;
+  await expectOutcome(node, 'seen', () => ann.say('bo', 'seen'));
+  await bo.close();
+  const message = (flags, content) => ({ 1: flags, 2: 'RC:TxtMsg', 3: JSON.stringify({ content }), 12: encode({ 1: 'Title' }) });
+  await ann.publish('ppMsgP', 'bo', message(3, 'loud'));
+  await ann.publish('ppMsgP', 'bo', message(3 | 32, 'silent'));
+  const { title, body } = await subscription.next();
+  assert.deepEqual([title, body], ['Title', 'loud']);
+});
