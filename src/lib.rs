@@ -15,6 +15,8 @@ pub mod cli;
 pub mod config;
 pub mod connections;
 pub mod edge;
+pub mod erasure;
+pub mod export;
 pub mod files;
 pub mod follow;
 pub mod guide;
@@ -30,6 +32,7 @@ pub mod push;
 pub mod services;
 pub mod streams;
 pub mod webhooks;
+pub mod why;
 pub mod words;
 
 pub use hongyan_core::{access, discussion, log, model, read, replica, store, token};

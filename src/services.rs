@@ -1,8 +1,9 @@
 //! The features beside chat, which edge, server API and admin server share.
 
 use crate::{
-    apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls, config::Config, files::Files, hub::Hub,
-    message_logs::MessageLogs, push::Push, webhooks::Webhooks, words::Words,
+    apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls, config::Config, erasure::Erasure,
+    files::Files, hub::Hub, message_logs::MessageLogs, push::Push, webhooks::Webhooks, why::Refusals,
+    words::Words,
 };
 use axum::Router;
 use std::sync::Arc;
@@ -18,6 +19,10 @@ pub struct Services {
     pub calls: PeerCalls,
     /// Uploaded files.
     pub files: Arc<Files>,
+    /// Erases users.
+    pub erasure: Arc<Erasure>,
+    /// The latest refusals of users, for operators.
+    pub refusals: Refusals,
     /// Events for the back ends of apps.
     pub webhooks: Arc<Webhooks>,
     /// Push notifications.
@@ -37,6 +42,7 @@ impl Services {
     /// If a file or a setting cannot be used.
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: PeerCalls) -> anyhow::Result<Arc<Self>> {
         let files = Files::new(config, hub, apps, &calls)?;
+        let (erasure, refusals) = (Erasure::new(hub, &files), Refusals::default());
         let webhooks = Webhooks::new(config, hub, apps, &calls);
         let push = Push::new(config, hub, apps, &calls)?;
         let words = Words::new(hub, config.api.max_words, config.limits.content);
@@ -47,6 +53,8 @@ impl Services {
             apps: apps.clone(),
             calls,
             files,
+            erasure,
+            refusals,
             webhooks,
             push,
             words,
@@ -58,6 +66,7 @@ impl Services {
     /// Starts their background work. It is aborted after the state machine has stopped.
     pub fn tasks(self: &Arc<Self>, tasks: &mut JoinSet<()>) {
         tasks.spawn(self.files.clone().run());
+        tasks.spawn(self.erasure.clone().run());
         tasks.spawn(self.webhooks.clone().run());
         tasks.spawn(self.push.clone().run());
         tasks.spawn(self.words.clone().run());

@@ -91,6 +91,12 @@ impl Words {
         content::check(class, content, self.max_content, |text| list.check(text, self.max_content))
     }
 
+    /// Whether an app has sensitive words.
+    #[must_use]
+    pub fn has(&self, app: &str) -> bool {
+        self.lists.read().contains_key(app)
+    }
+
     /// Checks a plain text.
     #[must_use]
     pub fn check_text(&self, app: &str, text: &str) -> Verdict<String> {

@@ -104,6 +104,20 @@ def level_1_reads(to):
     to.exchange("group/ban/query", {"groupId": "again"})
 
 
+def level_2_reads(to, kept):
+    to.connect("ida", BEGINNING)
+    for user, other in ("gus", "hal"), ("hal", "gus"):
+        to.connect(user, BEGINNING)
+        to.ask(user, "conversations")
+        to.ask(user, "history", kind=PRIVATE, target=other)
+        to.ask(user, "history", kind=GROUP, target="team")
+    to.ask("gus", "push_key")
+    to.exchange("message/expansion/query", {"msgUID": kept.messages["amended"]["id"]})
+    to.exchange("sensitiveword/list", {})
+    for path in "user/whitelist/query", "user/blockPushPeriod/get":
+        to.exchange(path, {"userId": "gus"})
+
+
 def api_reads(to):
     calls = [(path, {"userId": user}) for user in ("ann", "bo", "小明", "nobody") for path in (
         "user/info", "user/checkOnline", "user/blacklist/query", "user/group/query")]
@@ -182,6 +196,8 @@ def record(node, kept):
     client_reads(to, kept)
     if kept.level >= 1:
         level_1_reads(to)
+    if kept.level >= 2:
+        level_2_reads(to, kept)
     reads = to.take()
     writes(to, kept)
     return {"headers": [f"{name}: {value}" for name, value in to.headers.items()], "reads": reads, "writes": to.take()}

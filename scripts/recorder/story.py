@@ -6,7 +6,7 @@ When a release adds a kind of item or fact, use it here and read it in `exchange
 import socket
 import types
 
-from .clients import DISCUSSION, GROUP, PRIVATE, ROOM, SYSTEM, Backend, Device, text
+from .clients import DISCUSSION, GROUP, PRIVATE, ROOM, SYSTEM, Backend, Device, fetch, text
 from .processes import Node, free_port, until
 
 USERS = ["ann", "bo", "cy", "di", "小明", "busy", "banned", "revoked"]
@@ -230,6 +230,35 @@ class Story:
         api("message/group/publish", fromUserId="ann", toGroupId="again", **text("in the second group"))
         api("message/private/publish", fromUserId="cy", toUserId="di", **text("long " * 300))
 
+    def level_2(self):
+        """Amendments of all kinds, records, an uploaded file, and an erased user."""
+        api, kept = self.api, self.kept
+        for user in "gus", "hal", "ida":
+            kept.tokens[user] = api("user/getToken", userId=user, name=user.title())["token"]
+        api("group/create", userId=["gus", "hal", "ida"], groupId="team", groupName="Team")
+        gus, hal, ida = (self.device(user) for user in ("gus", "hal", "ida"))
+        for kind, target, other in (PRIVATE, "hal", "gus"), (GROUP, "team", "team"):
+            cleared, edited, hidden, recalled = (gus.say(kind, target, word) for word in ("cleared", "first", "hidden", "recalled"))
+            for message in edited, recalled:
+                gus("edit", kind=kind, target=target, id=message["id"], content={"content": "second"})
+            hal("react", kind=kind, target=other, id=edited["id"], emoji="👍")
+            hal("expand", kind=kind, target=other, id=edited["id"], expansion={"state": "paid", "gone": None})
+            hal("hide", kind=kind, target=other, id=hidden["id"])
+            hal("clear", kind=kind, target=other, id=cleared["id"])
+            gus("recall", kind=kind, target=target, cid=recalled["cid"])
+        kept.messages["amended"] = edited
+        gus.say(PRIVATE, "hal", "without a notification", push={"disabled": True, "title": "Gus"})
+        ida.say(GROUP, "team", "erased")
+        gus("push_key")
+        for device in gus, hal, ida:
+            device.close()
+        api("user/erase", userId="ida")
+        api("sensitiveword/add", word="darn", replaceWord="**")
+        api("user/whitelist/add", userId="gus", whiteUserId="hal")
+        api("user/blockPushPeriod/set", userId="gus", startTime="22:00:00", period=480)
+        status, answer = fetch(self.east.port, "POST", "/file/upload.json?name=a.txt&userId=gus", "a file", {**api.headers, "Content-Type": "text/plain"})
+        assert status == 200, answer
+
     def end(self):
         for number in range(25):
             self.api("message/group/publish", fromUserId="bo", toGroupId="archive", **text(f"causes a gap {number}"))
@@ -275,6 +304,8 @@ def write(program, directory, clock, url):
         story.apart()
         if level >= 1:
             story.level_1()
+        if level >= 2:
+            story.level_2()
         story.end()
         west.stop()
         if level >= 1:

@@ -10,7 +10,7 @@ use super::{
     time::datetime,
 };
 use crate::{
-    log::{FactKey, FactValue},
+    log::FactKey,
     model::{Timestamp, UserKey},
     read::{
         self,
@@ -89,14 +89,10 @@ impl Context {
 
     /// Erases users, and revokes their tokens.
     async fn delete_users(&self, users: &BTreeSet<UserKey>) -> Outcome {
-        let mut facts = Vec::new();
         for user in users {
-            facts.extend(
-                [FactKey::Registered, FactKey::Name, FactKey::Portrait].map(|key| (key(user.clone()), None)),
-            );
-            facts.push((FactKey::TokensBefore(user.clone()), Some(FactValue::Time(self.hub.now()))));
+            self.retry(|| self.services.erasure.erase(user)).await?;
         }
-        self.set(facts).await
+        Ok(Fields::none())
     }
 }
 

@@ -222,6 +222,13 @@ impl Context {
                 answers[i] = answer;
             }
         }
+        for ((user, _), why) in requests
+            .iter()
+            .zip(&answers)
+            .filter_map(|(request, answer)| Some((request, answer.as_ref().err()?)))
+        {
+            self.services.refusals.add(user, self.hub.now(), &format!("server API: {why}"));
+        }
         answers
     }
 

@@ -20,7 +20,7 @@ use std::sync::Arc;
 #[derive(Clone)]
 pub(super) struct Attached {
     /// The address at which the back end reaches this node.
-    base: Arc<str>,
+    pub base: Arc<str>,
     /// The request of [`Upload`], with its unread body.
     upload: Option<Arc<(Parts, Mutex<Body>)>>,
 }

@@ -53,6 +53,7 @@ mod settings;
 mod streams;
 mod templates;
 pub mod time;
+mod user_data;
 mod users;
 mod words;
 

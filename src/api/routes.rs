@@ -17,6 +17,7 @@ macro_rules! calls {
 pub(super) const CALLS: &[(&str, &[Call])] = calls! {
     "Users" {
         users: GetToken, Update, Info, IsOnline, RevokeTokens;
+        user_data: Export, Erase;
         accounts: Registered, Deactivate, Deactivated, Reactivate, Delete;
     }
     "Bans" {

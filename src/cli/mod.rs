@@ -15,6 +15,7 @@ mod health;
 mod http;
 mod import;
 mod local_node;
+mod operator;
 mod push;
 mod reload;
 mod repair;
@@ -62,6 +63,13 @@ enum Command {
     Health,
     /// Show the status of the local node and its cluster
     Status(status::Arguments),
+    /// Explain what has happened to a message or a user
+    Why(operator::Why),
+    /// Export or erase the data of a user
+    #[command(subcommand)]
+    User(operator::User),
+    /// Remove erased, recalled and expired content from the files of all nodes now
+    Purge,
     /// Drain the local node: move its users to other nodes, then shut down
     Drain(drain::Arguments),
     /// Remove a lost or drained node from the whole cluster
@@ -175,6 +183,9 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Check => check::run(&loaded, &sources),
         Command::Health => health::run(&loaded.config),
         Command::Status(arguments) => status::run(&arguments, &loaded.config),
+        Command::Why(arguments) => operator::why(&arguments, &loaded.config),
+        Command::User(command) => operator::user(&command, &loaded.config),
+        Command::Purge => operator::purge(&loaded.config),
         Command::Drain(arguments) => drain::run(&arguments, &loaded.config),
         Command::Forget(arguments) => forget::run(&arguments, &loaded.config),
         Command::Webhooks(arguments) => webhooks::run(&arguments, &loaded.config),

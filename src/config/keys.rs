@@ -117,6 +117,7 @@ pub static KEYS: &[Key] = &[
     key("replication.acks", Kind::Integer(0..=1, "nodes")),
     key("retention.messages", Kind::Duration(0..=36_500, "days")),
     key("retention.unsent", Kind::Duration(0..=36_500, "days")),
+    key("retention.purge", Kind::Duration(0..=36_500, "days")),
     key("groups.client_join", Kind::Bool),
     key("groups.user_search", Kind::BoolOrAuto),
     key("groups.sample", Kind::BoolOrAuto),

@@ -185,11 +185,18 @@ pub struct RetentionConfig {
     /// How much longer a message is kept while its webhook event or notification has not been sent, in days. 0..=36,500.
     #[serde(with = "formats::days")]
     pub unsent: Duration,
+    /// How often erased, recalled and expired content is removed from the files, in days. 0: only by `hongyan purge`. 0..=36,500.
+    #[serde(with = "formats::days")]
+    pub purge: Duration,
 }
 
 impl Default for RetentionConfig {
     fn default() -> Self {
-        Self { messages: Duration::ZERO, unsent: Duration::from_secs(3 * 86_400) }
+        Self {
+            messages: Duration::ZERO,
+            unsent: Duration::from_secs(3 * 86_400),
+            purge: Duration::from_secs(7 * 86_400),
+        }
     }
 }
 

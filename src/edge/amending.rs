@@ -1,16 +1,19 @@
 //! Checks the amendments and the pieces of streamed messages that clients send.
 
 use super::{
+    checks,
     errors::{ClientError, Code},
     protocol::Response,
     session::Session,
+    words,
 };
 use crate::{
     amendments::{check_emoji, check_keys},
     log::Amend,
-    model::{Content, Conversation, MessageId},
+    model::{Content, Conversation, Flags, MessageId},
     replica::{self, Caller, Input, NewPiece, Outgoing, Refused, Request},
     streams,
+    webhooks::Hook,
 };
 use std::sync::Arc;
 
@@ -18,16 +21,26 @@ pub(super) fn amend(
     session: &Session,
     conversation: Conversation,
     id: Option<MessageId>,
-    change: Amend,
+    mut change: Amend,
 ) -> Result<Request, ClientError> {
     let id = match (id, &change) {
         (Some(id), _) => id,
         (None, Amend::Clear) => MessageId::last_at(session.hub.now()),
         (None, _) => return Err(ClientError::field("id", "is missing")),
     };
-    match &change {
-        Amend::Reaction(emoji, _) => check_emoji(emoji).map_err(|why| ClientError::field("emoji", why))?,
-        Amend::Expansion(keys) => check_keys(keys).map_err(|why| ClientError::field("expansion", why))?,
+    match &mut change {
+        Amend::Reaction(emoji, on) => {
+            check_emoji(emoji).map_err(|why| ClientError::field("emoji", why))?;
+            if *on {
+                words::text(session, emoji)?;
+            }
+        }
+        Amend::Expansion(keys) => {
+            check_keys(keys).map_err(|why| ClientError::field("expansion", why))?;
+            for value in keys.iter_mut().filter_map(|(_, value)| value.as_mut()) {
+                words::text(session, value)?;
+            }
+        }
         _ => {}
     }
     Ok(Request::Amend { conversation, id, change })
@@ -44,14 +57,59 @@ pub(super) async fn edit(
     let (user, caller) = (session.client.user.clone(), Caller::Session(session.id, r));
     let (by, which) = (user.clone(), conversation.clone());
     let target = session.hub.read(move |view| replica::target(view, caller, &by, &which, id)).await?;
-    let _target = target.ok_or_else(|| ClientError::from(&Refused::NoMessage))?;
-    let request = Request::Amend { conversation, id, change: Amend::Edit(content) };
-    session
-        .hub
-        .submit(vec![Input::Request(caller, user, request)])
-        .await
-        .map_err(|why| ClientError::from(&why))?;
+    let target = target.ok_or_else(|| ClientError::from(&Refused::NoMessage))?;
+    let (kind, to, class, flags) =
+        (conversation.kind, conversation.target.clone(), target.class.clone(), Flags::STORED);
+    let (cid, only) = (target.cid, Arc::default());
+    let mut edited = Outgoing {
+        cid,
+        kind,
+        to,
+        class,
+        content,
+        flags,
+        push: None,
+        only,
+        check_allowed: true,
+        again: false,
+        follows: None,
+    };
+    // The state machine refuses the edits of others.
+    if target.sender() == user.id() {
+        edited = words::message(&session, edited)?;
+        let checked =
+            session.edge.services.webhooks.before_send(&user, session.client.address, &mut edited).await;
+        checked.map_err(|why| checks::refusal(&why))?;
+    }
+    submit(&session, r, Request::Amend { conversation, id, change: Amend::Edit(edited.content) }).await
+}
+
+async fn submit(session: &Session, r: u64, request: Request) -> Result<Option<Response>, ClientError> {
+    let input = Input::Request(Caller::Session(session.id, r), session.client.user.clone(), request);
+    session.hub.submit(vec![input]).await.map_err(|why| ClientError::from(&why))?;
     Ok(None)
+}
+
+/// Applies the sensitive words to the whole text so far, because a word can span pieces.
+pub(super) async fn filtered_piece(
+    session: Arc<Session>,
+    r: u64,
+    mut piece: Box<NewPiece>,
+) -> Result<Option<Response>, ClientError> {
+    let mut text = piece.text.clone();
+    if !piece.whole && piece.seq > 1 {
+        let known = streams::find(&session.hub, &session.client.user, piece.id)
+            .await
+            .map_err(|why| ClientError::from(&why))?;
+        let known = known
+            .filter(|known| known.seq == piece.seq - 1)
+            .ok_or_else(|| ClientError::from(&Refused::OutOfOrder))?;
+        text = format!("{}{text}", known.text).into();
+    }
+    if words::text(&session, &mut text)? {
+        (piece.text, piece.whole) = (text, true);
+    }
+    submit(&session, r, Request::Piece(piece)).await
 }
 
 pub(super) fn piece(
@@ -60,7 +118,13 @@ pub(super) fn piece(
     seq: u32,
     text: Arc<str>,
     whole: bool,
-) -> Result<Request, ClientError> {
+) -> Result<Box<NewPiece>, ClientError> {
+    if session.edge.services.webhooks.has(session.client.user.app(), Hook::BeforeSend) {
+        return Err(ClientError::new(
+            Code::NotSupported,
+            "the application checks each message, so readers get only the finished one",
+        ));
+    }
     if seq == 0 {
         return Err(ClientError::field("seq", "must be 1 or more"));
     }
@@ -69,5 +133,5 @@ pub(super) fn piece(
     }
     let id = MessageId::of(&session.client.user, message.cid);
     let max_content = session.edge.config.limits.content - streams::OVERHEAD;
-    Ok(Request::Piece(Box::new(NewPiece { id, message: Some(message), seq, text, whole, max_content })))
+    Ok(Box::new(NewPiece { id, message: Some(message), seq, text, whole, max_content }))
 }

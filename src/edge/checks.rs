@@ -122,7 +122,7 @@ async fn check(session: &Session, message: &mut Outgoing) -> Result<(), Rejected
     if is_stored { Ok(()) } else { checked }
 }
 
-fn refusal(why: &Rejected) -> ClientError {
+pub(super) fn refusal(why: &Rejected) -> ClientError {
     match why {
         Rejected::Refused(reason) => ClientError::new(Code::NotAllowed, reason),
         Rejected::Busy => ClientError::new(Code::Busy, why.to_string()).retry_after(RETRY_AFTER),

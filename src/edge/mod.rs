@@ -40,6 +40,7 @@ pub mod rong;
 pub mod rooms;
 pub mod session;
 mod websocket;
+mod words;
 
 pub use http::PeerAddress;
 
@@ -180,6 +181,16 @@ impl Edge {
     #[must_use]
     pub fn sessions(&self) -> usize {
         self.registry.len()
+    }
+
+    /// The name and the transport of each device of a user that is connected to this node.
+    #[must_use]
+    pub fn devices(&self, user: &crate::model::UserKey) -> Vec<String> {
+        let own = self.registry.all().into_iter().filter(|session| session.client.user == *user);
+        own.map(|of| {
+            format!("{} ({}, silent for {} s)", of.client.device, of.client.transport.word(), of.idle().0)
+        })
+        .collect()
     }
 
     /// The app for logins by name. `None` if there is none.

@@ -77,10 +77,19 @@ pub async fn open_with(
     let window = if tap.is_some() { Open::HELD } else { window };
     let session = Session::with_tap(edge, client, tap);
     let secret = session.secret.get_or_init(|| secret).clone();
-    session.quota.frames.lock().open().map_err(|wait| {
-        ClientError::new(Code::RateLimited, "the user opens too many sessions").retry_after(wait)
-    })?;
-    edge.registry.add(&session).map_err(|full| ClientError::new(Code::TooMany, full.to_string()))?;
+    session
+        .quota
+        .frames
+        .lock()
+        .open()
+        .map_err(|wait| {
+            ClientError::new(Code::RateLimited, "the user opens too many sessions").retry_after(wait)
+        })
+        .inspect_err(|error| session.remember(error))?;
+    edge.registry
+        .add(&session)
+        .map_err(|full| ClientError::new(Code::TooMany, full.to_string()))
+        .inspect_err(|error| session.remember(error))?;
     edge.hub.metrics().sessions.get(transport.word()).inc();
     edge.hub.metrics().sessions_opened.get(transport.word()).inc();
     // If the client disconnects while `open` waits for the full queue, this future is dropped, and the guard closes the session.

@@ -14,6 +14,7 @@ use super::{
     reads,
     rooms::{self, SetAttribute},
     session::{End, Session, Transport},
+    words,
 };
 use crate::{
     discussion::Change,
@@ -21,7 +22,6 @@ use crate::{
     model::{Conversation, Flags, Kind, MessageId, UserKey, class_flags},
     read::Direction,
     replica::{Caller, Input, Outgoing, Request},
-    words::Verdict,
 };
 use std::sync::{Arc, atomic::Ordering};
 
@@ -173,7 +173,7 @@ fn process_one(session: &Arc<Session>, frame: ClientFrame) -> Option<Input> {
 /// Checks a request and converts it for the state machine. `None` if a task answers it.
 fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Option<Request>, ClientError> {
     Ok(Some(match request {
-        ClientRequest::Send(message) => Request::Send(filtered(session, outgoing(session, message)?)?),
+        ClientRequest::Send(message) => Request::Send(words::message(session, outgoing(session, message)?)?),
         ClientRequest::Read { conversation, upto, newest, removed } => {
             Request::Read { conversation: supported(conversation)?, upto, newest, removed }
         }
@@ -201,7 +201,17 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             }
         }
         ClientRequest::Piece { message, seq, text, whole } => {
-            amending::piece(session, outgoing(session, message)?, seq, text, whole)?
+            let piece = amending::piece(
+                session,
+                words::message(session, outgoing(session, message)?)?,
+                seq,
+                text,
+                whole,
+            )?;
+            if session.edge.services.words.has(session.client.user.app()) {
+                return start(session, r, amending::filtered_piece(session.clone(), r, piece));
+            }
+            Request::Piece(piece)
         }
         ClientRequest::Watch(ids) => {
             let users = users(session, "users", &ids, MAX_WATCH)?;
@@ -393,30 +403,6 @@ fn users(session: &Session, field: &str, ids: &[Arc<str>], max: usize) -> Result
     ids.iter()
         .map(|id| session.client.user.sibling(id).map_err(|bad| ClientError::field(field, bad)))
         .collect()
-}
-
-/// Applies the sensitive words of the app.
-fn filtered(session: &Session, mut message: Outgoing) -> Result<Outgoing, ClientError> {
-    fn apply<T>(verdict: Verdict<T>, checked: &mut T) -> Result<(), ClientError> {
-        match verdict {
-            Verdict::Pass => {}
-            Verdict::Replaced(new) => *checked = new,
-            Verdict::Blocked => {
-                return Err(ClientError::new(
-                    Code::Sensitive,
-                    "the message contains a word that is not allowed",
-                ));
-            }
-        }
-        Ok(())
-    }
-    let (words, app) = (&session.edge.services.words, session.client.user.app());
-    apply(words.check(app, &message.class, &message.content), &mut message.content)?;
-    if let Some(push) = &mut message.push {
-        apply(words.check_text(app, &push.text), &mut push.text)?;
-        apply(words.check_text(app, &push.options.title), &mut push.options.title)?;
-    }
-    Ok(message)
 }
 
 fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientError> {

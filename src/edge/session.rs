@@ -299,7 +299,19 @@ impl Session {
     /// Refuses the request `r`, or a frame without a number.
     pub fn refuse(&self, r: impl Into<Option<u64>>, error: &ClientError) {
         self.edge.hub.metrics().requests_refused.get(error.code.word()).inc();
+        self.remember(error);
         self.send(&ServerFrame::Error(r.into(), error));
+    }
+
+    /// Records a refusal for `hongyan why`.
+    pub(super) fn remember(&self, error: &ClientError) {
+        // The error of the JSON parser can quote the frame.
+        let message = if error.code == Code::BadFrame { "a frame is invalid" } else { &error.message };
+        self.edge.services.refusals.add(
+            &self.client.user,
+            self.hub.now(),
+            &format!("{}: {message}", error.code.word()),
+        );
     }
 
     /// The next transport message, and whether the session has ended.
@@ -348,7 +360,9 @@ impl Session {
             return;
         }
         if let End::Code(code) = end {
-            self.push(&mut state, &ServerFrame::Kick(&ClientError::new(code, message)));
+            let error = ClientError::new(code, message);
+            self.remember(&error);
+            self.push(&mut state, &ServerFrame::Kick(&error));
         }
         state.end = Some(end);
         drop(state);

@@ -29,7 +29,7 @@ use crate::{
     model::{Conversation, Message, MessageId, NodeId, Timestamp, UserKey},
     read::{Attribute, Entry, GroupLimits, View},
     replica::{Answer, Backlog, Input, Kick, Open, Options, Refused, Request, RoomEnd, SessionId, Welcome},
-    store::{Store, StoreError},
+    store::{Erasing, Store, StoreError},
 };
 use parking_lot::Mutex;
 use std::{
@@ -133,6 +133,7 @@ const RETRY: Duration = Duration::from_secs(1);
 struct Inner {
     queue: mpsc::Sender<Job>,
     reads: reads::Reads,
+    erasing: Arc<Erasing>,
     observers: Arc<observers::Observers>,
     watchers: records::Watchers,
     next_session: AtomicU64,
@@ -207,7 +208,9 @@ impl Hub {
         tracker: &TaskTracker,
     ) -> Result<(Self, oneshot::Receiver<DriverEnd>), StoreError> {
         let (queue, jobs) = mpsc::channel(options.queue);
-        let driver = driver::Driver::new(store.clone(), options, metrics.clone(), queue.clone()).await?;
+        let erasing = tokio::task::spawn_blocking(move || Erasing::new(store)).await;
+        let erasing = Arc::new(erasing.map_err(|_| StoreError::Failed("a read was aborted".into()))??);
+        let driver = driver::Driver::new(erasing.clone(), options, metrics.clone(), queue.clone()).await?;
         let (reads, ready, watchers) = (driver.reads.clone(), driver.ready.clone(), driver.watchers.clone());
         let observers = driver.observers.clone();
         let (sender, end) = oneshot::channel();
@@ -218,8 +221,18 @@ impl Hub {
         let next_session = AtomicU64::new(1);
         let closed = AtomicBool::new(false);
         let last_id = AtomicU64::new(0);
-        let inner =
-            Inner { queue, reads, observers, watchers, next_session, last_id, metrics, ready, closed };
+        let inner = Inner {
+            queue,
+            reads,
+            erasing,
+            observers,
+            watchers,
+            next_session,
+            last_id,
+            metrics,
+            ready,
+            closed,
+        };
         Ok((Self { inner: Arc::new(inner), quota: None }, end))
     }
 
@@ -346,6 +359,12 @@ impl Hub {
         self.close();
         // An error means that the driver has already ended.
         let _ = self.inner.queue.send(Job::Stop).await;
+    }
+
+    /// The store, as it obeys erasures. Its methods block.
+    #[must_use]
+    pub fn erasing(&self) -> Arc<Erasing> {
+        self.inner.erasing.clone()
     }
 
     /// The node's metrics.

@@ -9,7 +9,9 @@ mod database;
 mod http;
 mod lifecycle;
 mod monitor;
+mod operator;
 mod peers;
+mod purge;
 mod retention;
 mod socket;
 pub mod status;
@@ -224,6 +226,9 @@ impl Node {
             helpers.spawn(guide::run(hub.clone(), app));
         }
         helpers.spawn(crate::streams::run(hub.clone()));
+        let purge = purge::Purge::new(&config, &services, &store);
+        helpers.spawn(purge.clone().run());
+        let why = crate::why::Why::new(&services, &edge, &config.node);
         helpers.spawn(retention::run(hub.clone(), config.retention.messages, config.retention.unsent));
         helpers.spawn(reload_apps(
             config.clone(),
@@ -265,6 +270,13 @@ impl Node {
             match admin.local_addr().and_then(|address| AccessFile::write(&config.data, address)) {
                 Ok(access) => {
                     let (access, is_cluster) = (Arc::new(access), config.is_cluster());
+                    let base = crate::public::BaseUrl::configured(&config)
+                        .map(|base| base.to_string())
+                        .unwrap_or_default();
+                    let (services, why) = (services.clone(), why.clone());
+                    routes = routes.merge(
+                        operator::Operator { services, why, purge, access: access.clone(), base }.router(),
+                    );
                     routes =
                         routes.merge(AppRoutes { apps: all_apps, differences, access, is_cluster }.router());
                 }

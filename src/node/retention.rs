@@ -56,6 +56,18 @@ pub(super) async fn run(hub: Hub, age: Duration, unsent: Duration) {
     }
 }
 
+/// The time before which messages have expired, and no webhook or notification needs them. `None` if they never expire.
+pub(super) async fn expired(
+    hub: &Hub,
+    now: Timestamp,
+    (age, unsent): (Duration, Duration),
+) -> Option<Timestamp> {
+    if age.is_zero() {
+        return None;
+    }
+    Some(before(now, age).min(follow::needed_since(hub, before(now, age + unsent)).await))
+}
+
 fn before(now: Timestamp, age: Duration) -> Timestamp {
     now.minus(u64::try_from(age.as_micros()).unwrap_or(u64::MAX))
 }

@@ -145,3 +145,23 @@ test('a back end changes a message through another node at once', async () => {
   const { extraContent } = await west.api('message/expansion/query', { msgUID });
   assert.deepEqual([Object.keys(extraContent).length, extraContent.k1.v, extraContent.k0], [299, '值', undefined]);
 });
+
+test('sensitive words apply to edits, reactions, and streamed text across pieces', async () => {
+  const [ann, bo] = [await users.connect(east, 'ann7'), await users.connect(east, 'bo7')];
+  await east.api('sensitiveword/add', { word: 'forbidden' });
+  await east.api('sensitiveword/add', { word: 'darn', replaceWord: '**' });
+  const sent = await ann.send(text('fine', 'bo7'));
+  assert.equal(await code(ann.edit(sent, { content: 'FORBIDDEN' })), 'sensitive_word');
+  assert.equal(await code(ann.react(sent, 'forbidden')), 'sensitive_word');
+  await ann.edit(sent, { content: 'darn it' });
+  assert.deepEqual(await texts(bo, 1, 'ann7'), ['** it']);
+  const stream = ann.stream({ kind: 1, target: 'bo7' });
+  for (const [piece, shown] of [['da', 'da'], ['rn, for', '**, for']]) {
+    stream.append(piece);
+    await eventually(() => bo.events('stream').at(-1)?.content.content === shown);
+  }
+  stream.append('bidden');
+  await new Promise((resolve) => setTimeout(resolve, 200));
+  assert.equal(await code(stream.finish()), 'sensitive_word');
+  assert.equal(bo.events('stream').at(-1).content.content, '**, for');
+});

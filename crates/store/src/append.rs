@@ -146,6 +146,12 @@ impl<'a> Rows<'a> {
         Ok(())
     }
 
+    /// Adds a row of zeros that nobody reads, see [`crate::purge`].
+    pub(crate) fn padding(&mut self, bytes: usize) {
+        self.bytes += bytes as u64;
+        self.meta.push((b"padding", vec![0; bytes].into()));
+    }
+
     /// Adds changes, and what they change in the lists. `view` is the store before them.
     pub(crate) fn changes(&mut self, view: &View<'_>, changes: &[Change]) -> Result<()> {
         changes.iter().try_for_each(|change| self.change(change))?;

@@ -39,6 +39,7 @@ mod manifest;
 mod options;
 mod outside;
 mod postgres;
+mod purge;
 mod read;
 mod rebuild;
 mod reindex;

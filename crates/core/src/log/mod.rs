@@ -1,12 +1,14 @@
 //! The log: items, and the version vectors that describe which of them a node or a device has.
 
 mod amendment;
+mod erasure;
 mod fact;
 mod item;
 mod membership;
 mod vector;
 
 pub use amendment::{Amend, Amended, Amendment, Keys};
+pub use erasure::{ERASURES, PERSONAL_TABLES};
 pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
     Priority, Table,

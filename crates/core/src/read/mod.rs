@@ -36,7 +36,7 @@ pub use history::{Direction, HistoryPage, history};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable,
 };
-pub use summaries::marks;
+pub use summaries::{all_summaries, marks};
 pub use times::direction_at;
 pub use unread::{MAX_UNREAD, Unread, unread};
 

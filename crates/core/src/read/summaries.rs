@@ -94,6 +94,16 @@ pub fn marks(view: View<'_>, user: &UserKey, conversation: ConversationId) -> Re
     Ok(summary.map(|summary| summary.read).unwrap_or_default())
 }
 
+/// All conversations in which the user has a message or a read mark, whether they are listed or not.
+///
+/// # Errors
+/// If the store cannot be read or written.
+pub fn all_summaries(view: View<'_>, user: &UserKey) -> Result<Vec<Conversation>> {
+    let mut all = Vec::new();
+    Summaries::read(view, user)?.for_each(view, |_, summary| all.push(summary.conversation.clone()))?;
+    Ok(all)
+}
+
 /// Applies a row of the inbox. The order of the rows does not matter, so all nodes get the same list.
 fn update(
     view: View<'_>,

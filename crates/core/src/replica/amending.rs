@@ -28,6 +28,8 @@ const MAX_KEYS: usize = 300;
 pub struct Target {
     /// Its class.
     pub class: Arc<str>,
+    /// The id that its sender has chosen.
+    pub cid: MessageId,
     /// An amendment of it, without the change and its time.
     template: Amendment,
     /// The number of its amendments, that of the user's, and their size in bytes.
@@ -61,6 +63,7 @@ pub fn target(
     let own = all.iter().filter(|item| item.concerned().user == UserId::of(by)).count();
     Ok(Some(Target {
         class: message.class.clone(),
+        cid: message.cid,
         template: Amendment {
             sender: message.from.id().into(),
             sent: message.at,

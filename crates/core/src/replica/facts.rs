@@ -5,7 +5,7 @@
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
-    log::{Fact, FactKey, GroupSetting, MemberSetting},
+    log::{ERASURES, Fact, FactKey, GroupSetting, MemberSetting},
     model::{Conversation, NodeId, Timestamp, UserId},
     read::permissions::DEACTIVATED,
     store::Result,
@@ -52,6 +52,10 @@ impl Replica {
             // The order of these does not matter.
             FactKey::Level(_) | FactKey::Forgotten(_) => self.cluster_fact(turn, key, fact),
             FactKey::Group(GroupSetting::Dismissed, room) => self.rooms.close_room(turn, room, fact.at),
+            // Devices connect again, which those with revoked tokens cannot.
+            FactKey::Record(ERASURES, ..) => {
+                key.erases().into_iter().for_each(|user| self.sessions.kick(turn, user, Kick::Stale))
+            }
             _ if !self.has_effect(key) => {}
             _ if is_latest || self.options.fault == Some(Fault::LostFacts) => {
                 self.unconfirmed.facts.remove(key);

@@ -11,7 +11,7 @@
 
 use super::{Effect, Fault, Problem, Source, Turn};
 use crate::{
-    hash::{Set, set},
+    hash::{Map, map},
     log::{Body, Item, ItemId, Series, Vector},
     model::{MessageId, NodeId, Timestamp},
     store::{Appended, Batch, State},
@@ -58,7 +58,7 @@ pub(super) struct Writer {
     /// What each stream from a peer has delivered and is not accepted yet.
     waiting: BTreeMap<(NodeId, Source), Queue>,
     /// Messages whose send or recall this node has accepted and not yet stored.
-    pending: Set<MessageId>,
+    pending: Map<MessageId, ItemId>,
     skipped: Vector,
     /// The store refuses writes at the moment.
     pub refused: bool,
@@ -131,7 +131,7 @@ impl Writer {
             bytes: 0,
             writing: None,
             waiting: BTreeMap::new(),
-            pending: set(),
+            pending: map(),
             skipped: Vector::new(),
             refused: false,
             is_behind: false,
@@ -173,7 +173,7 @@ impl Writer {
         self.accepted.add(item.id);
         self.bytes += item.bytes().len();
         if matches!(item.body, Body::Message(_) | Body::Recall(_)) {
-            self.pending.insert(item.concerned().message);
+            self.pending.insert(item.concerned().message, item.id);
         }
         self.next.push(item.clone());
         Some(item)
@@ -181,7 +181,7 @@ impl Writer {
 
     /// Whether a message or its recall is on its way to the disk.
     pub fn is_pending(&self, message: MessageId) -> bool {
-        self.pending.contains(&message)
+        self.pending.contains_key(&message)
     }
 
     /// Bytes of this node's items that are not on disk yet.
@@ -334,7 +334,10 @@ impl Writer {
             self.progress = Progress::Recorded;
         }
         for item in new.items.iter().filter(|item| item.id.series.node == self.node) {
-            if !matches!(item.body, Body::Read(_) | Body::Amendment(_)) {
+            if item.body == Body::Unreadable {
+                // The store has replaced the item of an erased user.
+                self.pending.retain(|_, id| *id != item.id);
+            } else if !matches!(item.body, Body::Read(_) | Body::Amendment(_)) {
                 self.pending.remove(&item.concerned().message);
             }
         }

@@ -24,6 +24,7 @@ mod cleanup;
 #[cfg(any(test, feature = "testing"))]
 pub mod conformance;
 mod copy;
+mod erasing;
 mod error;
 pub mod index;
 mod intercepted;
@@ -34,6 +35,7 @@ mod rows;
 
 pub use cleanup::{compact, expire};
 pub use copy::copy;
+pub use erasing::{Erasing, Swept};
 pub use error::{Result, StoreError};
 pub use index::{Change, Indexer, Lookup, Plan};
 pub use intercepted::Intercepted;

@@ -1,7 +1,10 @@
 //! Notes: what a store has to do later. They are local to the store, and map a key to a position in the log.
 
 use super::Seq;
-use crate::{log::FactKey, model::Timestamp};
+use crate::{
+    log::FactKey,
+    model::{Timestamp, UserId},
+};
 use std::ops::RangeInclusive;
 
 /// The key of a note. Stores sort it as bytes. Its first byte is at most 127.
@@ -45,5 +48,18 @@ impl Note {
     #[must_use]
     pub fn compacted() -> Self {
         Self(vec![4])
+    }
+
+    /// The items that the erasure of this user at this time covers have been removed.
+    #[must_use]
+    pub fn swept(user: UserId, at: Timestamp) -> Self {
+        Self([&[5][..], &user.0.to_be_bytes(), &at.0.to_be_bytes()].concat())
+    }
+
+    /// When deleted content was last purged from the store's files, and the sum of [`State::seq`](super::State::seq) and
+    /// [`State::trimmed`](super::State::trimmed) at that time.
+    #[must_use]
+    pub fn purged() -> [Self; 2] {
+        [Self(vec![6, 0]), Self(vec![6, 1])]
     }
 }

@@ -17,6 +17,7 @@
 //! | | user (16), conversation (16) | summary |
 //! | `meta` | `batch` | [`BatchHeader`] of the last batch |
 //! | | `state` | end of the log |
+//! | | `padding` | zeros, with which a purge fills a journal |
 //! | all but `log` and `meta` | one zero byte | the last batch that wrote to this keyspace |
 //!
 //! Integers in keys are big-endian, so that keys sort like the values that they consist of. `facts` sort like [`FactKey`].

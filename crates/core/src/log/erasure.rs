@@ -1,0 +1,79 @@
+//! Erasures of users.
+//!
+//! An erasure is a permanent record that is named after the hash of the user. It covers what the user wrote up to the time of the record:
+//! messages, amendments, recalls, read marks and personal facts, and the system messages to the user. Later items are those of a new
+//! user with the same id.
+
+use super::{Body, Fact, FactKey, FactValue, Item, MemberSetting, Table};
+use crate::model::{Kind, Message, Timestamp, UserId, UserKey};
+
+/// The table of erasures.
+pub const ERASURES: Table = Table(0);
+
+/// The tables whose records belong to users, and their names in exports. Erasure removes these records.
+pub const PERSONAL_TABLES: [(Table, &str); 11] = [
+    (Table(20), "pushRegistrations"),
+    (Table(22), "endedPushRegistrations"),
+    (Table(24), "tags"),
+    (Table(25), "quietHours"),
+    (Table(26), "remarks"),
+    (Table(27), "notificationLevels"),
+    (Table(50), "devices"),
+    (Table(51), "conversationLevels"),
+    (Table(61), "whiteList"),
+    (Table(67), "conversationTags"),
+    (Table(68), "taggedConversations"),
+];
+
+impl FactKey {
+    /// The key of a user's erasure.
+    #[must_use]
+    pub fn erasure(user: UserId) -> Self {
+        Self::Record(ERASURES, UserKey::of_cluster(), format!("{:032x}", user.0).into())
+    }
+
+    /// The user whom a fact with this key erases.
+    #[must_use]
+    pub fn erases(&self) -> Option<UserId> {
+        let Self::Record(ERASURES, _, name) = self else { return None };
+        u128::from_str_radix(name, 16).ok().map(UserId)
+    }
+
+    /// The user whose personal data a fact is. Bans and mutes are not: they stay in force.
+    #[must_use]
+    pub fn person(&self, fact: &Fact) -> Option<UserId> {
+        let in_app = |id: &str| Some(UserId::in_app(self.user().app(), id));
+        match (self, fact.value.as_ref()?) {
+            (
+                Self::Name(user)
+                | Self::Portrait(user)
+                | Self::Registered(user)
+                | Self::Blocked(user, _)
+                | Self::Conversation(_, user, ..),
+                _,
+            ) => Some(UserId::of(user)),
+            (Self::Record(table, user, _), _) if PERSONAL_TABLES.iter().any(|(of, _)| of == table) => {
+                Some(UserId::of(user))
+            }
+            (Self::Member(MemberSetting::Remark, _, id), _)
+            | (Self::Attribute(..), FactValue::Attribute { by: id, .. }) => in_app(id),
+            _ => None,
+        }
+    }
+}
+
+impl Item {
+    /// Whether an erasure covers it. `erased`: when a user was erased.
+    pub fn is_erased(&self, erased: impl Fn(UserId) -> Option<Timestamp>) -> bool {
+        let about = self.concerned();
+        let users = match &self.body {
+            Body::Message(Message { kind: Kind::System, .. }) => [Some(about.user), about.other],
+            Body::Message(_) | Body::Read(_) | Body::Recall(_) | Body::Amendment(_) => {
+                [Some(about.user), None]
+            }
+            Body::Fact(key, fact) => [key.person(fact), None],
+            Body::Membership(_) | Body::Unreadable => return false,
+        };
+        users.into_iter().flatten().any(|user| erased(user).is_some_and(|at| self.at() <= at))
+    }
+}

@@ -1,0 +1,249 @@
+//! Makes a store obey [erasures](crate::log::ERASURES) at once: it hides erased items from readers, and does not write those that arrive
+//! later, for example from a node that was away. [`Erasing::sweep`] then removes those that are stored.
+
+use super::{
+    Appended, Batch, Change, Checkpoint, GroupOf, HistoryRow, Indexer, Note, Result, Row, Seq, State, Store,
+    Stored, Summary, SummaryChange, index::placeholder,
+};
+use crate::{
+    hash::{Map, map},
+    log::{Body, Changes, ERASURES, Fact, FactKey, Item},
+    model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
+};
+use std::{
+    ops::RangeInclusive,
+    sync::{Arc, PoisonError, RwLock, RwLockReadGuard},
+};
+
+/// Erasures that are read at a time.
+const PAGE: usize = 1_000;
+/// Maximum size of the items that a step of the sweep reads, in bytes.
+const BYTES: usize = 4 << 20;
+
+type Erased = Map<UserId, Timestamp>;
+
+/// See the module documentation.
+pub struct Erasing {
+    store: Arc<dyn Store>,
+    erased: RwLock<Erased>,
+}
+
+/// The result of a step of the sweep.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Swept {
+    /// Where the next step begins. `None` at the end of the log.
+    pub next: Option<Seq>,
+    /// Personal facts that are still valid. The caller has to remove them.
+    pub facts: Vec<FactKey>,
+}
+
+/// What the log keeps of an erased item.
+fn masked(erased: &Erased, item: &Arc<Item>) -> Option<Arc<Item>> {
+    if !item.is_erased(|user| erased.get(&user).copied()) {
+        return None;
+    }
+    match &item.body {
+        Body::Fact(key, fact) => {
+            Item::new(item.id, Body::Fact(key.clone(), Fact { at: fact.at, value: None })).ok()
+        }
+        _ => placeholder(item.id),
+    }
+}
+
+fn erasure(item: &Item) -> Option<(UserId, Timestamp)> {
+    let Body::Fact(key, fact) = &item.body else { return None };
+    Some((key.erases()?, fact.at))
+}
+
+impl Erasing {
+    /// Reads the erasures of a store.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn new(store: Arc<dyn Store>) -> Result<Self> {
+        let (mut erased, mut after) = (map(), FactKey::Record(ERASURES, UserKey::of_cluster(), "".into()));
+        loop {
+            let (page, before) = (store.facts(&after, PAGE)?, erased.len());
+            erased.extend(page.iter().map_while(|(key, fact)| Some((key.erases()?, fact.at))));
+            match page.last() {
+                Some((last, _)) if erased.len() - before == PAGE => after = last.clone(),
+                _ => return Ok(Self { store, erased: RwLock::new(erased) }),
+            }
+        }
+    }
+
+    fn erased(&self) -> RwLockReadGuard<'_, Erased> {
+        self.erased.read().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// When a user was last erased.
+    pub fn erased_at(&self, user: UserId) -> Option<Timestamp> {
+        self.erased().get(&user).copied()
+    }
+
+    /// Masks items in the order of the log, and learns the erasures among them.
+    fn pass(&self, items: &mut [Arc<Item>]) {
+        for item in items {
+            if let Some((user, at)) = erasure(item) {
+                let mut erased = self.erased.write().unwrap_or_else(PoisonError::into_inner);
+                let known = erased.entry(user).or_default();
+                *known = at.max(*known);
+            } else if let Some(masked) = masked(&self.erased(), item) {
+                *item = masked;
+            }
+        }
+    }
+
+    fn is_concerned(&self, items: &[Arc<Item>]) -> bool {
+        let erased = self.erased();
+        items
+            .iter()
+            .any(|item| erasure(item).is_some() || !erased.is_empty() && masked(&erased, item).is_some())
+    }
+
+    /// The erasures that no complete sweep has followed, as notes for [`Self::swept`].
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn unswept(&self) -> Result<Vec<Note>> {
+        let all: Vec<_> = self.erased().iter().map(|(user, at)| Note::swept(*user, *at)).collect();
+        let mut open = Vec::new();
+        for notes in all.chunks(PAGE) {
+            let done = self.store.notes_of(notes)?;
+            open.extend(
+                notes.iter().zip(done).filter(|(_, done)| done.is_none()).map(|(note, _)| note.clone()),
+            );
+        }
+        Ok(open)
+    }
+
+    /// Replaces the erased items among the next `limit` ones after `after` with placeholders.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub fn sweep(&self, after: Seq, upto: Seq, limit: usize) -> Result<Swept> {
+        let page = self.store.log(after, upto, limit, BYTES)?;
+        let erased: Vec<_> = {
+            let erased = self.erased();
+            page.iter().filter(|(_, item)| item.is_erased(|user| erased.get(&user).copied())).collect()
+        };
+        let (mut changes, mut swept) =
+            (Vec::new(), Swept { next: page.last().map(|(seq, _)| *seq), facts: Vec::new() });
+        let mut checkpoint: Option<Checkpoint> = None;
+        for (seq, item) in erased.into_iter().rev() {
+            if let Body::Fact(key, fact) = &item.body {
+                swept.facts.extend((self.store.fact(key)?.as_ref() == Some(fact)).then(|| key.clone()));
+                continue;
+            }
+            let before = checkpoint
+                .take()
+                .filter(|known| known.seq < *seq)
+                .map_or_else(|| self.store.checkpoint(seq - 1), Ok)?;
+            changes.extend(Indexer::default().expiry(*seq, item, &before));
+            checkpoint = Some(before);
+        }
+        if !changes.is_empty() {
+            self.store.clean(&changes)?;
+        }
+        Ok(swept)
+    }
+
+    /// A sweep that began after [`Self::unswept`] has reached the end of the log.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub fn swept(&self, notes: &[Note]) -> Result<()> {
+        let done =
+            |notes: &[Note]| notes.iter().map(|note| Change::Note(note.clone(), Some(1))).collect::<Vec<_>>();
+        notes.chunks(PAGE).try_for_each(|notes| self.store.clean(&done(notes)))
+    }
+}
+
+macro_rules! forward {
+    ($($name:ident($($argument:ident: $kind:ty),*) -> $result:ty;)*) => {
+        $(fn $name(&self, $($argument: $kind),*) -> Result<$result> {
+            self.store.$name($($argument),*)
+        })*
+    };
+}
+
+impl Store for Erasing {
+    fn append(&self, batch: &Batch) -> Result<Appended> {
+        let mut appended = if self.is_concerned(&batch.items) {
+            let mut batch = batch.clone();
+            self.pass(&mut batch.items);
+            self.store.append(&batch)?
+        } else {
+            self.store.append(batch)?
+        };
+        let others = appended.others.min(appended.items.len());
+        if self.is_concerned(&appended.items[..others]) {
+            self.pass(&mut appended.items[..others]);
+        }
+        Ok(appended)
+    }
+
+    fn log(&self, after: Seq, upto: Seq, limit: usize, bytes: usize) -> Result<Vec<Stored>> {
+        let mut found = Vec::new();
+        // Callers tell from the size of a page whether the log continues, and placeholders are smaller than their items.
+        let (mut after, mut total) = (after, 0);
+        while found.len() < limit && total <= bytes {
+            let mut page = self.store.log(after, upto, limit - found.len(), bytes - total)?;
+            let erased = self.erased();
+            let mut is_masked = false;
+            for (seq, item) in &mut page {
+                if let Some(masked) = masked(&erased, item) {
+                    (*item, is_masked) = (masked, true);
+                }
+                (after, total) = (*seq, total + item.bytes().len());
+            }
+            found.append(&mut page);
+            if !is_masked {
+                break;
+            }
+        }
+        Ok(found)
+    }
+
+    fn items(&self, seqs: &[Seq]) -> Result<Vec<Option<Arc<Item>>>> {
+        let mut items = self.store.items(seqs)?;
+        let erased = self.erased();
+        for item in &mut items {
+            item.take_if(|item| !item.id.series.facts && item.is_erased(|user| erased.get(&user).copied()));
+        }
+        Ok(items)
+    }
+
+    fn cache(&self, commit: bytes::Bytes) {
+        self.store.cache(commit);
+    }
+
+    forward! {
+        state() -> State;
+        begin() -> ();
+        checkpoint(seq: Seq) -> Checkpoint;
+        inbox(user: UserId, after: Seq, upto: Seq, limit: usize) -> Vec<Row>;
+        history(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
+        messages(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
+        second_rows(of: ConversationId, ids: RangeInclusive<MessageId>, reverse: bool, upto: Seq, limit: usize) -> Vec<HistoryRow>;
+        newest(conversations: &[ConversationId], upto: Seq) -> Vec<(Option<Row>, Option<MessageId>)>;
+        facts_of(keys: &[FactKey]) -> Vec<Option<Fact>>;
+        names(app: &str, prefix: &str, after: Option<(&str, &str)>, limit: usize) -> Vec<(Arc<str>, Arc<str>)>;
+        current_groups(user: &UserKey, after: Option<&Conversation>, limit: usize) -> Vec<GroupOf>;
+        former_groups(user: &UserKey, after: Option<&GroupOf>, limit: usize) -> Vec<GroupOf>;
+        summaries_after(user: UserId, after: Option<ConversationId>, limit: usize) -> (Seq, Vec<(ConversationId, Summary)>);
+        summaries_of(user: UserId, ids: &[ConversationId]) -> (Seq, Vec<Option<Summary>>);
+        fact(key: &FactKey) -> Option<Fact>;
+        facts(after: &FactKey, limit: usize) -> Vec<(FactKey, Fact)>;
+        groups(user: &UserKey, limit: usize) -> Vec<GroupOf>;
+        members(group: ConversationId, after: &str, limit: usize) -> Vec<(Arc<str>, Changes)>;
+        member(group: ConversationId, user: &str) -> Changes;
+        summaries(user: UserId) -> (Seq, Vec<Summary>);
+        summarize(user: UserId, from: Seq, upto: Seq, changed: &[SummaryChange]) -> ();
+        write_checkpoint(now: Timestamp) -> ();
+        notes(range: RangeInclusive<Note>, limit: usize) -> Vec<(Note, Seq)>;
+        notes_of(notes: &[Note]) -> Vec<Option<Seq>>;
+        clean(changes: &[Change]) -> ();
+        trim(before: Timestamp, limit: usize) -> bool;
+    }
+}

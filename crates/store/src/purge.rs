@@ -1,0 +1,140 @@
+//! Removes deleted content from the files.
+//!
+//! The engine overwrites nothing: old values stay in journals until these are replaced, and in tables until these are merged. A purge
+//! forces both.
+
+use crate::{
+    Embedded,
+    acknowledged::journal_number,
+    append::Rows,
+    codec::{self, FACT_LOG, FACTS, GROUPS, LOG},
+    error::io_error,
+    space::Purpose,
+};
+use fjall::Keyspace;
+use hongyan_core::{
+    model::Timestamp,
+    store::{
+        Change, Result, Seq, StoreError,
+        index::{is_placeholder, placeholder},
+    },
+};
+use std::{
+    fs,
+    ops::{
+        Bound::{Excluded, Included},
+        ControlFlow::{Break, Continue},
+    },
+    time::{Duration, Instant},
+};
+
+/// The keyspaces that contain users' texts. `groups` has the list of names.
+const WITH_TEXTS: [usize; 4] = [LOG, FACT_LOG, FACTS, GROUPS];
+/// The engine begins a new journal only when the current one has 64 MB. A purge fills it with rows of this size.
+const PADDING: usize = 1 << 20;
+const JOURNAL: u64 = 64 << 20;
+/// Trimmed rows that are replaced at a time.
+const ROWS: usize = 2_000;
+/// Longest wait for the engine to delete files. Running reads keep them.
+const WAIT: Duration = Duration::from_secs(120);
+
+impl Embedded {
+    /// Removes everything that was erased, recalled or deleted before the call from all files. Reads and appends continue. The log is
+    /// written again, so this needs free space of its size.
+    ///
+    /// # Errors
+    /// [`StoreError::Full`] if there is not enough space. Other errors if files cannot be read or written.
+    pub fn purge(&self) -> Result<()> {
+        let largest = WITH_TEXTS.iter().map(|index| self.keyspaces[*index].disk_space()).max().unwrap_or(0);
+        self.space.check(largest + 2 * JOURNAL, Purpose::Store)?;
+        self.replace_trimmed()?;
+        let newest = self.journals()?.into_iter().max();
+        self.wait("begin a new journal", || {
+            (0..8).try_for_each(|_| self.pad(PADDING))?;
+            self.flush(&self.meta)?;
+            Ok(self.journals()?.into_iter().max() > newest)
+        })?;
+        self.wait("delete the old journals", || {
+            self.keyspaces.iter().try_for_each(|keyspace| self.flush(keyspace))?;
+            self.collect()?;
+            Ok(self.journals()?.into_iter().min() > newest)
+        })?;
+        let mut old = Vec::new();
+        for keyspace in WITH_TEXTS.iter().map(|index| &self.keyspaces[*index]).chain([&self.meta]) {
+            let tables = keyspace.path().join("tables");
+            old.extend(fs::read_dir(&tables).map_err(io_error(&tables))?.flatten().map(|table| table.path()));
+            // A merge keeps the values that a running read may need.
+            let written = self.db.visible_seqno();
+            self.wait("finish reads", || {
+                self.collect().map(|()| self.db.supervisor.snapshot_tracker.get_seqno_safe_to_gc() >= written)
+            })?;
+            keyspace.major_compact().map_err(|error| self.write_error(error))?;
+        }
+        self.wait("delete the old tables", || {
+            self.collect().map(|()| old.iter().all(|table| !table.exists()))
+        })
+    }
+
+    /// Trimming hides the rows of `log`, and drops only whole tables. This replaces the remaining ones with placeholders.
+    fn replace_trimmed(&self) -> Result<()> {
+        let (mut after, trimmed): (Seq, Seq) = (0, self.state.read().trimmed);
+        while after < trimmed {
+            let mut changes = Vec::new();
+            let (from, upto) = (after.to_be_bytes(), trimmed.to_be_bytes());
+            after = trimmed;
+            self.view().scan(LOG, (Excluded(&from), Included(&upto)), false, |key, value| {
+                let (seq, item) = (codec::read_seq(key)?, codec::read_log(value)?);
+                // Before format 2, `log` also had facts.
+                let is_kept = is_placeholder(&item) || item.id.series.facts;
+                changes
+                    .extend(placeholder(item.id).filter(|_| !is_kept).map(|empty| Change::Log(seq, empty)));
+                if changes.len() < ROWS {
+                    return Ok(Continue(()));
+                }
+                after = seq;
+                Ok(Break(()))
+            })?;
+            self.write_deletions(&changes)?;
+        }
+        Ok(())
+    }
+
+    fn journals(&self) -> Result<Vec<u64>> {
+        let files = fs::read_dir(&self.path).map_err(io_error(&self.path))?;
+        Ok(files.flatten().filter_map(|file| journal_number(&file.path())).collect())
+    }
+
+    fn pad(&self, bytes: usize) -> Result<()> {
+        let mut writer = self.writer.lock();
+        let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 0);
+        rows.padding(bytes);
+        rows.commit(&mut writer, Purpose::Delete)
+    }
+
+    fn flush(&self, keyspace: &Keyspace) -> Result<()> {
+        keyspace.rotate_memtable().map_err(|error| self.write_error(error))?;
+        self.wait("write a table", || Ok(keyspace.sealed_memtable_count() == 0))
+    }
+
+    /// Lets the engine delete the files that it no longer needs. It does so when it replaces a memtable.
+    fn collect(&self) -> Result<()> {
+        self.pad(0)?;
+        self.flush(&self.meta)
+    }
+
+    fn wait(&self, what: &str, mut is_done: impl FnMut() -> Result<bool>) -> Result<()> {
+        let (started, mut pause) = (Instant::now(), Duration::from_millis(5));
+        while !is_done()? {
+            if started.elapsed() > WAIT {
+                let path = self.path.display();
+                return Err(StoreError::Unavailable(format!(
+                    "the store in {path} did not {what} within {} s",
+                    WAIT.as_secs()
+                )));
+            }
+            std::thread::sleep(pause);
+            pause = (pause * 2).min(Duration::from_millis(200));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,143 @@
+//! Erases users, and removes their items from the store in the background. `crates/core/src/log/erasure.rs` says what an erasure covers.
+
+use crate::{
+    files::Files,
+    hub::{Hub, NotRegistered},
+    log::{Amend, ERASURES, FactKey, FactValue, PERSONAL_TABLES},
+    model::{Conversation, MessageId, UserId, UserKey},
+    read::{self, View, records},
+    replica::{Refused, Request},
+    store::{GroupOf, Result as StoreResult, Seq, StoreError},
+};
+use serde::de::IgnoredAny;
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use tokio::sync::Mutex;
+
+/// Items that a step of the sweep reads.
+const STEP: usize = 4_000;
+/// Requests or facts that are written at a time.
+const BATCH: usize = 500;
+/// A sweep begins this long after an erasure. One sweep serves all erasures until then, and nodes that share the store have read them.
+const DELAY: Duration = Duration::from_secs(3);
+/// Time until a sweep that has failed is repeated.
+const RETRY: Duration = Duration::from_secs(30);
+
+/// See the module documentation.
+pub struct Erasure {
+    hub: Hub,
+    files: Arc<Files>,
+    /// Held during a sweep.
+    sweeping: Mutex<()>,
+}
+
+/// The personal facts of a user that can be found without reading the log.
+fn personal_facts(view: View<'_>, user: &UserKey) -> StoreResult<Vec<FactKey>> {
+    let mut keys =
+        [FactKey::Name, FactKey::Portrait, FactKey::Registered].map(|key| key(user.clone())).to_vec();
+    keys.extend(read::blocks(view, user)?.into_iter().map(|other| FactKey::Blocked(user.clone(), other)));
+    for (table, _) in PERSONAL_TABLES {
+        keys.extend(
+            records::of::<IgnoredAny>(view, table, user)?
+                .into_iter()
+                .map(|of| FactKey::Record(table, of.owner, of.name)),
+        );
+    }
+    Ok(keys)
+}
+
+impl Erasure {
+    /// Nothing is swept until [`Self::run`].
+    #[must_use]
+    pub fn new(hub: &Hub, files: &Arc<Files>) -> Arc<Self> {
+        Arc::new(Self { hub: hub.clone(), files: files.clone(), sweeping: Mutex::new(()) })
+    }
+
+    /// Erases a user. When it returns, this node shows nothing that the user has written. It can be repeated after an error.
+    ///
+    /// # Errors
+    /// If the store fails, or a node of the cluster is too old.
+    pub async fn erase(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        let (hub, key) = (&self.hub, user.clone());
+        hub.call(user.clone(), Request::Level { level: 2, without: Vec::new() }).await?;
+        let found = hub.read(move |view| {
+            Ok((
+                personal_facts(view, &key)?,
+                view.store.groups(&key, usize::MAX)?,
+                read::all_summaries(view, &key)?,
+            ))
+        });
+        let (facts, groups, conversations) = found.await?;
+        let revoked = (FactKey::TokensBefore(user.clone()), Some(FactValue::Time(hub.now())));
+        hub.set(vec![revoked, (FactKey::erasure(UserId::of(user)), Some(FactValue::Text("true".into())))])
+            .await?;
+        self.remove(facts).await?;
+        let leave = |of: &GroupOf| Request::Member { kind: of.kind, group: of.group.clone(), joined: false };
+        let mut requests: Vec<_> = groups.iter().filter(|of| of.changes.is_member()).map(leave).collect();
+        let mut conversations: BTreeSet<_> = conversations.into_iter().collect();
+        conversations.extend(groups.into_iter().map(|of| Conversation { kind: of.kind, target: of.group }));
+        // Others keep what they have written to the user. A new user with the same id does not see it.
+        let (id, upto) =
+            (MessageId::last_at(hub.new_id().time()), hub.read(|view| Ok((*view.end.vector).clone())).await?);
+        for conversation in conversations {
+            requests.push(Request::Amend { conversation: conversation.clone(), id, change: Amend::Clear });
+            requests.push(Request::Read { conversation, upto: upto.clone(), newest: None, removed: true });
+        }
+        for requests in requests.chunks(BATCH) {
+            let answers =
+                hub.call_all(requests.iter().map(|request| (user.clone(), request.clone())).collect()).await;
+            answers.into_iter().collect::<Result<Vec<_>, Refused>>()?;
+        }
+        self.files.delete_all_of(user).await.map_err(|error| {
+            tracing::error!(%error, "cannot delete the files of an erased user. Erase the user again");
+            Refused::Failed
+        })?;
+        Ok(())
+    }
+
+    async fn remove(&self, facts: Vec<FactKey>) -> Result<(), NotRegistered> {
+        for keys in facts.chunks(BATCH) {
+            self.hub.set(keys.iter().map(|key| (key.clone(), None)).collect()).await?;
+        }
+        Ok(())
+    }
+
+    /// Removes the items of erased users from the store. Reads the whole log, unless all erasures have been swept.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn sweep(&self) -> Result<(), NotRegistered> {
+        let _alone = self.sweeping.lock().await;
+        let store = self.hub.erasing();
+        let (open, end) = self
+            .hub
+            .read(move |view| Ok::<_, StoreError>((store.unswept()?, view.store.state()?.seq)))
+            .await?;
+        let mut next: Option<Seq> = (!open.is_empty()).then_some(0);
+        while let Some(after) = next {
+            let store = self.hub.erasing();
+            let swept = self.hub.read(move |_| store.sweep(after, end, STEP)).await?;
+            self.remove(swept.facts).await?;
+            next = swept.next;
+        }
+        let store = self.hub.erasing();
+        Ok(self.hub.read(move |_| store.swept(&open)).await?)
+    }
+
+    /// Sweeps after the start and after each erasure. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        let mut changes = self.hub.changes(ERASURES);
+        loop {
+            tokio::time::sleep(DELAY).await;
+            while changes.try_next().is_some() {}
+            match self.sweep().await {
+                Ok(()) => drop(changes.next().await),
+                Err(error) => {
+                    if self.hub.is_ready() {
+                        tracing::error!(%error, "cannot remove the data of erased users. The node tries again");
+                    }
+                    tokio::time::sleep(RETRY).await;
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,107 @@
+//! The admin routes of `hongyan why`, `user` and `purge`. They need the token of [`access`](crate::admin::access).
+//!
+//! Each takes a form. Errors have the status 409 and a text.
+
+use super::purge::Purge;
+use crate::{
+    admin::access::AccessFile,
+    api::body::{Encoding, decode},
+    export::{self, Place},
+    model::UserKey,
+    services::Services,
+    why::Why,
+};
+use anyhow::{Context as _, anyhow, bail, ensure};
+use axum::{
+    Router,
+    body::Bytes,
+    extract::Path,
+    http::{HeaderMap, StatusCode},
+    routing::post,
+};
+use std::sync::Arc;
+
+pub(super) struct Operator {
+    pub services: Arc<Services>,
+    pub why: Arc<Why>,
+    pub purge: Arc<Purge>,
+    pub access: Arc<AccessFile>,
+    /// The public address of the node, for links to files.
+    pub base: String,
+}
+
+impl Operator {
+    pub fn router(self) -> Router {
+        let this = Arc::new(self);
+        let respond = move |Path(command): Path<String>, headers: HeaderMap, body: Bytes| async move {
+            if !this.access.admits(&headers) {
+                return (
+                    StatusCode::FORBIDDEN,
+                    "this needs access to the data directory. Use the commands of hongyan".into(),
+                );
+            }
+            // A task of its own, so that it is completed even if the caller disconnects.
+            match tokio::spawn(async move { this.run(&command, &body).await })
+                .await
+                .unwrap_or_else(|error| Err(error.into()))
+            {
+                Ok(text) => (StatusCode::OK, text),
+                Err(error) => (StatusCode::CONFLICT, format!("{error:#}")),
+            }
+        };
+        Router::new().route("/commands/{command}", post(respond))
+    }
+
+    async fn run(&self, command: &str, body: &[u8]) -> anyhow::Result<String> {
+        let field =
+            |name| anyhow::Ok(decode(Encoding::Form, body)?.text(name)?.map(std::borrow::Cow::into_owned));
+        let (app, id) = (field("app")?, field("user")?);
+        let user = || self.user(app.as_deref(), id.as_deref().context("--user is missing")?);
+        Ok(match command {
+            "why" => match field("message")? {
+                Some(message) => {
+                    self.why
+                        .message(
+                            message.parse().map_err(|bad| anyhow!("the message id {bad}"))?,
+                            id.as_deref(),
+                        )
+                        .await?
+                }
+                None => self.why.user(&user()?).await?,
+            }
+            .join("\n"),
+            "erase" => {
+                self.services.erasure.erase(&user()?).await?;
+                String::new()
+            }
+            // The first line is the token of the next page.
+            "export" => {
+                let place = field("page")?
+                    .map_or(Some(Place::Account), |token| Place::parse(&token))
+                    .context("the page is invalid")?;
+                let (items, next) = export::page(&self.services, &user()?, place, &self.base).await?;
+                let lines = std::iter::once(next.map(Place::token).unwrap_or_default())
+                    .chain(items.iter().map(ToString::to_string));
+                lines.collect::<Vec<_>>().join("\n")
+            }
+            "purge" => {
+                let (lines, is_complete) = self.purge.everywhere().await;
+                ensure!(is_complete, "not all nodes were purged\n{}", lines.join("\n"));
+                lines.join("\n")
+            }
+            _ => bail!("unknown command"),
+        })
+    }
+
+    /// A user of the app with this key. Without a key, of the only app.
+    fn user(&self, app: Option<&str>, id: &str) -> anyhow::Result<UserKey> {
+        let apps = self.services.apps.now();
+        let keys: Vec<_> =
+            apps.iter().map(|app| &*app.key).filter(|key| app.is_none_or(|app| app == *key)).collect();
+        match keys[..] {
+            [key] => UserKey::new(key, id).map_err(|bad| anyhow!("--user {bad}")),
+            [] => bail!("unknown app. List all apps with: hongyan app list"),
+            _ => bail!("there are several apps. Select one with --app KEY"),
+        }
+    }
+}

@@ -1,0 +1,140 @@
+//! Removes erased, recalled and expired content from the files of a node: every `retention.purge`, and on request.
+
+use super::Storage;
+use crate::{
+    calls::Service,
+    config::Config,
+    model::Timestamp,
+    services::Services,
+    store::{Change, Note, Result as StoreResult, Store, compact, expire},
+};
+use futures_util::future::join_all;
+use std::{sync::Arc, time::Duration};
+use tokio::sync::Mutex;
+
+const SERVICE: Service = Service(1);
+/// Longest time between two checks whether a purge is due.
+const CHECK: Duration = Duration::from_secs(3_600);
+/// Longest duration of a purge on another node.
+const TIMEOUT: Duration = Duration::from_secs(86_400);
+/// Superseded facts stay in a shared store for this long, in microseconds, until the other nodes have read them.
+const SHARED: u64 = 60_000_000;
+const BATCH: usize = 2_000;
+
+/// The name of a node, and why its purge has failed.
+type Report = (String, Result<(), String>);
+
+pub(super) struct Purge {
+    services: Arc<Services>,
+    storage: Storage,
+    name: String,
+    every: Duration,
+    /// See `retention.messages` and `retention.unsent`.
+    retention: (Duration, Duration),
+    running: Mutex<()>,
+}
+
+/// Changes whenever something may have been deleted.
+fn mark(store: &dyn Store) -> StoreResult<u64> {
+    store.state().map(|state| state.seq + state.trimmed)
+}
+
+fn record(store: &dyn Store, at: Timestamp, mark: u64) -> StoreResult<()> {
+    let [time, state] = Note::purged();
+    store.clean(&[Change::Note(time, Some(at.0)), Change::Note(state, Some(mark))])
+}
+
+impl Purge {
+    pub fn new(config: &Config, services: &Arc<Services>, storage: &Storage) -> Arc<Self> {
+        let this = Arc::new(Self {
+            services: services.clone(),
+            storage: storage.clone(),
+            name: config.node.clone(),
+            every: config.retention.purge,
+            retention: (config.retention.messages, config.retention.unsent),
+            running: Mutex::new(()),
+        });
+        let weak = Arc::downgrade(&this);
+        services.calls.answer(SERVICE, move |_, (): ()| {
+            let this = weak.upgrade();
+            async move { Some(this?.report().await) }
+        });
+        this
+    }
+
+    async fn report(&self) -> Report {
+        (self.name.clone(), self.purge().await.map_err(|error| format!("{error:#}")))
+    }
+
+    /// Purges this node, then the linked ones. Returns a line for each node of the cluster, and whether all have succeeded.
+    pub async fn everywhere(&self) -> (Vec<String>, bool) {
+        let (calls, mut reports) = (&self.services.calls, vec![self.report().await]);
+        let linked = calls.linked();
+        let answers =
+            join_all(linked.iter().map(|node| calls.call::<_, Option<Report>>(*node, SERVICE, &(), TIMEOUT)))
+                .await;
+        for (node, answer) in linked.iter().zip(answers) {
+            let answer = answer
+                .map_err(|error| error.to_string())
+                .and_then(|report| report.ok_or_else(|| "it is shutting down".into()));
+            reports.push(answer.unwrap_or_else(|why| (node.to_string(), Err(why))));
+        }
+        let known = self.services.hub.status().await.map(|status| status.backlog).unwrap_or_default();
+        let absent = known.into_iter().filter(|(node, _)| !linked.contains(node));
+        reports.extend(absent.map(|(node, _)| {
+            (node.to_string(), Err("it is not linked. Run this again when it is back".into()))
+        }));
+        let line = |(name, result): &Report| match result {
+            Ok(()) => format!("{name}: purged"),
+            Err(why) => format!("{name}: not purged: {why}"),
+        };
+        (reports.iter().map(line).collect(), reports.iter().all(|(_, result)| result.is_ok()))
+    }
+
+    async fn purge(&self) -> anyhow::Result<()> {
+        let (_alone, hub) = (self.running.lock().await, &self.services.hub);
+        anyhow::ensure!(hub.is_ready(), "it has not caught up with the other nodes yet");
+        self.services.erasure.sweep().await?;
+        self.services.files.sweep_disk().await?;
+        let (now, storage) = (hub.now(), self.storage.clone());
+        let expired = super::retention::expired(hub, now, self.retention).await;
+        tokio::task::spawn_blocking(move || {
+            let store = &*storage.store();
+            store.write_checkpoint(now)?;
+            while expired.map_or(Ok(false), |before| {
+                Ok::<_, anyhow::Error>(store.trim(before, BATCH)? | expire(store, before, BATCH)?)
+            })? {}
+            let superseded = if storage.shared_id().is_some() { now.minus(SHARED) } else { Timestamp::MAX };
+            while compact(store, superseded, BATCH)? {}
+            let mark = mark(store)?;
+            if let Storage::Embedded(files) = &storage {
+                files.purge()?;
+            }
+            Ok(record(store, now, mark)?)
+        })
+        .await?
+    }
+
+    /// Purges when it is due. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        while !self.every.is_zero() {
+            tokio::time::sleep(CHECK.min(self.every / 4)).await;
+            let (now, every) =
+                (self.services.hub.now(), u64::try_from(self.every.as_micros()).unwrap_or(u64::MAX));
+            let is_due = self.services.hub.read(move |view| {
+                let (notes, mark) = (view.store.notes_of(&Note::purged())?, mark(view.store)?);
+                let [Some(at), known] = notes[..] else { return record(view.store, now, 0).map(|()| false) };
+                Ok(now.since(Timestamp(at)) >= every && known != Some(mark))
+            });
+            if is_due.await.unwrap_or(false)
+                && let Err(error) = self.purge().await
+            {
+                tracing::error!(
+                    error = format!("{error:#}"),
+                    "cannot remove deleted content from the files. The node tries again within an hour"
+                );
+            }
+        }
+        std::future::pending().await
+    }
+}

@@ -1,0 +1,262 @@
+//! Explains what has happened to a message or a user (`hongyan why`). Asks all linked nodes, and never shows content.
+
+mod reads;
+mod refusals;
+
+pub use refusals::{Refusal, Refusals};
+
+use crate::{
+    calls::Service,
+    edge::Edge,
+    log::{Item, ItemId},
+    model::{Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
+    push::Recent,
+    services::Services,
+};
+use futures_util::future::join_all;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    sync::{Arc, Weak},
+    time::Duration,
+};
+
+const SERVICE: Service = Service(2);
+const TIMEOUT: Duration = Duration::from_secs(30);
+
+/// What a node is asked.
+#[derive(Clone, Debug, Default, Serialize, Deserialize)]
+struct Question {
+    /// Search the log for this message.
+    search: Option<MessageId>,
+    item: Option<ItemId>,
+    user: Option<UserKey>,
+}
+
+/// What it answers.
+#[derive(Debug, Default, Serialize, Deserialize)]
+struct Answer {
+    name: String,
+    /// The message that it has searched for, without its content.
+    found: Option<Arc<Item>>,
+    is_recalled: bool,
+    is_search_cut: bool,
+    has_item: bool,
+    devices: Vec<String>,
+    refusals: Vec<Refusal>,
+    notifications: Vec<Recent>,
+}
+
+/// See the module documentation.
+pub struct Why {
+    services: Arc<Services>,
+    edge: Weak<Edge>,
+    name: String,
+}
+
+/// A time in UTC, with milliseconds.
+fn time(at: Timestamp) -> String {
+    let millis = at.millis().min(253_402_300_799_999);
+    let date = httpdate::fmt_http_date(std::time::UNIX_EPOCH + Duration::from_millis(millis));
+    format!("{}.{:03} UTC", date.trim_end_matches(" GMT"), millis % 1_000)
+}
+
+/// The answers of the nodes, and why others have not answered.
+type Answers = BTreeMap<NodeId, Result<Answer, String>>;
+
+fn name(answers: &Answers, node: NodeId) -> String {
+    answers
+        .get(&node)
+        .and_then(|answer| answer.as_ref().ok())
+        .map_or_else(|| node.to_string(), |answer| answer.name.clone())
+}
+
+impl Why {
+    /// Also answers the questions of other nodes. `name` is that of this node.
+    pub fn new(services: &Arc<Services>, edge: &Arc<Edge>, name: &str) -> Arc<Self> {
+        let this =
+            Arc::new(Self { services: services.clone(), edge: Arc::downgrade(edge), name: name.into() });
+        let weak = Arc::downgrade(&this);
+        services.calls.answer(SERVICE, move |_, question: Question| {
+            let this = weak.upgrade();
+            async move { this.ok_or("it is shutting down")?.answer(question).await }
+        });
+        this
+    }
+
+    async fn answer(&self, Question { search, item, user }: Question) -> Result<Answer, String> {
+        let read = self.services.hub.read(move |view| {
+            Ok((
+                search.map(|id| reads::find(view, id)).transpose()?,
+                item.is_some_and(|item| view.end.vector.covers(item)),
+            ))
+        });
+        let (found, has_item) = read.await.map_err(|error| error.to_string())?;
+        let mut answer = Answer {
+            name: self.name.clone(),
+            has_item,
+            is_search_cut: matches!(found, Some(Err(false))),
+            ..Answer::default()
+        };
+        if let Some(Ok(item)) = found {
+            answer.is_recalled = item.message().is_some_and(|message| message.flags.has(Flags::RECALLED));
+            answer.found = Some(item.erased());
+        }
+        if let Some(user) = &user {
+            answer.devices = self.edge.upgrade().map(|edge| edge.devices(user)).unwrap_or_default();
+            (answer.refusals, answer.notifications) =
+                (self.services.refusals.of(user), self.services.push.recent(user));
+        }
+        Ok(answer)
+    }
+
+    async fn ask(&self, question: &Question) -> Answers {
+        let (calls, hub) = (&self.services.calls, &self.services.hub);
+        let known = hub.status().await.map(|status| status.backlog).unwrap_or_default();
+        let mut answers: Answers =
+            known.into_iter().map(|(node, _)| (node, Err("it is not linked".into()))).collect();
+        let linked = calls.linked();
+        let others = join_all(linked.iter().map(|node| calls.call(*node, SERVICE, question, TIMEOUT))).await;
+        answers.extend(
+            linked
+                .into_iter()
+                .zip(others.into_iter().map(|answer| answer.unwrap_or_else(|error| Err(error.to_string())))),
+        );
+        answers.insert(hub.node(), self.answer(question.clone()).await);
+        answers
+    }
+
+    /// The lines about a message. `user`: the id of a member of its group. Default: the receiver of a private message.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or `user` is not an id.
+    pub async fn message(&self, id: MessageId, user: Option<&str>) -> anyhow::Result<Vec<String>> {
+        let search = Question { search: Some(id), ..Question::default() };
+        let mut answers = Answers::from([(self.services.hub.node(), self.answer(search.clone()).await)]);
+        let found = |answers: &Answers| {
+            answers.values().flatten().find_map(|answer| Some((answer.found.clone()?, answer.is_recalled)))
+        };
+        if found(&answers).is_none() {
+            answers = self.ask(&search).await;
+        }
+        let Some((item, is_recalled)) = found(&answers) else { return Ok(not_found(id, &answers)) };
+        let Some(message) = item.message() else { return Ok(not_found(id, &answers)) };
+        let user = user
+            .or(message.kind.is_between_two().then_some(&*message.to))
+            .map(|id| message.from.sibling(id))
+            .transpose()?;
+        let answers = self.ask(&Question { search: None, item: Some(item.id), user: user.clone() }).await;
+        let kind = match message.kind {
+            Kind::Private | Kind::CustomerService => "user",
+            Kind::System => "user (system message)",
+            Kind::Discussion => "discussion",
+            Kind::Group => "group",
+            Kind::Chatroom => "chatroom",
+        };
+        let mut lines = vec![
+            format!("Message {id} of the app {}", message.from.app()),
+            format!("  {} from {} to the {kind} {}", message.class, message.from.id(), message.to),
+            format!("  accepted by {} at {}", name(&answers, item.id.series.node), time(message.at)),
+        ];
+        lines.extend(is_recalled.then(|| "  recalled".to_owned()));
+        lines.extend(answers.iter().map(|(node, answer)| match answer {
+            Ok(answer) => format!(
+                "  {} {}",
+                answer.name,
+                if answer.has_item { "has it" } else { "does not have it yet" }
+            ),
+            Err(why) => format!("  {node} does not answer: {why}"),
+        }));
+        lines.push(format!(
+            "  webhook: {}",
+            self.services.webhooks.outcome(message.from.app(), item.id, id).await?
+        ));
+        let Some(user) = user else {
+            lines.push("Add --user ID to see whether a member has got it.".into());
+            return Ok(lines);
+        };
+        let (key, copy) = (user.clone(), item.clone());
+        lines.push(format!(
+            "  {} {}",
+            user.id(),
+            self.services.hub.read(move |view| reads::for_user(view, &copy, &key)).await?
+        ));
+        lines.extend(self.describe(&user, &answers, Some(id)).await?);
+        Ok(lines)
+    }
+
+    /// The lines about a user.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn user(&self, user: &UserKey) -> anyhow::Result<Vec<String>> {
+        let answers = self.ask(&Question { user: Some(user.clone()), ..Question::default() }).await;
+        let mut lines = self.describe(user, &answers, None).await?;
+        lines.extend(answers.iter().filter_map(|(node, answer)| {
+            Some(format!("  {node} does not answer: {}", answer.as_ref().err()?))
+        }));
+        Ok(lines)
+    }
+
+    async fn describe(
+        &self,
+        user: &UserKey,
+        answers: &Answers,
+        message: Option<MessageId>,
+    ) -> anyhow::Result<Vec<String>> {
+        let (hub, key, id) = (&self.services.hub, user.clone(), UserId::of(user));
+        let now = hub.now();
+        let mut lines = hub.read(move |view| reads::account(view, &key, now)).await?;
+        lines.extend(hub.erasing().erased_at(id).map(|at| format!("erased at {}", time(at))));
+        lines.extend(
+            hub.owners(vec![id])
+                .await
+                .unwrap_or_default()
+                .into_iter()
+                .map(|owner| format!("owner: {}", name(answers, owner))),
+        );
+        let mut section = |title: &str, none: &str, each: &dyn Fn(&Answer) -> Vec<String>| {
+            let of_node = |answer: &Answer| {
+                each(answer)
+                    .into_iter()
+                    .map(|line| format!("{title} on {}: {line}", answer.name))
+                    .collect::<Vec<_>>()
+            };
+            let found: Vec<_> = answers.values().flatten().flat_map(of_node).collect();
+            lines.extend(if found.is_empty() { vec![none.to_owned()] } else { found });
+        };
+        section("device", "no device is connected", &|answer| answer.devices.clone());
+        section("push", "push: nothing recent", &|answer| {
+            let wanted = answer.notifications.iter().filter(|of| message.is_none_or(|id| of.message == id));
+            wanted.map(|of| format!("{}: {of}", time(of.at))).collect()
+        });
+        section("refused", "no recent refusals", &|answer| {
+            answer
+                .refusals
+                .iter()
+                .map(|of| format!("{}, {}×: {}", time(of.at), of.count, of.reason))
+                .collect()
+        });
+        let services: Vec<_> =
+            self.services.push.services_of(user).await?.into_iter().map(|service| service.word()).collect();
+        lines.push(format!(
+            "push registrations: {}",
+            if services.is_empty() { "none".into() } else { services.join(", ") }
+        ));
+        let title = format!("User {} of the app {}", user.id(), user.app());
+        Ok(std::iter::once(title).chain(lines.into_iter().map(|line| format!("  {line}"))).collect())
+    }
+}
+
+fn not_found(id: MessageId, answers: &Answers) -> Vec<String> {
+    let mut lines = vec![format!("Message {id}, whose id has the time {}", time(id.time()))];
+    lines.extend(answers.iter().map(|(node, answer)| match answer {
+        Ok(answer) if answer.is_search_cut => {
+            format!("  {} does not have it among the {} items after that time", answer.name, reads::SEARCHED)
+        }
+        Ok(answer) => format!("  {} does not have it", answer.name),
+        Err(why) => format!("  {node} does not answer: {why}"),
+    }));
+    lines.push("It was refused, has expired or was erased, or it is a status message. For refusals: hongyan why --user SENDER".into());
+    lines
+}

@@ -1,0 +1,93 @@
+//! What the store of one node says about a message or a user.
+
+use super::time;
+use crate::{
+    access::{MAX_ID_AHEAD, Reader},
+    log::{FactKey, GroupKey, Item},
+    model::{Flags, Kind, MessageId, Timestamp, UserKey},
+    read::{self, Direction, View},
+    store::{Result, StoreError},
+};
+use std::sync::Arc;
+
+/// A search for a message ends after this many items of the log.
+pub(super) const SEARCHED: usize = 1_000_000;
+const STEP: usize = 2_000;
+
+/// Searches the log from the time in the id on. `Err`: it has no such message; whether the search has reached its end.
+pub(super) fn find(view: View<'_>, id: MessageId) -> Result<std::result::Result<Arc<Item>, bool>> {
+    let mut after = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?.seq;
+    let mut count = 0;
+    while count < SEARCHED {
+        let page = view.store.log(after, view.end.seq, STEP, 4 << 20)?;
+        let Some((last, _)) = page.last() else { return Ok(Err(true)) };
+        (after, count) = (*last, count + page.len());
+        if let Some((_, item)) =
+            page.into_iter().find(|(_, item)| item.message().is_some() && item.concerned().message == id)
+        {
+            return Ok(Ok(item));
+        }
+    }
+    Ok(Err(false))
+}
+
+/// Whether a user gets a message, and has read it.
+pub(super) fn for_user(view: View<'_>, item: &Item, user: &UserKey) -> Result<&'static str> {
+    let (Some(message), about) = (item.message(), item.concerned()) else { return Ok("") };
+    if message.kind == Kind::Chatroom {
+        return Ok("gets it only while a device is in the chatroom");
+    }
+    let group = user.sibling(&message.to).ok().filter(|_| !message.kind.is_between_two());
+    let access =
+        group.map(|key| read::access(view, &GroupKey::new(message.kind, key), user.id())).transpose()?;
+    let (reader, is_sender) = (Reader::new(user, access.as_ref()), message.from == *user);
+    let next = Direction::Before(MessageId(about.message.0.saturating_add(1)));
+    let is_shown = || {
+        let page = read::history(view, about.conversation, reader, next, 1, 0)?;
+        Ok::<_, StoreError>(
+            page.messages.first().is_some_and(|shown| shown.concerned().message == about.message),
+        )
+    };
+    Ok(if access.is_none() && !is_sender && *message.to != *user.id() {
+        "is not in this conversation"
+    } else if access.as_ref().is_some_and(|access| !access.includes(message.at)) {
+        "does not get it: was not a member of the group when it was sent"
+    } else if !reader.sees(item) {
+        if is_sender {
+            "gets no copy: the back end has not set isIncludeSender"
+        } else {
+            "does not get it: it is directed at other members"
+        }
+    } else if message.flags.has(Flags::STORED) && !is_shown()? {
+        "has deleted it"
+    } else if is_sender {
+        "has sent it"
+    } else if read::marks(view, user, about.conversation)?.covers(item.id) {
+        "has read it"
+    } else {
+        "has not read it"
+    })
+}
+
+/// The account of a user, line by line.
+pub(super) fn account(view: View<'_>, user: &UserKey, now: Timestamp) -> Result<Vec<String>> {
+    let since = |key: fn(UserKey) -> FactKey| {
+        Ok::<_, StoreError>(view.store.fact(&key(user.clone()))?.and_then(|fact| fact.time()))
+    };
+    let mut lines = vec![
+        since(FactKey::Registered)?
+            .map_or_else(|| "not registered".into(), |at| format!("registered at {}", time(at))),
+    ];
+    lines.extend(
+        since(FactKey::Banned)?
+            .filter(|until| *until > now)
+            .map(|until| format!("banned until {}", time(until))),
+    );
+    lines.extend(
+        since(FactKey::TokensBefore)?
+            .map(|before| format!("tokens from before {} are revoked", time(before))),
+    );
+    lines.extend(read::permissions::is_deactivated(view, user)?.then(|| "deactivated".to_owned()));
+    lines.push(format!("unread messages: {}", read::all_unread(view, user)?.count));
+    Ok(lines)
+}

@@ -1,0 +1,164 @@
+/** Export, erasure, purge and `hongyan why`, with three real nodes. */
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { after, before, test } from 'node:test';
+import { text } from '../../sdk/js/test/support/clients.js';
+import { Cluster } from '../../sdk/js/test/support/cluster.js';
+import { environment, RealNode } from '../../sdk/js/test/support/real-node.js';
+import { Users, eventually, levelReached } from './support/users.js';
+
+const binary = process.env.TEST_HONGYAN;
+const cluster = new Cluster(binary, ['east', 'west', 'south']);
+const users = new Users();
+let east;
+let west;
+let south;
+
+before(async () => {
+  await cluster.start();
+  [east, west, south] = cluster.nodes.values();
+  await levelReached(east, west, south);
+});
+after(async () => {
+  await users.disconnect();
+  await cluster.stop();
+});
+
+function hongyan(node, ...words) {
+  const flags = ['--data', join(cluster.directory, node.name), '--admin-listen', `127.0.0.1:${node.adminPort}`];
+  return new Promise((resolve) => {
+    execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) => resolve({ code: error?.code ?? 0, out, err }));
+  });
+}
+
+/** The texts of the form MARK-word in the files below a directory. The store does not compress its tables. */
+function marks(directory) {
+  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
+  const found = new Set();
+  for (const file of files) {
+    let bytes = Buffer.alloc(0);
+    try {
+      bytes = readFileSync(join(file.parentPath, file.name));
+    } catch (error) {
+      assert.equal(error.code, 'ENOENT');
+    }
+    for (const mark of ['MARK-', 'mark-']) {
+      for (let at = bytes.indexOf(mark); at >= 0; at = bytes.indexOf(mark, at + 1)) found.add(/^[a-z]*/.exec(bytes.toString('latin1', at + 5, at + 25))[0]);
+    }
+  }
+  return [...found].sort();
+}
+
+const history = async (client, kind, target) => (await client.history(kind, target)).messages;
+const texts = async (...values) => (await history(...values)).map((message) => message.content.content);
+
+test('a user is exported, then erased from three nodes, one of which was down', async () => {
+  await east.api('group/create', [['groupId', 'g'], ['groupName', 'g'], ['userId', 'ann'], ['userId', 'bo']]);
+  const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
+  const token = await east.token('ann');
+  await east.api('group/remarks/set', { userId: 'ann', groupId: 'g', remark: 'MARK-remark.' });
+  await east.api('message/system/publish', { fromUserId: 'shop', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"MARK-system."}' });
+  await ann.edit(await ann.send(text('MARK-private.', 'bo', { push: { text: 'MARK-push.' } })), { content: 'MARK-edit.' });
+  await ann.send({ ...text('MARK-group.', 'g'), kind: 3 });
+  await ann.joinRoom('room');
+  await ann.send({ ...text('MARK-room.', 'room'), kind: 4 });
+  await ann.setRoomAttribute('room', 'key', 'MARK-attribute.');
+  const { url } = await ann.upload(new Blob(['MARK-file.']), { name: 'MARK-filename.txt' });
+  await bo.recall(await bo.send(text('MARK-recalled.', 'cy')));
+  await bo.send(text('MARK-kept.', 'ann'));
+  await ann.react(await eventually(() => ann.events('message').find(({ from }) => from === 'bo')), 'MARK-reaction.');
+
+  const phone = await users.connect(south, 'ann', 'phone');
+  await eventually(async () => (await history(phone, 1, 'bo')).at(-1)?.reactions);
+  await east.api('user/refresh', { userId: 'ann', name: 'MARK-name.', portraitUri: 'https://example.com/MARK-portrait.png' });
+  const exported = (await hongyan(east, 'user', 'export', '--user', 'ann')).out.trim().split('\n').map((line) => JSON.parse(line));
+  await Promise.all([east.drain(), west.drain()]);
+  // Only south has this message.
+  await phone.send(text('MARK-unreplicated.', 'bo'));
+  await phone.disconnect();
+  await south.kill();
+  await Promise.all([east.start(), west.start()]);
+
+  assert.deepEqual(exported.map(({ type }) => type), ['account', 'file', 'message', 'message', 'edit', 'message', 'message', 'message', 'reaction']);
+  assert.deepEqual([exported[0].name, exported[0].groups.length, exported[1].name], ['MARK-name.', 1, 'MARK-filename.txt']);
+  assert.equal(await (await fetch(url)).text(), 'MARK-file.');
+  const paged = [];
+  for (let pageToken = ''; pageToken !== undefined;) {
+    const page = await east.api('user/export', { userId: 'ann', pageToken });
+    paged.push(...page.items);
+    pageToken = page.pageToken;
+  }
+  assert.deepEqual(paged, exported);
+  assert.equal(marks(join(cluster.directory, 'south')).includes('unreplicated'), true);
+
+  await eventually(() => ann.state === 'connected');
+  assert.equal((await hongyan(east, 'user', 'erase', '--user', 'ann')).code, 2);
+  assert.equal((await hongyan(east, 'user', 'erase', '--user', 'ann', '--yes')).code, 0);
+  await eventually(() => ann.state === 'closed');
+  await assert.rejects(ann.connect(token), { code: 'token_expired' });
+  await eventually(async () => (await texts(bo, 3, 'g')).length === 0);
+  assert.deepEqual((await history(bo, 1, 'ann')).map(({ content, reactions }) => [content.content, reactions]), [['MARK-kept.', undefined]]);
+  await eventually(async () => (await bo.members(3, 'g')).total === 1);
+  assert.equal((await fetch(url)).status, 410);
+  const partial = await hongyan(east, 'purge');
+  assert.equal(partial.code, 1);
+  assert.match(partial.err, /east: purged[^]*west: purged[^]*not linked/);
+
+  await south.start();
+  await cluster.settled();
+  await (await users.connect(south, 'di')).send(text('after the old ones', 'bo'));
+  await eventually(() => bo.texts().includes('after the old ones'));
+  assert.ok(!bo.texts().includes('MARK-unreplicated.'));
+  const purged = await hongyan(west, 'purge');
+  assert.equal(purged.code, 0, purged.err);
+  assert.equal((await hongyan(south, 'backup', join(cluster.directory, 'backup'))).code, 0);
+  for (const name of ['east', 'west', 'south', 'backup']) assert.deepEqual(marks(join(cluster.directory, name)), ['kept'], name);
+
+  await south.kill();
+  await south.start();
+  const again = await users.connect(south, 'ann', 'new');
+  assert.deepEqual([again.texts(), await texts(again, 1, 'bo'), (await again.conversations()).conversations], [[], [], []]);
+  await again.send(text('a new user', 'bo'));
+  await eventually(async () => (await texts(bo, 1, 'ann')).join() === 'MARK-kept.,a new user');
+});
+
+test('expired messages leave the files by themselves', async () => {
+  const second = 1 / 86_400;
+  const node = new RealNode(binary, { HONGYAN_RETENTION_MESSAGES: `${2 * second}`, HONGYAN_RETENTION_PURGE: `${4 * second}` });
+  await node.start();
+  try {
+    const ann = await users.connect(node, 'ann');
+    await ann.send(text('MARK-expired.'));
+    await ann.disconnect();
+    assert.deepEqual(marks(node.directory), ['expired']);
+    await eventually(() => new Promise((resolve) => setTimeout(() => resolve(marks(node.directory).length === 0), 2000)), 90_000);
+    await node.kill();
+    await node.start();
+    await (await users.connect(node, 'ann')).send(text('the store opens'));
+  } finally {
+    await node.remove();
+  }
+});
+
+test('why names nodes, devices, read state and refusals, but no content', async () => {
+  await east.api('group/create', [['groupId', 'w'], ['groupName', 'w'], ['userId', 'eve'], ['userId', 'fay']]);
+  const [eve, fay] = [await users.connect(east, 'eve', 'laptop'), await users.connect(west, 'fay', 'tablet')];
+  const sent = await eve.send(text('secret words', 'fay'));
+  await eventually(() => fay.texts().length === 1);
+  const why = async (...words) => (await hongyan(south, 'why', ...words)).out;
+  const report = await eventually(async () => /south has it/.test(await why(sent.id)) && why(sent.id));
+  for (const line of [/from eve to the user fay/, /accepted by east at/, /west has it/, /fay has not read it/, /owner: west/, /device on west: tablet/, /webhook: /]) assert.match(report, line);
+  assert.doesNotMatch(report, /secret/);
+  await fay.read(1, 'eve', sent.id);
+  await eventually(async () => /fay has read it/.test(await why(sent.id)));
+  const inGroup = await eve.send({ ...text('hi', 'w'), kind: 3 });
+  await eventually(async () => /gil does not get it: was not a member/.test(await why(inGroup.id, '--user', 'gil')));
+  for (let n = 0; n < 3; n += 1) await assert.rejects(eve.send({ ...text('secret', 'other'), kind: 3 }), { code: 'not_member' });
+  assert.match(await why('--user', 'eve'), /refused on east: .* 3×: not_member: the user is not a member of other/);
+  assert.match(await why('01KBK3YZP8W2Q5T7M9RXA4C6EH'), /east does not have it/);
+  assert.match((await hongyan(south, 'why', 'nonsense')).err, /is not a ULID/);
+  assert.equal((await fetch(`${south.admin}/commands/erase`, { method: 'POST', body: 'user=eve' })).status, 403);
+});
