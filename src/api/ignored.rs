@@ -34,7 +34,7 @@ pub(super) const IGNORED: &[Ignored] = &[
     Ignored {
         names: &["expansion", "extraContent"],
         paths: &[PRIVATE, GROUP],
-        why: "Messages have no expansions. Put the data into `content`.",
+        why: "Set the expansion with `message/expansion/set` after sending.",
     },
     Ignored {
         names: &["disableUpdateLastMsg"],
