@@ -123,7 +123,7 @@ vendor_tests() {
 service_tests() {
     TEST_WEED=$(scripts/install-s3.sh "$target/seaweedfs")
     export TEST_WEED
-    (cd tests/services && TEST_HONGYAN="$binary" HONGYAN_BIN="$binary" npm test --silent)
+    (cd tests/services && TEST_HONGYAN="$binary" npm test --silent)
 }
 
 browser_tests() {

@@ -133,7 +133,9 @@ impl Files {
                     parts => parts.ok(),
                 };
                 // Some servers list no parts, instead of failing, after the parts were joined.
-                if parts.as_ref().is_none_or(|parts| parts.is_empty()) && bucket.exists(id).await? {
+                if parts.as_ref().is_none_or(std::collections::BTreeMap::is_empty)
+                    && bucket.exists(id).await?
+                {
                     return Ok(Vec::new());
                 }
                 let parts = parts.ok_or_else(FileError::not_found)?;

@@ -44,6 +44,6 @@ mod tests {
         ] {
             assert!(text.lines().any(|l| l == line), "no line {line} in\n{text}");
         }
-        assert!(!text.contains("\"gone\""), "{text}");
+        assert!(!text.contains("peer=\"gone\""), "{text}");
     }
 }

@@ -281,7 +281,7 @@ impl Node {
                         routes.merge(AppRoutes { apps: all_apps, differences, access, is_cluster }.router());
                 }
                 Err(error) => {
-                    warn!(%error, "cannot write to the data directory, so `hongyan app` cannot reach this node")
+                    warn!(%error, "cannot write to the data directory, so `hongyan app` cannot reach this node");
                 }
             }
             if admin.local_addr().is_ok_and(|address| address.ip().is_loopback()) {

@@ -52,6 +52,9 @@ pub(super) struct Part {
     pub users: Vec<UserKey>,
 }
 
+/// A group and its new messages.
+type GroupMessages = (GroupKey, Arc<[Digest]>);
+
 impl Push {
     /// Processes the batches of the log reader. Its position passes a batch when all hand-overs are confirmed.
     pub(super) async fn consume(self: &Arc<Self>, mut batches: mpsc::Receiver<Batch>) {
@@ -108,7 +111,7 @@ impl Push {
     }
 
     /// The messages to single users who have a registration, and the messages of each group.
-    fn sort(&self, items: &[Arc<Item>]) -> (Vec<Part>, Vec<(GroupKey, Arc<[Digest]>)>) {
+    fn sort(&self, items: &[Arc<Item>]) -> (Vec<Part>, Vec<GroupMessages>) {
         let now = self.hub.now();
         let mut conversations: BTreeMap<(ConversationId, Option<UserId>), Vec<Digest>> = BTreeMap::new();
         for item in items.iter().filter(|item| now.since(item.at()) < MAX_AGE) {

@@ -238,7 +238,7 @@ impl Why {
                 .collect()
         });
         let services: Vec<_> =
-            self.services.push.services_of(user).await?.into_iter().map(|service| service.word()).collect();
+            self.services.push.services_of(user).await?.into_iter().map(crate::push::Service::word).collect();
         lines.push(format!(
             "push registrations: {}",
             if services.is_empty() { "none".into() } else { services.join(", ") }

@@ -264,6 +264,6 @@ test('back ends upload, list and delete the files of their app', async (t) => {
 
 test('check stores and fetches a file', async (t) => {
   const node = await startNode(t);
-  const { code: status, text: output } = await run(['check', '--data', node.data]);
+  const { code: status, text: output } = await run(['check', '--data', node.data, '--listen', new URL(node.url).host, '--admin-listen', 'off']);
   assert.deepEqual([status, /A file was stored on the disk/.test(output)], [0, true], output);
 });

@@ -130,7 +130,7 @@ pub async fn change_many(link: &Link, call: &Call, random: u64) -> Result<(u16, 
             Ok(()) => result.keys_version.push(KeyVersion { version: link.now(), key: entry.key }),
             Err(Failure::NOT_IN_ROOM) => return Err(Failure::NOT_IN_ROOM),
             Err(Failure(code)) => {
-                result.error_keys.push(KeyError { key: entry.key, error_code: code.into() })
+                result.error_keys.push(KeyError { key: entry.key, error_code: code.into() });
             }
         }
     }

@@ -59,7 +59,7 @@ impl Delivery {
                 None => list.extend(of_item(user, item)),
             },
             Self::Status(message) => {
-                list.push(of_message(user, message, MessageId::of(&message.from, message.cid)))
+                list.push(of_message(user, message, MessageId::of(&message.from, message.cid)));
             }
             Self::Gap(gap) => list.push(of_gap(gap)),
         }

@@ -92,7 +92,7 @@ async fn serve(socket: &mut WebSocket, adapter: &mut Adapter, connection: &Conne
                 requests::process_control(&session, CONTROL_HEADER + payload.len());
             }
             Some(Some(Ok(Message::Text(_)))) => {
-                session.end(End::Code(Code::BadFrame), "text messages are not supported")
+                session.end(End::Code(Code::BadFrame), "text messages are not supported");
             }
             Some(Some(Err(error))) if is_too_large(&error) => {
                 session.end(End::Code(Code::TooLarge), "the message is larger than limits.frame");

@@ -115,7 +115,7 @@ impl Push {
             }
             Service::Fcm if configured.fcm.is_some() => {}
             Service::Gateway if configured.gateway.is_some() => {
-                require(!valid.app_id.is_empty(), "app_id", "is missing")?
+                require(!valid.app_id.is_empty(), "app_id", "is missing")?;
             }
             Service::Apns | Service::Fcm | Service::Gateway => return Err(Invalid::NotConfigured(service)),
         }

@@ -54,7 +54,7 @@ impl Replica {
             FactKey::Group(GroupSetting::Dismissed, room) => self.rooms.close_room(turn, room, fact.at),
             // Devices connect again, which those with revoked tokens cannot.
             FactKey::Record(ERASURES, ..) => {
-                key.erases().into_iter().for_each(|user| self.sessions.kick(turn, user, Kick::Stale))
+                key.erases().into_iter().for_each(|user| self.sessions.kick(turn, user, Kick::Stale));
             }
             _ if !self.has_effect(key) => {}
             _ if is_latest || self.options.fault == Some(Fault::LostFacts) => {
