@@ -42,7 +42,7 @@ pub(super) const IGNORED: &[Ignored] = &[
         why: "The conversation list shows the newest stored message.",
     },
     Ignored {
-        names: &["pushExt", "disableUpdateLastMsg"],
+        names: &["disableUpdateLastMsg"],
         paths: GROUP_CHANGES,
         why: "The message of `bindNotifyMsg` is like any other group message.",
     },
