@@ -14,7 +14,11 @@ pub(super) fn exposed(config: &Config, file: Option<&Path>) -> Vec<PathBuf> {
     let has_secret = |path: &&Path| {
         let text = hongyan_pem::read_text(path).unwrap_or_default();
         text.lines().any(|line| {
-            !line.trim_start().starts_with('#') && (line.contains("secret") || line.contains("postgres"))
+            let is_empty =
+                line.split_once('=').is_some_and(|(_, value)| matches!(value.trim(), "\"\"" | "''"));
+            !line.trim_start().starts_with('#')
+                && !is_empty
+                && (line.contains("secret") || line.contains("postgres"))
         })
     };
     let mut files: Vec<PathBuf> = file.filter(has_secret).into_iter().map(Into::into).collect();

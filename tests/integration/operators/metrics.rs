@@ -38,7 +38,9 @@ async fn metrics_describe_the_disk_and_the_state_of_the_node() {
     let node = TestNode::with_config(with_admin).await;
     let mut ann = node.connect("ann").await;
     ann.say("bo", "hi").await;
-    until("the metrics are updated", async || metric(&node, "hongyan_store_items").await >= 1.0).await;
+    // The first item is the feature level, which a node writes before it has users.
+    let items = node.hub.status().await.unwrap().items as f64;
+    until("the metrics are updated", async || metric(&node, "hongyan_store_items").await >= items).await;
     assert_eq!(metric(&node, "hongyan_users_online").await, 1.0);
     assert_eq!(metric(&node, "hongyan_ready").await, 1.0);
     assert!(metric(&node, "hongyan_store_size_bytes").await > 1_000.0);

@@ -4,6 +4,7 @@ use crate::common::{TestNode, user};
 use hongyan::{
     log::{Body, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting},
     model::{Kind, UserId},
+    store::index::is_placeholder,
 };
 use std::collections::BTreeSet;
 
@@ -15,6 +16,8 @@ const KINDS: &str = "Message(Private) Message(Discussion) Message(Group) Message
     Conversation(DoNotDisturb) Conversation(Pinned)";
 /// Those that all later fixtures have, too.
 const LEVEL_1: &str = "Level Forgotten Invited Group(Dismissed)";
+/// Those of the fixtures since feature level 2. Placeholders stand for the items of an erased user.
+const LEVEL_2: &str = "Record Amendment Placeholder";
 /// In microseconds.
 const MINUTE: u64 = 60_000_000;
 
@@ -27,6 +30,7 @@ fn kind(item: &Item) -> String {
         Body::Fact(FactKey::Conversation(setting, ..), _) => format!("Conversation({setting:?})"),
         Body::Fact(FactKey::MutedInAll(kind, _), _) => format!("MutedInAll({kind:?})"),
         Body::Fact(FactKey::Class(priority, _), _) => format!("Class({priority:?})"),
+        Body::Unreadable if is_placeholder(item) => "Placeholder".into(),
         Body::Fact(key, _) => variant(format!("{key:?}")),
         body => variant(format!("{body:?}")),
     }
@@ -37,6 +41,10 @@ pub async fn check(node: &TestNode, is_first_release: bool) {
     let kinds: BTreeSet<_> = log.iter().map(|(_, item)| kind(item)).collect();
     assert!(!kinds.contains("Unreadable"));
     for expected in KINDS.split(' ').chain(LEVEL_1.split(' ').filter(|_| !is_first_release)) {
+        assert!(kinds.contains(expected), "no {expected} in {kinds:?}");
+    }
+    let has_level_2 = kinds.contains("Amendment") || kinds.contains("Placeholder");
+    for expected in LEVEL_2.split(' ').filter(|_| has_level_2) {
         assert!(kinds.contains(expected), "no {expected} in {kinds:?}");
     }
     let series: BTreeSet<_> =
