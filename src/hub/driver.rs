@@ -440,6 +440,12 @@ impl Driver {
                 if let Some(last) = last {
                     last.sessions += 1;
                     self.tell_or_defer(session, last.sessions, last.item.bytes().len(), &last.deliver);
+                    // The waiting cursor does not count this entry. A new one follows in this turn.
+                    if last.sessions > PORTION
+                        && let Some(deferred) = self.deferred.get_mut(&session)
+                    {
+                        deferred.cursor = None;
+                    }
                 }
             }
             Effect::Cursor(session, n, cursor) => match self.deferred.get_mut(&session) {
