@@ -28,6 +28,8 @@
  * @property {NodeInfo & {node: string}} relay
  * @property {{why: string}} reset
  * @property {HongyanError} kick
+ * @property {{kind?: number, target?: string, data?: string}} notificationclick
+ * @property {{service: string, endpoint?: string}} push_ended
  */
 
 /**

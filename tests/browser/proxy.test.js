@@ -11,7 +11,8 @@ const withoutUpgrade = (site) => site.replace(/.*proxy_set_header (Upgrade|Conne
 const keepingPath = (site) => site.replace(/(proxy_pass \S+)\/;/, '$1;');
 
 before(async () => {
-  Person.browser = await launch();
+  // The option of a context does not apply to the script of a service worker.
+  Person.browser = await launch(['--ignore-certificate-errors']);
 });
 after(() => Person.browser.close());
 
