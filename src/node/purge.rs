@@ -135,6 +135,6 @@ impl Purge {
                 );
             }
         }
-        std::future::pending().await;
+        std::future::pending::<()>().await;
     }
 }
