@@ -78,9 +78,10 @@ export async function callMany(node, app, path, body, connections = 128) {
  * @param {RealNode} node
  * @param {string} app
  * @param {string} user
+ * @param {object} [hello] further fields of the frame `hello`
  * @returns {Promise<{send: (frames: object[]) => void, close: () => void, events: EventTarget, onFrame: (frame: any) => void}>}
  */
-export async function openSession(node, app, user) {
+export async function openSession(node, app, user, hello = {}) {
   const signature = createHash('sha1').update(`${SECRET}11`).digest('hex');
   const headers = { 'App-Key': app, Nonce: '1', Timestamp: '1', Signature: signature };
   const response = await fetch(`${node.url}/user/getToken.json`, { method: 'POST', headers, body: `userId=${user}&name=${user}` });
@@ -88,10 +89,10 @@ export async function openSession(node, app, user) {
   const socket = new TinyWebSocket(`${node.url}/v1/ws`);
   const send = (/** @type {object[]} */ frames) => socket.send(JSON.stringify(frames));
   const session = { send, close: () => socket.close(), events: new EventTarget(), onFrame: (/** @type {any} */ frame) => void frame };
-  socket.onopen = () => socket.send(JSON.stringify({ t: 'hello', v: 1, token, device: 'bench', window: 1024 }));
+  socket.onopen = () => socket.send(JSON.stringify({ t: 'hello', v: 1, token, device: 'bench', window: 1024, ...hello }));
   socket.onmessage = (/** @type {{data: string}} */ { data }) => {
     for (const frame of [JSON.parse(data)].flat()) {
-      if (frame.t === 'error' || frame.t === 'kick') throw new Error(JSON.stringify(frame));
+      if (frame.t === 'err' || frame.t === 'kick') throw new Error(JSON.stringify(frame));
       if (frame.t === 'cursor') send([{ t: 'ack', n: frame.n }]);
       if (frame.t === 'live') session.events.dispatchEvent(new Event('live'));
       session.onFrame(frame);
