@@ -193,16 +193,26 @@ fn peers_with_valid_certificates() {
     withstand("hostile peers", &node, async || {
         peer::attack(directory.path(), address.as_str().unwrap()).await;
     });
+    // On a slow machine, the attack can end before every peer has had its turn.
+    let are_reported = async {
+        for (peer, misuse) in [
+            ("junk", "invalid frame"),
+            ("forger", "it has sent items of another node that were not requested"),
+            ("giant", "it has sent an invalid version vector"),
+        ] {
+            let is_reported = |line: &Value| {
+                line["peer"] == peer && line["reason"].as_str().is_some_and(|why| why.contains(misuse))
+            };
+            until(&format!("{peer} is reported"), async || log().iter().any(is_reported)).await;
+        }
+    };
+    tokio::runtime::Runtime::new().unwrap().block_on(async {
+        tokio::select! {
+            biased;
+            () = are_reported => {}
+            () = peer::attack(directory.path(), address.as_str().unwrap()) => unreachable!("the attack ended"),
+        }
+    });
     let log = log();
-    for (peer, misuse) in [
-        ("junk", "invalid frame"),
-        ("forger", "it has sent items of another node that were not requested"),
-        ("giant", "it has sent an invalid version vector"),
-    ] {
-        let is_reported = |line: &Value| {
-            line["peer"] == peer && line["reason"].as_str().is_some_and(|why| why.contains(misuse))
-        };
-        assert!(log.iter().any(is_reported), "{peer}: {log:#?}");
-    }
     assert!(log.len() < 1_000, "the attackers fill the log with {} lines", log.len());
 }
