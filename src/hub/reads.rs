@@ -7,8 +7,10 @@ use crate::{
     read::{Position, View},
     store::{Store, StoreError},
 };
+use futures_util::future::BoxFuture;
 use parking_lot::{Mutex, RwLock};
 use std::{
+    any::Any,
     sync::Arc,
     time::{Duration, Instant},
 };
@@ -58,6 +60,8 @@ impl ReadQuota {
     }
 }
 
+type Read = Box<dyn FnOnce(View<'_>) -> Result<Box<dyn Any + Send>, StoreError> + Send>;
+
 /// Runs reads on the blocking thread pool.
 #[derive(Clone)]
 pub(super) struct Reads {
@@ -82,6 +86,24 @@ impl Reads {
         T: Send + 'static,
         F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
     {
+        let read: Read = Box::new(|view| Ok(Box::new(read(view)?)));
+        Ok(*self.start(quota, read).await?.downcast().expect("`read` returns this type"))
+    }
+
+    /// Not generic, because a copy of the task for each read would add megabytes to the program.
+    fn start<'a>(
+        &'a self,
+        quota: Option<&'a Arc<ReadQuota>>,
+        read: Read,
+    ) -> BoxFuture<'a, Result<Box<dyn Any + Send>, StoreError>> {
+        Box::pin(self.wait_and_read(quota, read))
+    }
+
+    async fn wait_and_read(
+        &self,
+        quota: Option<&Arc<ReadQuota>>,
+        read: Read,
+    ) -> Result<Box<dyn Any + Send>, StoreError> {
         let mut permits = None;
         if let Some(quota) = quota {
             // The semaphores are never closed.
