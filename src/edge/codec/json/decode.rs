@@ -127,31 +127,25 @@ impl<'de: 'a, 'a> Deserialize<'de> for ObjectFrame<'a> {
     }
 }
 
-/// At most [`MAX_FRAMES`] frames. Decoding stops there, because a decoded frame uses far more memory than a text such as `{}`.
-struct Frames<'a>(Vec<RawFrame<'a>>);
+/// Converts each frame of an array as soon as it is read, because a [`RawFrame`] is large. Stops after [`MAX_FRAMES`] frames.
+struct Frames<F>(F);
 
-impl<'de: 'a, 'a> Deserialize<'de> for Frames<'a> {
-    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
-        struct ArrayVisitor;
-        impl<'de> Visitor<'de> for ArrayVisitor {
-            type Value = Vec<RawFrame<'de>>;
+impl<'de, T, F: Fn(RawFrame<'de>) -> Result<T, InvalidFrame>> Visitor<'de> for Frames<F> {
+    type Value = Vec<Result<T, InvalidFrame>>;
 
-            fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-                write!(f, "at most {MAX_FRAMES} frames")
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "at most {MAX_FRAMES} frames")
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut array: A) -> Result<Self::Value, A::Error> {
+        let mut frames = Vec::new();
+        while let Some(ObjectFrame(frame)) = array.next_element()? {
+            if frames.len() == MAX_FRAMES {
+                return Err(A::Error::invalid_length(MAX_FRAMES + 1, &self));
             }
-
-            fn visit_seq<A: SeqAccess<'de>>(self, mut array: A) -> Result<Self::Value, A::Error> {
-                let mut frames = Vec::new();
-                while let Some(ObjectFrame(frame)) = array.next_element()? {
-                    if frames.len() == MAX_FRAMES {
-                        return Err(A::Error::invalid_length(MAX_FRAMES + 1, &self));
-                    }
-                    frames.push(frame);
-                }
-                Ok(frames)
-            }
+            frames.push(self.0(frame));
         }
-        deserializer.deserialize_seq(ArrayVisitor).map(Self)
+        Ok(frames)
     }
 }
 
@@ -166,9 +160,9 @@ struct RawPush {
 
 /// Decodes `hello`.
 pub(super) fn hello(message: &Bytes) -> Result<Hello, ClientError> {
-    let mut frames = raw_frames(text(message)?)?;
+    let mut frames = raw_frames(text(message)?, |frame| Ok(Box::new(frame)))?;
     let frame = match (frames.pop(), frames.is_empty()) {
-        (Some(Ok(frame)), true) if frame.t == "hello" => frame,
+        (Some(Ok(frame)), true) if frame.t == "hello" => *frame,
         (Some(Err(invalid)), true) => return Err(invalid.error),
         _ => return Err(ClientError::new(Code::BadFrame, "the first message must be a single hello frame")),
     };
@@ -197,12 +191,10 @@ pub(super) fn hello(message: &Bytes) -> Result<Hello, ClientError> {
 
 /// Decodes a later message.
 pub(super) fn frames(message: &Bytes, max_content: usize) -> Result<Vec<Decoded>, ClientError> {
-    let frames = raw_frames(text(message)?)?;
-    let decode = |frame: RawFrame<'_>| {
+    raw_frames(text(message)?, |frame| {
         let r = frame.r;
         decode(frame, max_content).map_err(|error| InvalidFrame { r, error })
-    };
-    Ok(frames.into_iter().map(|frame| frame.and_then(decode)).collect())
+    })
 }
 
 fn text(message: &[u8]) -> Result<&str, ClientError> {
@@ -441,25 +433,31 @@ fn short(text: &str) -> String {
     text.chars().take(32).collect()
 }
 
-/// Decodes an object or an array of objects.
-fn raw_frames(text: &str) -> Result<Vec<Result<RawFrame<'_>, InvalidFrame>>, ClientError> {
+/// Decodes an object or an array of objects, and converts each frame.
+fn raw_frames<'a, T>(
+    text: &'a str,
+    convert: impl Fn(RawFrame<'a>) -> Result<T, InvalidFrame>,
+) -> Result<Vec<Result<T, InvalidFrame>>, ClientError> {
     let start = text.trim_start();
     if start.starts_with('{') {
-        return Ok(vec![raw_frame(text)?]);
+        return Ok(vec![raw_frame(text)?.and_then(convert)]);
     }
     if !start.starts_with('[') {
         return Err(not_frames("it starts with neither { nor ["));
     }
     // If all frames are valid, one pass is enough. Otherwise, each frame is decoded on its own.
-    if let Ok(Frames(frames)) = serde_json::from_str(text) {
-        return Ok(frames.into_iter().map(Ok).collect());
+    let mut parser = serde_json::Deserializer::from_str(text);
+    if let Ok(frames) = parser.deserialize_seq(Frames(&convert))
+        && parser.end().is_ok()
+    {
+        return Ok(frames);
     }
     let parts: Vec<&RawValue> = serde_json::from_str(text).map_err(not_frames)?;
     if parts.len() > MAX_FRAMES {
         let why = format!("a message contains at most {MAX_FRAMES} frames");
         return Err(ClientError::new(Code::BadFrame, why));
     }
-    parts.into_iter().map(|part| raw_frame(part.get())).collect()
+    parts.into_iter().map(|part| Ok(raw_frame(part.get())?.and_then(&convert))).collect()
 }
 
 fn raw_frame(text: &str) -> Result<Result<RawFrame<'_>, InvalidFrame>, ClientError> {
