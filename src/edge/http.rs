@@ -81,7 +81,7 @@ pub(super) fn limited(edge: &Edge, upgrade: WebSocketUpgrade) -> WebSocketUpgrad
     let frame = edge.config.limits.frame;
     upgrade
         // Initial size. It grows with longer messages.
-        .read_buffer_size(1_024)
+        .read_buffer_size(512)
         // Messages are large enough to be written one by one.
         .write_buffer_size(0)
         .max_write_buffer_size(edge.config.limits.outbox.saturating_mul(8).max(4 << 20))

@@ -64,7 +64,8 @@ pub async fn run(
             // Otherwise, the message would stay in memory as long as the session.
             drop(message);
             match opened {
-                Ok(session) => return serve(socket, session, connection).await,
+                // In a task of its own, because this one is several times as large.
+                Ok(session) => return drop(tokio::spawn(serve(socket, session, connection))),
                 Err(error) => error,
             }
         }
@@ -125,11 +126,11 @@ fn next_part(rest: &mut Bytes) -> Vec<u8> {
     [if rest.is_empty() { b"." } else { b"+" }, &part[..]].concat()
 }
 
-async fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) {
+fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) -> impl Future<Output = ()> {
     let queue = PollSender::new(session.edge.hub.queue());
     let backlog = Backlog::new(Instant::now());
     let progress = Progress { traffic: connection.traffic(), blocked: false, arriving: None, report: false };
-    let mut driver = Driver {
+    let mut driver = Box::new(Driver {
         socket,
         session,
         connection,
@@ -140,9 +141,15 @@ async fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connect
         rest: Bytes::new(),
         progress,
         backlog,
-    };
-    let end = poll_fn(|cx| driver.poll(cx)).await;
-    let Driver { mut socket, session, .. } = driver;
+    });
+    async move {
+        let end = poll_fn(|cx| driver.poll(cx)).await;
+        Box::pin(finish(*driver, end)).await;
+    }
+}
+
+/// Closes the session, and sends its last frames and the reason if there is one.
+async fn finish(Driver { mut socket, session, .. }: Driver, end: Option<End>) {
     let _closing = Closing::begin(&session.edge);
     open::close(&session);
     if let Some(end) = end {

@@ -6,7 +6,7 @@
 mod http2;
 
 use super::{
-    socket::{self, Counted},
+    socket::{self, Counted, ReadAhead},
     tls::{self, Tls},
 };
 use crate::{
@@ -154,7 +154,9 @@ impl HttpServer {
             tracing::debug!(%error, %address, "cannot limit the buffers of a connection");
         }
         match self.tls.as_ref().map(Tls::acceptor) {
-            None => self.serve_http(socket, |socket| socket, address, connection).await,
+            None => {
+                self.serve_http(ReadAhead::new(socket), |stream| &stream.socket, address, connection).await
+            }
             Some(acceptor) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(socket)).await {
                 Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2) => {
                     connection.multiplex();

@@ -1,8 +1,10 @@
 //! Limits the memory that the socket of a client can use, in the system and in the node.
 
 use crate::connections::Connection;
+use bytes::Bytes;
 use std::{
     io,
+    mem::MaybeUninit,
     pin::Pin,
     sync::Arc,
     task::{Context, Poll, ready},
@@ -38,6 +40,73 @@ pub(super) fn set_options(stream: &TcpStream, stalled: Duration) -> io::Result<(
         socket.set_tcp_user_timeout(Some(stalled))?;
     }
     Ok(())
+}
+
+/// A socket that reads everything that has arrived with one system call, even into a small buffer. WebSockets have small buffers, because most
+/// of them are idle. It needs memory only until the rest has been read.
+pub(super) struct ReadAhead {
+    pub socket: TcpStream,
+    rest: Bytes,
+}
+
+impl ReadAhead {
+    /// Bytes per system call.
+    const SIZE: usize = 8 * 1_024;
+
+    pub const fn new(socket: TcpStream) -> Self {
+        Self { socket, rest: Bytes::new() }
+    }
+}
+
+impl AsyncRead for ReadAhead {
+    fn poll_read(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        buffer: &mut ReadBuf<'_>,
+    ) -> Poll<io::Result<()>> {
+        if !self.rest.is_empty() {
+            let count = self.rest.len().min(buffer.remaining());
+            buffer.put_slice(&self.rest[..count]);
+            self.rest = self.rest.slice(count..);
+            return Poll::Ready(Ok(()));
+        }
+        if buffer.remaining() >= Self::SIZE {
+            return Pin::new(&mut self.socket).poll_read(cx, buffer);
+        }
+        let mut space = [MaybeUninit::uninit(); Self::SIZE];
+        let mut all = ReadBuf::uninit(&mut space);
+        ready!(Pin::new(&mut self.socket).poll_read(cx, &mut all))?;
+        let (first, rest) = all.filled().split_at(all.filled().len().min(buffer.remaining()));
+        buffer.put_slice(first);
+        self.rest = Bytes::copy_from_slice(rest);
+        Poll::Ready(Ok(()))
+    }
+}
+
+impl AsyncWrite for ReadAhead {
+    fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.socket).poll_write(cx, bytes)
+    }
+
+    fn poll_write_vectored(
+        mut self: Pin<&mut Self>,
+        cx: &mut Context<'_>,
+        parts: &[io::IoSlice<'_>],
+    ) -> Poll<io::Result<usize>> {
+        Pin::new(&mut self.socket).poll_write_vectored(cx, parts)
+    }
+
+    fn is_write_vectored(&self) -> bool {
+        self.socket.is_write_vectored()
+    }
+
+    fn poll_flush(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.socket).poll_flush(cx)
+    }
+
+    fn poll_shutdown(mut self: Pin<&mut Self>, cx: &mut Context<'_>) -> Poll<io::Result<()>> {
+        Pin::new(&mut self.socket).poll_shutdown(cx)
+    }
 }
 
 /// A stream that counts what it receives and sends.
