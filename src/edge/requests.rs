@@ -23,6 +23,7 @@ use crate::{
     read::Direction,
     replica::{Caller, Input, Outgoing, Request},
 };
+use futures_util::future::BoxFuture;
 use std::sync::{Arc, atomic::Ordering};
 
 /// Longest message class, in bytes.
@@ -336,6 +337,14 @@ fn start(
     r: u64,
     response: impl Future<Output = Result<Option<Response>, ClientError>> + Send + 'static,
 ) -> Result<Option<Request>, ClientError> {
+    spawn(session, r, Box::pin(response))
+}
+
+fn spawn(
+    session: &Arc<Session>,
+    r: u64,
+    response: BoxFuture<'static, Result<Option<Response>, ClientError>>,
+) -> Result<Option<Request>, ClientError> {
     if session.reads.fetch_add(1, Ordering::Relaxed) >= MAX_READS {
         session.reads.fetch_sub(1, Ordering::Relaxed);
         return Err(ClientError::new(Code::Busy, "too many concurrent requests").retry_after(100));
@@ -445,7 +454,8 @@ fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientEr
         only: message.only.into(),
         check_allowed: true,
         // A client that polls repeats the whole request if the response is lost.
-        again: message.again || session.client.transport == Transport::Polling,
+        again: session.client.transport == Transport::Polling && !session.is_new(message.cid)
+            || message.again,
         follows: message.follows,
     })
 }

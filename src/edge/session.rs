@@ -89,6 +89,9 @@ impl End {
 /// stops sending entries much earlier, so most of these bytes are responses to the client's own requests.
 const MAX_OUTBOX: usize = 4;
 
+/// See [`Session::is_new`]. In microseconds.
+const RECENT: u64 = 2_000_000;
+
 /// The client of a session.
 pub struct Client {
     /// The user.
@@ -123,6 +126,8 @@ struct State {
     cursor: Option<Vector>,
     /// The chatrooms whose messages are being dropped. The client has been told.
     missed: Vec<Arc<str>>,
+    /// See [`Session::is_new`].
+    newest: MessageId,
 }
 
 /// See the module documentation.
@@ -182,6 +187,7 @@ impl Session {
                 end: None,
                 cursor: None,
                 missed: Vec::new(),
+                newest: MessageId::last_at(edge.hub.now()),
             }),
             hub: edge.hub.with_quota(quota.reads.clone()),
             quota,
@@ -284,6 +290,15 @@ impl Session {
         if idle {
             self.waiting_since.store(self.edge.seconds().max(1), Ordering::Relaxed);
         }
+    }
+
+    /// Whether the client cannot have sent a message with this id before: its time is recent and within this session, and it is
+    /// greater than all ids of earlier calls.
+    pub(super) fn is_new(&self, cid: MessageId) -> bool {
+        let mut state = self.state.lock();
+        let is_greater = cid > state.newest;
+        state.newest = state.newest.max(cid);
+        is_greater && cid.time().0.abs_diff(self.hub.now().0) < RECENT
     }
 
     /// How long the transport has to wait before it reads more from the client.
