@@ -75,7 +75,7 @@ struct Deferred {
     items: Vec<Deliver>,
     bytes: usize,
     /// The latest cursor. It covers the items.
-    cursor: Option<(u64, Vector)>,
+    cursor: Option<(u64, Arc<Vector>)>,
 }
 
 pub(super) struct Driver {
@@ -165,12 +165,18 @@ impl Driver {
         let mut batch = Vec::with_capacity(BATCH);
         // The first turn does not wait, because the state machine may have something to write.
         let (mut stopping, mut open, mut full) = (false, true, true);
+        let mut timer = std::pin::pin!(tokio::time::sleep(TICK));
         loop {
             let tick = match (full, self.peers.has_links()) {
                 (true, _) => TICK_FULL,
                 (false, true) => TICK_LINKED,
                 (false, false) => TICK,
             };
+            // Setting a timer for every turn would cost more than an unnecessary turn.
+            let deadline = tokio::time::Instant::now() + tick;
+            if timer.is_elapsed() || deadline < timer.deadline() {
+                timer.as_mut().reset(deadline);
+            }
             tokio::select! {
                 biased; // finished writes first, because they free capacity
                 () = self.appender.done() => {}
@@ -178,7 +184,14 @@ impl Driver {
                 // Lets other tasks run before the next turn.
                 () = tokio::task::yield_now(), if !self.arrived.is_empty() || self.replica.has_more() => {}
                 Some(_) = self.pause.join_next() => {}
-                () = tokio::time::sleep(tick) => {}
+                () = &mut timer => {}
+            }
+            if (1..BATCH).contains(&batch.len()) {
+                // The runtime resumes this task right after the one that has sent a job. Without this, each request would have a turn of
+                // its own, and commits would be smaller.
+                tokio::task::yield_now().await;
+                let room = BATCH - batch.len();
+                batch.extend(std::iter::from_fn(|| jobs.try_recv().ok()).take(room));
             }
             let (now, steady) = self.clock.read();
             let mut turn = Turn::new(now);
@@ -510,15 +523,18 @@ impl Driver {
 
     /// Calls the session's port, after the delivery of its deferred items.
     fn tell(&mut self, session: SessionId, say: impl FnOnce(&dyn Port)) {
-        let Deferred { items, bytes, cursor } = self.deferred.remove(&session).unwrap_or_default();
-        self.deferred_size.0 -= items.len();
-        self.deferred_size.1 -= bytes;
-        if let Some(port) = self.ports.get(&session) {
+        let deferred = if self.deferred.is_empty() { None } else { self.deferred.remove(&session) };
+        if let Some(Deferred { items, bytes, .. }) = &deferred {
+            self.deferred_size.0 -= items.len();
+            self.deferred_size.1 -= bytes;
+        }
+        let Some(port) = self.ports.get(&session) else { return };
+        if let Some(Deferred { items, cursor, .. }) = deferred {
             items.iter().for_each(|deliver| deliver(&**port));
             cursor.inspect(|(n, cursor)| port.cursor(*n, cursor));
-            say(&**port);
-            self.touched.push(session);
         }
+        say(&**port);
+        self.touched.push(session);
     }
 
     /// Delivers something to many sessions. `bytes`: its size, if it can be large.

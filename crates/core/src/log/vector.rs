@@ -190,20 +190,33 @@ impl Vector {
 /// Bytes per epoch in the text form, before Base64: the node id (4), the epoch (4) and two item numbers (7 each).
 const WIDTH: usize = 22;
 
+impl Vector {
+    /// Appends the text form, which is ASCII.
+    pub fn write(&self, out: &mut Vec<u8>) {
+        // An empty vector does not result in an empty text, because clients would take that for no cursor.
+        let epochs = if self.0.is_empty() { &[((NodeId(0), 0), [0; 2])] } else { &self.0[..] };
+        // Base64 encodes three bytes at a time, so three epochs can be encoded on their own.
+        for epochs in epochs.chunks(3) {
+            let (mut bytes, mut text) = ([0; 3 * WIDTH], [0; 4 * WIDTH]);
+            for (((node, epoch), [messages, facts]), bytes) in
+                epochs.iter().zip(bytes.chunks_exact_mut(WIDTH))
+            {
+                bytes[..4].copy_from_slice(&node.0.to_be_bytes());
+                bytes[4..8].copy_from_slice(&epoch.to_be_bytes());
+                bytes[8..15].copy_from_slice(&messages.to_be_bytes()[1..]);
+                bytes[15..].copy_from_slice(&facts.to_be_bytes()[1..]);
+            }
+            let length = URL_SAFE_NO_PAD.encode_slice(&bytes[..epochs.len() * WIDTH], &mut text);
+            out.extend_from_slice(&text[..length.expect("the text has room for three epochs")]);
+        }
+    }
+}
+
 impl fmt::Display for Vector {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.0.is_empty() {
-            // Not an empty text, because clients would take that for no cursor.
-            return f.write_str(&URL_SAFE_NO_PAD.encode([0; WIDTH]));
-        }
-        let mut bytes = Vec::with_capacity(self.0.len() * WIDTH);
-        for ((node, epoch), [messages, facts]) in &self.0 {
-            bytes.extend_from_slice(&node.0.to_be_bytes());
-            bytes.extend_from_slice(&epoch.to_be_bytes());
-            bytes.extend_from_slice(&messages.to_be_bytes()[1..]);
-            bytes.extend_from_slice(&facts.to_be_bytes()[1..]);
-        }
-        f.write_str(&URL_SAFE_NO_PAD.encode(bytes))
+        let mut text = Vec::new();
+        self.write(&mut text);
+        f.write_str(std::str::from_utf8(&text).map_err(|_| fmt::Error)?)
     }
 }
 

@@ -133,7 +133,7 @@ pub enum Effect {
     /// A watched user is now online (`true`) or offline (`false`).
     Presence(SessionId, Arc<str>, bool),
     /// Send the cursor. It covers exactly what the device has after this number of entries in the session.
-    Cursor(SessionId, u64, Vector),
+    Cursor(SessionId, u64, Arc<Vector>),
     /// Send a message of a chatroom, or its recall, to these sessions. It is not an entry.
     RoomItem(Vec<SessionId>, Arc<Item>),
     /// Tell these sessions that an attribute of a chatroom has changed.

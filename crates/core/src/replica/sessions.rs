@@ -283,7 +283,7 @@ impl Sessions {
         if self.fault == Some(Fault::EagerPage) {
             cursor.merge(&self.vector);
         }
-        turn.push(Effect::Cursor(id, session.sent, cursor.clone()));
+        turn.push(Effect::Cursor(id, session.sent, cursor.clone().into()));
         let Some(after) = page.done else {
             session.stream = Stream::Paused(Resume::Next(catch_up));
             return self.advance(turn, id);
@@ -307,7 +307,7 @@ impl Sessions {
         for (seq, item) in items {
             if user.receives(session.user, item, self.fault) && !session.known.covers(item.id) {
                 if session.is_full(self.window_bytes) {
-                    turn.push(Effect::Cursor(id, session.sent, cursor.clone()));
+                    turn.push(Effect::Cursor(id, session.sent, cursor.clone().into()));
                     pause(session, cursor, seq - 1);
                     return self.advance(turn, id);
                 }
@@ -316,7 +316,7 @@ impl Sessions {
             cursor.add(item.id);
         }
         if session.sent > sent {
-            turn.push(Effect::Cursor(id, session.sent, cursor));
+            turn.push(Effect::Cursor(id, session.sent, cursor.into()));
         }
         session.stream = Stream::Live;
         turn.push(Effect::Live(id));
@@ -358,7 +358,7 @@ impl Sessions {
                 if session.is_full(self.window_bytes) {
                     let mut cursor = self.vector.clone();
                     cursor.merge(&session.known);
-                    turn.push(Effect::Cursor(*id, session.sent, cursor.clone()));
+                    turn.push(Effect::Cursor(*id, session.sent, cursor.clone().into()));
                     session.touched = false;
                     let (user, known) = (of.key.clone(), session.known.clone());
                     session.stream = Stream::Paused(Resume::After { user, known, cursor, after: self.seq });
@@ -384,6 +384,7 @@ impl Sessions {
 
     /// Sends the cursors that are due. Call it after each batch of items.
     pub fn finish(&mut self, turn: &mut Turn) {
+        let common = Arc::new(self.vector.clone());
         for id in std::mem::take(&mut self.touched) {
             let Some(session) = self.all.get_mut(&id).filter(|of| !of.has_ended()) else { continue };
             if !std::mem::take(&mut session.touched) {
@@ -391,9 +392,9 @@ impl Sessions {
                 self.advance(turn, id);
                 continue;
             }
-            let mut cursor = self.vector.clone();
-            if self.fault != Some(Fault::ForgetKnown) {
-                cursor.merge(&session.known);
+            let mut cursor = common.clone();
+            if !common.includes(&session.known) && self.fault != Some(Fault::ForgetKnown) {
+                Arc::make_mut(&mut cursor).merge(&session.known);
             }
             turn.push(Effect::Cursor(id, session.sent, cursor));
         }

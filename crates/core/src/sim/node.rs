@@ -158,7 +158,7 @@ impl Node {
             Effect::Report(_) => self.halted = Some("it has reported a problem"),
             Effect::Welcome(session, _) => tell(session, Down::Welcome),
             Effect::Entry(session, entry) => tell(session, Down::Entry(entry)),
-            Effect::Cursor(session, n, cursor) => tell(session, Down::Cursor(n, cursor)),
+            Effect::Cursor(session, n, cursor) => tell(session, Down::Cursor(n, (*cursor).clone())),
             Effect::Kick(session, _) => tell(session, Down::Kick),
             Effect::Reply(crate::replica::Caller::Session(session, r), answer) => {
                 tell(session, Down::Reply(r, answer));

@@ -22,11 +22,13 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
         ServerFrame::Welcome(start) => welcome(out, user, start),
         ServerFrame::Entry(of) => entry(out, user, of),
         ServerFrame::Cursor(n, cursor) => {
-            Object::frame(out, "cursor").number("n", *n).text("cursor", &cursor.to_string()).end();
+            Object::frame(out, "cursor").number("n", *n).cursor("cursor", cursor).end();
+        }
+        ServerFrame::CursorDelta(n, changes) if changes.is_empty() => {
+            Object::frame(out, "cursor").number("n", *n).text("delta", "").end();
         }
         ServerFrame::CursorDelta(n, changes) => {
-            let delta = if changes.is_empty() { String::new() } else { changes.to_string() };
-            Object::frame(out, "cursor").number("n", *n).text("delta", &delta).end();
+            Object::frame(out, "cursor").number("n", *n).cursor("delta", changes).end();
         }
         ServerFrame::Live => Object::frame(out, "live").end(),
         ServerFrame::Status(of) => {

@@ -1,6 +1,9 @@
 //! Writes JSON objects into a buffer, without an allocation for each.
 
-use crate::model::{Conversation, MessageId};
+use crate::{
+    log::Vector,
+    model::{Conversation, MessageId},
+};
 
 /// A JSON object being written.
 pub struct Object<'a> {
@@ -16,6 +19,7 @@ impl<'a> Object<'a> {
     }
 
     /// Begins a frame of type `t`.
+    #[inline]
     pub fn frame(out: &'a mut Vec<u8>, t: &str) -> Self {
         out.extend_from_slice(b"{\"t\":\"");
         out.extend_from_slice(t.as_bytes());
@@ -24,6 +28,7 @@ impl<'a> Object<'a> {
     }
 
     /// Adds a key. The caller then appends the value to the returned buffer. Keys are not escaped.
+    #[inline]
     pub fn key(&mut self, key: &str) -> &mut Vec<u8> {
         if !std::mem::take(&mut self.first) {
             self.out.push(b',');
@@ -63,6 +68,15 @@ impl<'a> Object<'a> {
         let out = self.key(key);
         out.push(b'"');
         id.write(out);
+        out.push(b'"');
+        self
+    }
+
+    /// Adds a cursor.
+    pub fn cursor(&mut self, key: &str, cursor: &Vector) -> &mut Self {
+        let out = self.key(key);
+        out.push(b'"');
+        cursor.write(out);
         out.push(b'"');
         self
     }
