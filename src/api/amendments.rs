@@ -121,7 +121,7 @@ impl Run for EditGroup {
 
 /// Keys of an expansion with their values (`SETS`), or without.
 #[derive(Clone, Debug, PartialEq)]
-pub(super) struct ExpansionKeys<const SETS: bool>(Keys);
+pub(super) struct ExpansionKeys<const SETS: bool>(pub Keys);
 
 impl<const SETS: bool> Parameter for ExpansionKeys<SETS> {
     fn schema() -> Schema {

@@ -33,8 +33,8 @@ pub(super) const IGNORED: &[Ignored] = &[
     },
     Ignored {
         names: &["expansion", "extraContent"],
-        paths: &[PRIVATE, GROUP],
-        why: "Set the expansion with `message/expansion/set` after sending.",
+        paths: &[SYSTEM, "message/system/publish_template"],
+        why: "System messages have no expansion.",
     },
     Ignored {
         names: &["disableUpdateLastMsg"],
@@ -81,7 +81,7 @@ pub(super) const IGNORED: &[Ignored] = &[
         why: "All devices get the message and its notification.",
     },
     Ignored {
-        names: &["pushExt", "contentAvailable", "expansion", "extraContent", "disableUpdateLastMsg"],
+        names: &["contentAvailable", "disableUpdateLastMsg"],
         paths: &["message/private/publish_template", "message/system/publish_template"],
         why: "Messages from templates have no such options.",
     },

@@ -6,6 +6,7 @@ use super::{
     batch::{Batch, Message, Status},
     call::{Context, Outcome, Run, call},
     error::ApiError,
+    initial_expansion::InitialExpansion,
     message_parameters::SystemSender,
     parameter::{Only, Users},
     reply::Fields,
@@ -30,6 +31,8 @@ call! {
         to: Users<MAX_RECEIVERS> = "toUserId",
         /// The message.
         message: Message,
+        /// Its expansion.
+        expansion: InitialExpansion,
         /// Whether receivers who have blocked the sender are omitted. Default: 0.
         check_allowed: Option<bool> = "verifyBlacklist",
     }
@@ -38,7 +41,8 @@ call! {
 
 impl Run for SendPrivate {
     async fn run(self, context: Context) -> Outcome {
-        self.batch().send(&context).await
+        let expansion = self.expansion.clone();
+        expansion.send(self.batch(), &context).await
     }
 }
 
@@ -58,6 +62,8 @@ call! {
         to: Users<3> = "toGroupId",
         /// The message.
         message: Message,
+        /// Its expansion.
+        expansion: InitialExpansion,
         /// Only these members receive the message and see it in the history. Allowed for one group. Default: all members. An
         /// empty list is an error.
         receivers: Receivers = "toUserId",
@@ -67,7 +73,8 @@ call! {
 
 impl Run for SendGroup {
     async fn run(self, context: Context) -> Outcome {
-        direct(self.message.batch(Kind::Group, self.from, self.to.0), self.receivers)?.send(&context).await
+        let batch = direct(self.message.batch(Kind::Group, self.from, self.to.0), self.receivers)?;
+        self.expansion.send(batch, &context).await
     }
 }
 

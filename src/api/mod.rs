@@ -24,6 +24,7 @@ mod group_mutes;
 mod group_sync;
 mod groups;
 mod ignored;
+mod initial_expansion;
 mod joined_ids;
 mod joins;
 mod message_logs;

@@ -4,6 +4,7 @@ use super::{
     batch::{Batch, Message},
     call::{Context, Outcome, Run, call, parameters},
     error::{ApiError, Code},
+    initial_expansion::InitialExpansion,
     message_parameters::{Class, MessageContent, RepeatKey},
     objects::members,
     parameter::{Parameter, Schema},
@@ -107,6 +108,8 @@ parameters! {
         push_text: Option<PerReceiver> = "pushContent",
         /// The same for the payload of the push notification.
         push_data: Option<PerReceiver> = "pushData",
+        /// The same for a JSON object whose `title` is that of the push notification.
+        push_options: Option<PerReceiver> = "pushExt",
         /// 0: the messages do not appear in the history and are not counted as unread. Default: the class decides.
         persisted: Option<bool> = "isPersisted",
         /// 0: the messages are not counted as unread. Default: the class decides.
@@ -183,7 +186,11 @@ impl Template {
         if self.values.0.len() != count {
             return Err(differs("values", self.values.0.len()));
         }
-        let pushes = [("pushContent", &self.push_text), ("pushData", &self.push_data)];
+        let pushes = [
+            ("pushContent", &self.push_text),
+            ("pushData", &self.push_data),
+            ("pushExt", &self.push_options),
+        ];
         for (name, list) in pushes {
             if let Some(list) = list.as_ref().filter(|list| ![1, count].contains(&list.0.len())) {
                 return Err(differs(name, list.0.len()));
@@ -204,7 +211,8 @@ impl Template {
                 let text =
                     list.as_ref().and_then(|list| list.0[i % list.0.len()].as_deref()).unwrap_or_default();
                 let mut room = MAX_PUSH;
-                fields.push((name, filler.text(text, false, &mut room).map_err(|TooLong| too_long(name))?));
+                let filled = filler.text(text, name == "pushExt", &mut room);
+                fields.push((name, filled.map_err(|TooLong| too_long(name))?));
             }
             total += fields.iter().map(|(_, text)| text.len()).sum::<usize>();
             if total > MAX_TOTAL {
@@ -241,14 +249,22 @@ impl Template {
         <Message as super::call::Parameters>::read(&params, self.from.app())
     }
 
-    async fn send(self, context: &Context, kind: Kind, check_allowed: bool) -> Outcome {
+    async fn send(
+        self,
+        context: &Context,
+        kind: Kind,
+        check_allowed: bool,
+        expansion: &InitialExpansion,
+    ) -> Outcome {
         let max_content = context.options.max_content;
         // Large templates would occupy a thread that serves clients.
         let batches = context.hub.read(move |_| Ok(self.fill(kind, max_content))).await??;
         let mut ids = Vec::with_capacity(batches.len());
         for batches in batches.chunks(AT_A_TIME) {
-            let sends: Vec<_> =
-                batches.iter().map(|batch| Batch { check_allowed, ..batch.clone() }.send(context)).collect();
+            let sends: Vec<_> = batches
+                .iter()
+                .map(|batch| expansion.send(Batch { check_allowed, ..batch.clone() }, context))
+                .collect();
             for sent in join_all(sends).await {
                 ids.extend(sent?.get("messageUIDs").and_then(|ids| ids.get(0)).cloned());
             }
@@ -262,6 +278,8 @@ call! {
     SendPrivate("message/private/publish_template") {
         /// The messages.
         template: Template,
+        /// The expansion of each of them.
+        expansion: InitialExpansion,
         /// Whether receivers who have blocked the sender are omitted. Default: 0.
         check_allowed: Option<bool> = "verifyBlacklist",
     }
@@ -270,7 +288,9 @@ call! {
 
 impl Run for SendPrivate {
     async fn run(self, context: Context) -> Outcome {
-        self.template.send(&context, Kind::Private, self.check_allowed.unwrap_or(false)).await
+        self.template
+            .send(&context, Kind::Private, self.check_allowed.unwrap_or(false), &self.expansion)
+            .await
     }
 }
 
@@ -285,6 +305,6 @@ call! {
 
 impl Run for SendSystem {
     async fn run(self, context: Context) -> Outcome {
-        self.template.send(&context, Kind::System, false).await
+        self.template.send(&context, Kind::System, false, &InitialExpansion::default()).await
     }
 }

@@ -65,6 +65,7 @@ test('each bad value gets a 4xx that names its parameter', async () => {
     const fields = Object.fromEntries(required.map((name) => [name, VALID[`${path} ${name}`] ?? VALID[name] ?? valid(properties[name])]));
     // Without this, the parameters of the notice are not read.
     if (properties.bindNotifyMsg) Object.assign(fields, { bindNotifyMsg: 1, fromUserId: 'a', objectName: 'a', content: 'a' });
+    if (properties.extraContent) fields.expansion = 1;
     const check = async (name, what, body) => {
       const response = await backend.try(path, body);
       count += 1;
