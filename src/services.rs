@@ -1,9 +1,9 @@
 //! The features beside chat, which edge, server API and admin server share.
 
 use crate::{
-    apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls, config::Config, erasure::Erasure,
-    files::Files, hub::Hub, message_logs::MessageLogs, push::Push, webhooks::Webhooks, why::Refusals,
-    words::Words,
+    api::registrations::Registrations, apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls,
+    config::Config, erasure::Erasure, files::Files, hub::Hub, message_logs::MessageLogs, push::Push,
+    webhooks::Webhooks, why::Refusals, words::Words,
 };
 use axum::Router;
 use std::sync::Arc;
@@ -19,6 +19,8 @@ pub struct Services {
     pub calls: PeerCalls,
     /// Uploaded files.
     pub files: Arc<Files>,
+    /// The users of apps, for lists.
+    pub registrations: Arc<Registrations>,
     /// Erases users.
     pub erasure: Arc<Erasure>,
     /// The latest refusals of users, for operators.
@@ -53,6 +55,7 @@ impl Services {
             apps: apps.clone(),
             calls,
             files,
+            registrations: Arc::default(),
             erasure,
             refusals,
             webhooks,
@@ -66,6 +69,7 @@ impl Services {
     /// Starts their background work. It is aborted after the state machine has stopped.
     pub fn tasks(self: &Arc<Self>, tasks: &mut JoinSet<()>) {
         tasks.spawn(self.files.clone().run());
+        tasks.spawn(self.registrations.clone().run());
         tasks.spawn(self.erasure.clone().run());
         tasks.spawn(self.webhooks.clone().run());
         tasks.spawn(self.push.clone().run());

@@ -10,8 +10,7 @@ use super::{
     time::datetime,
 };
 use crate::{
-    log::FactKey,
-    model::{Timestamp, UserKey},
+    model::UserKey,
     read::{
         self,
         permissions::{self, DEACTIVATED},
@@ -22,8 +21,6 @@ use std::{collections::BTreeSet, sync::Arc};
 
 /// Users per call.
 const MAX_USERS: usize = 100;
-/// Registrations that are read at a time.
-const ROWS: usize = 5_000;
 
 /// Ids of users. RongCloud documents them as one text with commas for these calls.
 #[derive(Clone, Debug, PartialEq)]
@@ -183,15 +180,16 @@ call! {
 
 impl Run for Registered {
     async fn run(self, context: Context) -> Outcome {
-        let mut all = registrations(&context).await?;
-        let (total, offset) = (all.len(), context.options.utc_offset);
+        let size = self.size.map_or(20, |size| size.0 as usize);
+        let skip = self.page.map_or(0, |page| page.0 as usize - 1).saturating_mul(size);
+        let (registrations, newest_first) =
+            (&context.services.registrations, self.newest_first == Some(true));
+        let (total, page) =
+            registrations.page(&context.hub, &context.app.key, newest_first, (skip, size)).await?;
+        let offset = context.options.utc_offset;
         let users = context.hub.read(move |view| {
-            all.sort_unstable();
-            if self.newest_first == Some(true) {
-                all.reverse();
-            }
             let mut users: Vec<Value> = Vec::new();
-            for (at, user) in super::settings::page(&all, self.page, self.size.or(Some(Number(20)))) {
+            for (at, user) in &page {
                 let profile = read::profile(view, user)?;
                 users.push(json!({
                     "userId": user.id(),
@@ -204,17 +202,4 @@ impl Run for Registered {
         });
         Ok(Fields::none().with("total", total).with("users", users.await?))
     }
-}
-
-/// All users of the app, and when they were registered. Other reads of the app can run between the pages.
-async fn registrations(context: &Context) -> Result<Vec<(Timestamp, UserKey)>, ApiError> {
-    let app = &*context.app.key;
-    let (mut all, mut after) = (Vec::new(), Some(FactKey::Registered(UserKey::before_all(app))));
-    while let Some(first) = after {
-        let mut facts = context.hub.read(move |view| view.store.facts(&first, ROWS)).await?;
-        facts.retain(|(key, _)| matches!(key, FactKey::Registered(user) if user.app() == app));
-        after = facts.last().filter(|_| facts.len() == ROWS).map(|(key, _)| key.clone());
-        all.extend(facts.iter().filter_map(|(key, fact)| Some((fact.time()?, key.user().clone()))));
-    }
-    Ok(all)
 }

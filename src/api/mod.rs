@@ -42,6 +42,7 @@ mod push_settings;
 mod rate;
 mod recall;
 pub mod reference;
+pub mod registrations;
 mod repeats;
 pub mod reply;
 mod room_attributes;

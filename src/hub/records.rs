@@ -49,19 +49,34 @@ impl Changes {
     }
 }
 
-/// The tables that somebody watches.
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Watched {
+    Table(Table),
+    Registrations,
+}
+
+/// What somebody watches.
 #[derive(Clone, Default)]
-pub(super) struct Watchers(Arc<Mutex<BTreeMap<Table, broadcast::Sender<Change>>>>);
+pub(super) struct Watchers(Arc<Mutex<BTreeMap<Watched, broadcast::Sender<Change>>>>);
 
 impl Watchers {
-    /// Announces the records among items that were stored.
+    fn watch(&self, what: Watched) -> Changes {
+        Changes(self.0.lock().entry(what).or_insert_with(|| broadcast::Sender::new(WAITING)).subscribe())
+    }
+
+    /// Announces the records and registrations among items that were stored.
     pub fn stored(&self, items: &[Arc<Item>]) {
         for item in items {
-            if let Body::Fact(FactKey::Record(table, owner, name), _) = &item.body
-                && let Some(sender) = self.0.lock().get(table)
-            {
+            let (what, owner, name) = match &item.body {
+                Body::Fact(FactKey::Record(table, owner, name), _) => {
+                    (Watched::Table(*table), owner, Some(name))
+                }
+                Body::Fact(FactKey::Registered(user), _) => (Watched::Registrations, user, None),
+                _ => continue,
+            };
+            if let Some(sender) = self.0.lock().get(&what) {
                 // An error means that nobody watches any more.
-                let _ = sender.send(Change::Record(owner.clone(), name.clone()));
+                let _ = sender.send(Change::Record(owner.clone(), name.cloned().unwrap_or_default()));
             }
         }
     }
@@ -123,8 +138,13 @@ impl Hub {
     /// The changes of a table from now on, whichever node makes them. Call this before reading the table.
     #[must_use]
     pub fn changes(&self, table: Table) -> Changes {
-        let mut tables = self.inner.watchers.0.lock();
-        Changes(tables.entry(table).or_insert_with(|| broadcast::Sender::new(WAITING)).subscribe())
+        self.inner.watchers.watch(Watched::Table(table))
+    }
+
+    /// The same for the registrations of users. Each change has the user as its owner, and no name.
+    #[must_use]
+    pub fn registrations(&self) -> Changes {
+        self.inner.watchers.watch(Watched::Registrations)
     }
 }
 

@@ -33,6 +33,19 @@ test('users are listed by the time of their registration', async () => {
   assert.deepEqual(await ids({ page: 2 }), []);
 });
 
+test('the list follows registrations and deletions at any node, and those that come too fast to follow', async () => {
+  const ids = async (fields) => (await east.call('user/query', { pageSize: 1000, ...fields })).users.map(({ userId }) => userId);
+  await east.token('dee');
+  await east.call('user/delusers', { userId: 'cy' });
+  assert.deepEqual(await ids(), ['ann', 'bo', 'dee']);
+  await eventually(async () => (await west.call('user/query')).users[0]?.userId === 'ann');
+  await west.token('cy');
+  await eventually(async () => (await ids()).join() === 'ann,bo,dee,cy');
+  await east.register(Array.from({ length: 1100 }, (_, n) => `listed${n}`));
+  const all = [...(await ids()), ...(await ids({ page: 2 }))];
+  assert.deepEqual([new Set(all).size, all.slice(0, 4), await ids({ order: 1, pageSize: 3, page: 2 })], [1104, ['ann', 'bo', 'dee', 'cy'], all.slice(-6, -3).reverse()]);
+});
+
 test('a white list refuses all others, even those who have just sent a message', async () => {
   const [ann, bo, cy, far] = [await east.connect('ann'), await east.connect('bo'), await east.connect('cy'), await west.connect('far')];
   assert.deepEqual([await sends(cy, 'bo'), await sends(far, 'bo')], ['sent', 'sent']);
