@@ -42,13 +42,13 @@ pub enum Outcome {
     Seen,
     /// The user has read the message.
     Read,
-    /// The message was recalled.
+    /// The message was recalled, or its sender was erased.
     Recalled,
     /// The conversation or its kind is muted.
     Muted,
     /// The user has quiet hours.
     Quiet,
-    /// The user is banned or deactivated.
+    /// The user is banned or deactivated, or the app is disabled.
     Banned,
     /// The message is not for this user.
     NotReceiver,
@@ -73,10 +73,10 @@ impl Outcome {
             Self::Replaced => ("replaced", "a newer notification of the conversation has replaced it"),
             Self::Seen => ("seen", "not sent: a visible device has received the message"),
             Self::Read => ("read", "not sent: the user has read the message"),
-            Self::Recalled => ("recalled", "not sent: the message was recalled"),
+            Self::Recalled => ("recalled", "not sent: the message was recalled or erased"),
             Self::Muted => ("muted", "not sent: the conversation is muted"),
             Self::Quiet => ("quiet", "not sent: the user has quiet hours"),
-            Self::Banned => ("banned", "not sent: the user is banned or deactivated"),
+            Self::Banned => ("banned", "not sent: the user is banned or deactivated, or the app is disabled"),
             Self::NotReceiver => ("not_receiver", "not sent: the message is not for this user"),
             Self::Unregistered => ("unregistered", "not sent: the user has no registration"),
         }

@@ -189,6 +189,13 @@ impl Push {
     pub(super) async fn obsolete(&self, job: &Job) -> Option<Outcome> {
         let (user, address) = (job.to.owner.clone(), job.to.value.address.clone());
         let (id, message) = (job.notification.id, job.item.zip(job.notification.conversation.clone()));
+        if self.apps.secret(user.app()).is_none() {
+            return Some(Outcome::Banned);
+        }
+        let erased = self.hub.erasing().erased_at(UserId::in_app(user.app(), &job.notification.sender));
+        if erased.is_some_and(|at| job.notification.at <= at) {
+            return Some(Outcome::Recalled);
+        }
         let seen = self.seen.of(&[UserId::of(&user)]);
         if job.item.is_some_and(|item| seen.iter().any(|(_, seen)| seen.covers(item))) {
             return Some(Outcome::Seen);

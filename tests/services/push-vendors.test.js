@@ -1,7 +1,7 @@
 /** APNs, FCM and a gateway, as local HTTP/2 servers that verify what the real ones document. */
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFile, spawnSync } from 'node:child_process';
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -9,7 +9,9 @@ import { createSecureServer } from 'node:http2';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { Device, binary, call, register, say, startNodes, until, verifyToken } from './support/push.js';
+import { promisify } from 'node:util';
+import { Backend } from './support/backend.js';
+import { Device, binary, call, register, say, sleep, startNodes, until, verifyToken } from './support/push.js';
 
 const skip = spawnSync('openssl', ['version']).status !== 0 && 'openssl is not installed';
 
@@ -23,14 +25,14 @@ describe('services of vendors', { skip, concurrency: true }, () => {
   const grants = [];
   let cluster, node, server, url;
 
-  function answer({ url: path, headers }, text) {
+  function answer({ url: path, headers, stream }, text) {
     if (path === '/token') {
       grants.push({ form: new URLSearchParams(text), token: randomBytes(16).toString('hex') });
       return [200, { access_token: grants.at(-1).token, expires_in: 3599, token_type: 'Bearer' }];
     }
     const body = JSON.parse(text);
     const device = devices.get(body.message?.token ?? body.notification?.devices[0].pushkey ?? path.split('/').at(-1));
-    device.requests.push({ path, headers, body, bytes: Buffer.byteLength(text), at: Date.now() });
+    device.requests.push({ path, headers, body, session: stream.session, bytes: Buffer.byteLength(text), at: Date.now() });
     return device.answers.shift() ?? [200, {}];
   }
 
@@ -50,7 +52,9 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     const account = { project_id: 'chat', client_email: 'push@chat.example', private_key_id: 'k1', private_key: pem(google), token_uri: `${url}/token` };
     writeFileSync(file('google.json'), JSON.stringify(account));
     const apns = { apns_key: file('apple.p8'), apns_key_id: 'KEY1234567', apns_team_id: 'TEAM123456', apns_topic: 'com.example.chat', apns_url: url };
-    cluster = await startNodes(['one'], { ...apns, fcm_credentials: file('google.json'), fcm_url: url, gateway_url: url, ca: file('tls.pem'), allow_hosts: '' });
+    const own = Object.entries({ ...apns, apns_key_id: 'KEY7654321' }).map(([name, value]) => `${name} = "${value}"\n`);
+    writeFileSync(file('own.toml'), `[shop]\n${own.join('')}`);
+    cluster = await startNodes(['one'], { ...apns, per_app: file('own.toml'), fcm_credentials: file('google.json'), fcm_url: url, gateway_url: url, ca: file('tls.pem'), allow_hosts: '' });
     node = cluster.nodes.get('one');
     await call(node, 'user/getToken', { userId: 'ann', name: 'Ann' });
   });
@@ -61,11 +65,11 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     rmSync(directory, { recursive: true });
   });
 
-  async function device(user, service, answers = [], more = {}) {
+  async function device(user, service, answers = [], more = {}, options = {}) {
     const one = { token: randomBytes(32).toString('hex'), requests: [], answers };
     one.next = () => until(() => one.requests.length > 0, 'a request arrives').then(() => one.requests.shift());
     devices.set(one.token, one);
-    await register(node, user, { t: 'push_register', service, token: one.token, ...more });
+    await register(node, user, { t: 'push_register', service, token: one.token, ...more }, options);
     return one;
   }
 
@@ -104,6 +108,28 @@ describe('services of vendors', { skip, concurrency: true }, () => {
       assert.equal((await cy.next()).body.aps.alert.body, text);
     }
     await told('cy', 'apns', cy);
+  });
+
+  test('APNs is tried again at once after a shutdown of its connection, and much later after other failures', async () => {
+    const gil = await device('gil', 'apns', [[503, { reason: 'Shutdown' }], [500, { reason: 'InternalServerError' }]]);
+    await say(node, 'ann', 'gil', 'hello');
+    await until(() => gil.requests.length === 2, 'the second attempt');
+    await sleep(3000);
+    assert.equal(gil.requests.length, 2);
+  });
+
+  test('apps with different APNs keys do not share a connection', async () => {
+    const flags = ['--data', join(cluster.directory, 'one'), '--admin-listen', new URL(node.admin).host];
+    const { stdout } = await promisify(execFile)(binary, ['app', 'create', '--key', 'shop', '--show-secret', ...flags]);
+    const shop = new Backend(node, `shop:${/App secret +(\S+)/.exec(stdout)[1]}`);
+    await until(async () => (await shop.try('user/query')).code === 200, 'the app exists');
+    const [common, own] = [await device('hal', 'apns'), await device('hal', 'apns', [], {}, { token: await shop.token('hal') })];
+    await say(node, 'ann', 'hal', 'hello');
+    const first = await common.next();
+    await shop.send('ann', 'hal', 'hello');
+    const second = await own.next();
+    assert.equal(verifyToken(second.headers.authorization.replace(/^bearer /, ''), apple.publicKey).header.kid, 'KEY7654321');
+    assert.ok(first.session !== second.session);
   });
 
   test('an announcement has the fields of its platform', async () => {

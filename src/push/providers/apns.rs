@@ -9,7 +9,7 @@ use crate::{
 use anyhow::{Context as _, anyhow, ensure};
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
 use hongyan_http::{
-    Client,
+    Client, Options,
     http::{HeaderValue, Request, header},
 };
 use parking_lot::Mutex;
@@ -21,7 +21,9 @@ const SANDBOX: &str = "https://api.sandbox.push.apple.com";
 const MAX_PAYLOAD: usize = 4_096;
 /// Seconds for which a token is used. Apple demands a new one after 20 to 60 minutes.
 const TOKEN_TIME: u64 = 40 * 60;
-/// Seconds that Apple asks to wait after a status of 500 or above. The first two retries are earlier.
+/// Least seconds between two tokens that replace expired ones. Apple refuses more frequent ones.
+const RENEWAL_TIME: u64 = 20 * 60;
+/// Seconds that Apple asks to wait after a status of 500 or above.
 const SERVER_ERROR_WAIT: u64 = 15 * 60;
 
 pub(super) struct Apns {
@@ -29,11 +31,15 @@ pub(super) struct Apns {
     settings: PushServices,
     /// The token and when it was signed.
     token: Mutex<(String, u64)>,
+    /// When a token was last replaced because Apple has refused it.
+    renewed: Mutex<u64>,
+    /// Apple binds a connection to the key of its first request, so apps with different keys cannot share one.
+    client: Client,
 }
 
 impl Apns {
     /// `None` if it is not configured.
-    pub fn new(settings: &PushServices) -> anyhow::Result<Option<Self>> {
+    pub fn new(settings: &PushServices, options: &Options) -> anyhow::Result<Option<Self>> {
         let path = &settings.apns_key;
         let given = [
             ("apns_key", !path.as_os_str().is_empty()),
@@ -54,7 +60,13 @@ impl Apns {
         let key = hongyan_pem::private_key(path).with_context(named)?;
         let key = EcdsaKeyPair::from_private_key_der(&ECDSA_P256_SHA256_FIXED_SIGNING, key.secret_der())
             .map_err(|_| anyhow!("{}: is not a key of P-256. Use the .p8 file from Apple", named()))?;
-        Ok(Some(Self { key, settings: settings.clone(), token: Mutex::default() }))
+        Ok(Some(Self {
+            key,
+            settings: settings.clone(),
+            token: Mutex::default(),
+            renewed: Mutex::default(),
+            client: Client::new(options.clone()),
+        }))
     }
 
     fn token(&self) -> Result<String, Answer> {
@@ -71,7 +83,6 @@ impl Apns {
 
     pub async fn send(
         &self,
-        client: &Client,
         to: &Record<Registration>,
         what: &Notification,
         failures: u32,
@@ -91,7 +102,7 @@ impl Apns {
             .header("apns-priority", priority)
             .header("apns-expiration", jwt::now() + LIFETIME)
             .header("apns-collapse-id", what.collapse_id(device));
-        let response = post(client, request, body, failures).await?;
+        let response = post(&self.client, request, body, failures).await?;
         let error: Value = serde_json::from_slice(response.body()).unwrap_or_default();
         let verdict = match (response.status().as_u16(), error["reason"].as_str().unwrap_or_default()) {
             (200, _) => Verdict::Sent,
@@ -101,14 +112,16 @@ impl Apns {
             }
             (410, _) | (400, "BadDeviceToken") => Verdict::Gone,
             (403, "ExpiredProviderToken") => {
-                let mut current = self.token.lock();
-                if current.0 == token {
-                    current.1 = 0;
+                let (mut current, mut renewed, now) = (self.token.lock(), self.renewed.lock(), jwt::now());
+                if current.0 == token && now.abs_diff(*renewed) >= RENEWAL_TIME {
+                    (current.1, *renewed) = (0, now);
                 }
                 if failures < 2 { Verdict::backoff(1, failures) } else { Verdict::Failed }
             }
-            (500..=599, _) if failures >= 2 => Verdict::retry(&response, SERVER_ERROR_WAIT, 0),
-            (429 | 500..=599, _) | (400, "IdleTimeout") => Verdict::retry(&response, 1, failures),
+            // Only this connection ends.
+            (503, "Shutdown") if failures < 2 => Verdict::retry(&response, 1, failures),
+            (500..=599, _) => Verdict::retry(&response, SERVER_ERROR_WAIT, 0),
+            (429, _) | (400, "IdleTimeout") => Verdict::retry(&response, 1, failures),
             _ => Verdict::Failed,
         };
         Ok(Answer::of(verdict, &response, &device.address))

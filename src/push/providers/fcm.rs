@@ -130,7 +130,11 @@ impl Fcm {
         let request = Request::post(self.url.clone())
             .header(header::AUTHORIZATION, format!("Bearer {token}"))
             .header(header::CONTENT_TYPE, "application/json");
-        let response = post(client, request, body, failures).await?;
+        let response =
+            post(client, request, body, failures).await.map_err(|answer| match answer.verdict {
+                Verdict::Retry { .. } => Answer { verdict: Verdict::backoff(RETRY_WAIT, failures), ..answer },
+                _ => answer,
+            })?;
         let answer: Value = serde_json::from_slice(response.body()).unwrap_or_default();
         let verdict = match response.status().as_u16() {
             200 => Verdict::Sent,

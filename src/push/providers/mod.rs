@@ -148,9 +148,9 @@ struct Configured {
 }
 
 impl Configured {
-    fn new(settings: &PushServices) -> anyhow::Result<Self> {
+    fn new(settings: &PushServices, options: &Options) -> anyhow::Result<Self> {
         Ok(Self {
-            apns: apns::Apns::new(settings)?,
+            apns: apns::Apns::new(settings, options)?,
             fcm: fcm::Fcm::new(settings)?,
             gateway: gateway::Gateway::new(settings)?,
         })
@@ -160,7 +160,7 @@ impl Configured {
 /// All services of a node.
 pub(super) struct Providers {
     webpush: webpush::WebPush,
-    /// For the addresses that the operator has configured.
+    /// For FCM and gateways.
     client: Client,
     common: Configured,
     by_app: HashMap<String, Configured>,
@@ -182,18 +182,13 @@ impl Providers {
                 toml::from_str::<HashMap<String, PushServices>>(&text).with_context(file)?
             {
                 let configured =
-                    Configured::new(&settings).with_context(|| format!("{}: [{app}]", file()))?;
+                    Configured::new(&settings, &options).with_context(|| format!("{}: [{app}]", file()))?;
                 by_app.insert(app, configured);
             }
         }
-        let client = Client::new(options.clone());
+        let (client, common) = (Client::new(options.clone()), Configured::new(&push.services(), &options)?);
         let public = Options { public_only: true, allow_hosts: push.allow_hosts.clone(), ..options };
-        Ok(Self {
-            webpush: webpush::WebPush::new(config, public),
-            client,
-            common: Configured::new(&push.services())?,
-            by_app,
-        })
+        Ok(Self { webpush: webpush::WebPush::new(config, public), client, common, by_app })
     }
 
     fn of(&self, app: &str) -> &Configured {
@@ -211,7 +206,7 @@ impl Providers {
         let (Configured { apns, fcm, gateway }, client) = (self.of(to.owner.app()), &self.client);
         let result = match (to.value.service, apns, fcm, gateway) {
             (Service::WebPush, ..) => self.webpush.send(hub, &to.value, what, failures).await,
-            (Service::Apns, Some(apns), ..) => apns.send(client, to, what, failures).await,
+            (Service::Apns, Some(apns), ..) => apns.send(to, what, failures).await,
             (Service::Fcm, _, Some(fcm), _) => fcm.send(client, &to.value, what, failures).await,
             (Service::Gateway, .., Some(gateway)) => gateway.send(client, to, what, failures).await,
             (service, ..) => Err(Answer::failed(Invalid::NotConfigured(service))),

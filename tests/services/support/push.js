@@ -167,8 +167,8 @@ export class Device {
   #socket;
   #answers = new Map();
 
-  static async connect(node, user, { device = 'phone', name = user } = {}) {
-    const { token } = await call(node, 'user/getToken', { userId: user, name });
+  static async connect(node, user, { device = 'phone', name = user, token } = {}) {
+    token ??= (await call(node, 'user/getToken', { userId: user, name })).token;
     const one = new Device();
     one.#socket = new TinyWebSocket(`${node.url.replace('http', 'ws')}/v1/ws`);
     await new Promise((live, failed) => {
