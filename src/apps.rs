@@ -147,11 +147,24 @@ impl Apps {
     /// # Errors
     /// If the token is invalid or has expired.
     pub fn verify(&self, text: &str, now: Timestamp) -> Result<(Claims, Secret), TokenError> {
+        self.verify_derived(text, now, Arc::clone)
+    }
+
+    /// The same for a token whose key is derived from a secret.
+    ///
+    /// # Errors
+    /// If the token is invalid or has expired.
+    pub fn verify_derived(
+        &self,
+        text: &str,
+        now: Timestamp,
+        derive: impl Fn(&Arc<str>) -> Arc<str>,
+    ) -> Result<(Claims, Secret), TokenError> {
         let mut number = 0;
         loop {
             let secret =
                 |key: &str| self.get(key).filter(|app| !app.disabled)?.secrets().nth(number).cloned();
-            match token::verify(text, now, |key| secret(key).map(|secret| secret.0)) {
+            match token::verify(text, now, |key| secret(key).map(|secret| derive(&secret.0))) {
                 Ok(claims) => {
                     let secret = secret(claims.user.app()).ok_or(TokenError::UnknownApp)?;
                     return Ok((claims, secret));

@@ -7,7 +7,7 @@ use super::{
     reply::Fields,
 };
 use crate::{
-    files::{FileError, FileId, FileInfo, Files},
+    files::{FileError, FileId, FileInfo, Files, back_end},
     model::UserKey,
     public::Caller,
 };
@@ -47,7 +47,7 @@ impl From<FileError> for ApiError {
 }
 
 fn owner(user: Option<UserKey>, context: &Context) -> UserKey {
-    user.unwrap_or_else(|| UserKey::of_app(&context.app.key))
+    user.unwrap_or_else(|| back_end(&context.app.key))
 }
 
 fn link(files: &Files, file: &FileInfo, context: &Context) -> String {
@@ -81,7 +81,7 @@ impl Run for Upload {
         let in_form =
             received.fields.remove("name").filter(|name| !name.is_empty()).or(received.file_name.take());
         let name = self.name.map(|name| name.0.to_string()).or(in_form).unwrap_or_default();
-        let file = files.keep(owner, &name, received).await?;
+        let file = files.store_received(owner, &name, received).await?;
         let fields = Fields::none().with("url", link(files, &file, &context));
         Ok(fields.with("name", file.name).with("size", file.size).with("type", file.media_type))
     }

@@ -84,6 +84,7 @@ async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str
         at: 0,
         state: State::Uploading,
         place: Place::Bucket(upload.into()),
+        kept: false,
     };
     let origins: Vec<&str> =
         config.origins.iter().map(|origin| if origin == "*" { ANY_ORIGIN } else { origin }).collect();

@@ -73,6 +73,9 @@ fn set(response: &mut Response, name: HeaderName, value: &str) {
 impl Files {
     pub(super) async fn download(self: &Arc<Self>, id: FileId, request: &Parts) -> Result<Response> {
         let stored = self.complete_file(id).await?;
+        if self.apps.now().get(stored.owner.app()).is_some_and(|app| app.disabled) {
+            return Err(FileError::new(Code::NotAllowed, "the app is disabled"));
+        }
         let get = |name: HeaderName| request.headers.get(name).and_then(|value| value.to_str().ok());
         let name = parameter(request, "name")
             .map_or_else(|| Ok(stored.name.clone()), |name| content::name(&name))?;

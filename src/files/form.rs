@@ -1,62 +1,24 @@
 //! Receives a file in one request: as the whole body, or as a field of a multipart form.
 
 use super::{
-    Code, FileError, FileInfo, Files, MIB, Result,
+    Code, FileError, FileInfo, Files, Result,
     routes::collect,
     source::{self, Source},
     spool::Spool,
 };
-use crate::model::UserKey;
+use crate::{model::UserKey, public::Caller};
 use axum::{
     body::Body,
     http::{HeaderMap, header, request::Parts},
 };
 use futures_util::StreamExt as _;
-use std::{
-    collections::HashMap,
-    sync::atomic::{AtomicU64, Ordering},
-};
+use std::collections::HashMap;
 
 /// Text fields of a form, and the bytes of each.
 const MAX_FIELDS: usize = 32;
 const MAX_FIELD: usize = 4_096;
 /// What a form may contain besides the file, in bytes.
 const OVERHEAD: u64 = 64 << 10;
-/// RongCloud's upload script sends the token after the file. These limit what is stored before a token has arrived, in MiB: for one
-/// form, and for all.
-const ANONYMOUS: u64 = 512;
-const ALL_ANONYMOUS: u64 = 2_048;
-
-/// Counts the bytes of forms whose token has not arrived.
-#[derive(Default)]
-pub(super) struct Budget(AtomicU64);
-
-/// One form's share of the [`Budget`], until it is dropped.
-struct Share<'a> {
-    budget: &'a Budget,
-    bytes: u64,
-}
-
-impl Share<'_> {
-    fn grow(&mut self, to: u64) -> Result<()> {
-        let more = to - std::mem::replace(&mut self.bytes, to);
-        if self.budget.0.fetch_add(more, Ordering::Relaxed) + more > ALL_ANONYMOUS * MIB {
-            return Err(FileError::new(Code::Busy, "too many forms are arriving. Try again later"));
-        }
-        check_anonymous(to)
-    }
-}
-
-impl Drop for Share<'_> {
-    fn drop(&mut self) {
-        self.budget.0.fetch_sub(self.bytes, Ordering::Relaxed);
-    }
-}
-
-fn check_anonymous(size: u64) -> Result<()> {
-    let why = || format!("a form with more than {ANONYMOUS} MiB must have its token before the file");
-    if size > ANONYMOUS * MIB { Err(FileError::new(Code::TooLarge, why())) } else { Ok(()) }
-}
 
 /// A file that has arrived, but is not stored yet. Dropping it deletes the bytes.
 pub struct Received {
@@ -103,7 +65,7 @@ impl Files {
     ///
     /// # Errors
     /// If it is empty or exceeds a limit, or the disk or the bucket fails.
-    pub async fn keep(&self, owner: UserKey, name: &str, received: Received) -> Result<FileInfo> {
+    pub async fn store_received(&self, owner: UserKey, name: &str, received: Received) -> Result<FileInfo> {
         self.store(owner, None, name, received.spool).await
     }
 
@@ -134,7 +96,7 @@ impl Files {
         let announced = source::length(request).map(|len| len.saturating_sub(OVERHEAD));
         self.check_size(announced.unwrap_or(1).max(1))?;
         let mut form = multer::Multipart::new(body, boundary);
-        let mut share = Share { budget: &self.anonymous, bytes: 0 };
+        let mut share = self.anonymous.share(Caller::of(&request.extensions).address);
         let (mut fields, mut file) = (HashMap::new(), None);
         for _ in 0..=MAX_FIELDS + 1 {
             let Some(field) = form.next_field().await.map_err(malformed)? else {
@@ -162,7 +124,7 @@ impl Files {
             let spool = if let Some(owner) = &owner {
                 self.receive_all(owner, announced, &mut bytes).await?
             } else {
-                check_anonymous(announced.unwrap_or(0))?;
+                share.check(announced.unwrap_or(0))?;
                 let mut spool = Spool::new(&self.disk);
                 spool
                     .append(&mut bytes, |size| self.check_size(size.max(1)).and_then(|()| share.grow(size)))

@@ -32,6 +32,7 @@ pub(super) struct Entry {
     pub at: u64,
     pub state: State,
     pub in_bucket: bool,
+    pub kept: bool,
 }
 
 #[derive(Default)]
@@ -70,7 +71,8 @@ impl Index {
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
         let in_bucket = matches!(stored.place, Place::Bucket(_));
-        self.entries.insert(id, Entry { owner: key, bytes, at: stored.at, state: stored.state, in_bucket });
+        let Stored { at, state, kept, .. } = *stored;
+        self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept });
     }
 
     /// Stops counting a file towards the quotas.
@@ -126,18 +128,22 @@ impl Index {
         self.entries.get(&id)
     }
 
-    /// Up to `limit` files of an owner whose state and time are `wanted`.
+    /// Up to `limit` files of an owner whose state, time and `kept` are `wanted`.
     pub fn of(
         &self,
         owner: &UserKey,
         after: Option<FileId>,
         limit: usize,
-        wanted: impl Fn(State, u64) -> bool,
+        wanted: impl Fn(State, u64, bool) -> bool,
     ) -> Vec<FileId> {
         let Some(owner) = self.owners.get(owner) else { return Vec::new() };
         let ids = owner.files.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
-        let is_wanted = |id: &FileId| self.get(*id).is_some_and(|entry| wanted(entry.state, entry.at));
+        let is_wanted = |id: &FileId| self.get(*id).is_some_and(|of| wanted(of.state, of.at, of.kept));
         ids.copied().filter(is_wanted).take(limit).collect()
+    }
+
+    pub fn owners(&self) -> Vec<UserKey> {
+        self.owners.keys().cloned().collect()
     }
 
     pub fn select(&self, wanted: impl Fn(&Entry) -> bool) -> Vec<FileId> {
@@ -155,7 +161,7 @@ impl Index {
 }
 
 fn is_back_end(owner: &UserKey) -> bool {
-    *owner == UserKey::of_app(owner.app())
+    owner.id().is_empty()
 }
 
 impl Files {

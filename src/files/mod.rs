@@ -9,14 +9,15 @@
 //! | `disk`, `spool`, `bucket` | the bytes |
 //! | `uploads`, `access` | uploads in parts, and who may make them |
 //! | `routes`, `download`, `content` | HTTP for clients |
-//! | `vendor`, `blocks`, `form` | uploads in one request: RongCloud's upload script and the server API |
+//! | `vendor`, `blocks`, `form`, `anonymous` | uploads in one request: RongCloud's upload script and the server API |
 //! | `peers`, `copies` | files on other nodes, and the second copy |
-//! | `removal`, `backup`, `check` | deletion and expiry; the commands for operators |
+//! | `removal`, `erasure`, `backup`, `check` | deletion and expiry; the commands for operators |
 //!
 //! Invariants: a record exists before its bytes, and is complete only after they are durable. Bytes are deleted because their record
 //! was removed or two other nodes have them, never because a record is unknown. A complete file never changes.
 
 mod access;
+mod anonymous;
 mod backup;
 mod blocks;
 mod bucket;
@@ -25,6 +26,7 @@ pub mod content;
 mod copies;
 mod disk;
 mod download;
+mod erasure;
 mod error;
 mod form;
 mod index;
@@ -42,7 +44,7 @@ pub use backup::{INCOMPLETE, import};
 pub use check::check;
 pub use error::{Code, FileError};
 pub use form::Received;
-pub use record::{FileId, FileInfo, FilePage};
+pub use record::{FileId, FileInfo, FilePage, back_end};
 pub use routes::{AllowsOrigin, handles};
 
 use crate::{
@@ -80,7 +82,7 @@ pub struct Files {
     copies: copies::Copies,
     blocks: blocks::Blocks,
     /// Bytes of forms whose token has not arrived yet.
-    anonymous: form::Budget,
+    anonymous: anonymous::Budget,
 }
 
 impl Files {
@@ -104,9 +106,10 @@ impl Files {
             locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
             copies: copies::Copies::new(),
             blocks: blocks::Blocks::default(),
-            anonymous: form::Budget::default(),
+            anonymous: anonymous::Budget::default(),
         });
         files.answer_peers();
+        files.answer_expectations();
         Ok(files)
     }
 
@@ -114,6 +117,7 @@ impl Files {
     pub async fn run(self: Arc<Self>) {
         tokio::join!(
             self.follow_records(),
+            self.follow_erasures(),
             self.expire_regularly(),
             self.copy_new_files(),
             self.watch_copies()

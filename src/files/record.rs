@@ -8,7 +8,7 @@ use crate::{
     model::{NodeId, UserKey},
     read::records,
 };
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use std::{fmt, str::FromStr};
 
 pub(super) const FILES: Table = Table(40);
@@ -78,9 +78,24 @@ pub(super) enum Place {
     Bucket(String),
 }
 
+/// The owner of the files that an app's back end uploads for no user. Its id is empty, so no user has it.
+#[must_use]
+pub fn back_end(app: &str) -> UserKey {
+    UserKey::before_all(app)
+}
+
+fn owner<'de, D: Deserializer<'de>>(deserializer: D) -> std::result::Result<UserKey, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    match text.strip_suffix('\0') {
+        Some(app) => Ok(back_end(app)),
+        None => UserKey::parse(&text).map_err(D::Error::custom),
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) struct Stored {
-    /// The uploader, or [`UserKey::of_app`] for a back end.
+    /// The uploader, or [`back_end`].
+    #[serde(deserialize_with = "owner")]
     pub owner: UserKey,
     pub name: String,
     pub size: u64,
@@ -92,6 +107,9 @@ pub(super) struct Stored {
     pub at: u64,
     pub state: State,
     pub place: Place,
+    /// Whether it is exempt from `files.retention`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub kept: bool,
 }
 
 impl Stored {
@@ -117,7 +135,7 @@ impl Stored {
 pub struct FileInfo {
     /// See [`Files::link`].
     pub id: FileId,
-    /// The uploader, or [`UserKey::of_app`] for a back end.
+    /// The uploader, or [`back_end`].
     pub owner: UserKey,
     /// The name for downloads.
     pub name: String,
@@ -160,7 +178,11 @@ impl Files {
     pub(super) async fn live(&self, id: FileId) -> Result<Stored> {
         match self.find(id).await? {
             Found::Unknown => Err(FileError::not_found()),
-            Found::Stored(stored) if !self.has_ended(stored.state, stored.at) => Ok(stored),
+            Found::Stored(of)
+                if !self.has_ended(of.state, of.at, of.kept) && !self.is_erased(&of.owner, of.at) =>
+            {
+                Ok(of)
+            }
             Found::Stored(_) | Found::Removed => Err(FileError::gone()),
         }
     }
@@ -180,14 +202,16 @@ impl Files {
         Ok(self.complete_file(id).await?.info(id))
     }
 
-    /// Up to `limit` complete files of a user, or with [`UserKey::of_app`], those of a back end.
+    /// Up to `limit` complete files of a user, or of a [`back_end`].
     ///
     /// # Errors
     /// If the store cannot be read.
     pub async fn of_user(&self, user: &UserKey, after: Option<FileId>, limit: usize) -> Result<FilePage> {
         self.wait_for_index().await?;
         let limit = limit.max(1);
-        let is_listed = |state, at| state == State::Complete && !self.has_ended(state, at);
+        let is_listed = |state, at, kept| {
+            state == State::Complete && !self.has_ended(state, at, kept) && !self.is_erased(user, at)
+        };
         let mut ids = self.index.lock().of(user, after, limit.saturating_add(1), is_listed);
         let next = (ids.len() > limit).then(|| ids[limit - 1]);
         ids.truncate(limit);

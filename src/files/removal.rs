@@ -19,13 +19,29 @@ const MAX_INTERVAL: Duration = Duration::from_secs(60);
 
 impl Files {
     /// Whether a file with this state and time was deleted or has expired.
-    pub(super) fn has_ended(&self, state: State, at: u64) -> bool {
+    pub(super) fn has_ended(&self, state: State, at: u64, kept: bool) -> bool {
         let is_older = |age: Duration| Duration::from_millis(self.now().saturating_sub(at)) >= age;
         match state {
             State::Uploading => is_older(self.config.upload_timeout),
-            State::Complete => !self.config.retention.is_zero() && is_older(self.config.retention),
+            State::Complete => !kept && !self.config.retention.is_zero() && is_older(self.config.retention),
             State::Deleted => true,
         }
+    }
+
+    /// Exempts a complete file of `owner` from `files.retention`, or ends the exemption.
+    ///
+    /// # Errors
+    /// If `owner` has no such file, or the store fails.
+    pub async fn keep(&self, id: FileId, owner: &UserKey, kept: bool) -> Result<()> {
+        let _lock = self.lock(id).await;
+        let stored = self.live(id).await?;
+        if stored.owner != *owner || stored.state != State::Complete {
+            return Err(FileError::not_found());
+        }
+        if stored.kept != kept {
+            self.write(id, Some(&Stored { kept, ..stored })).await?;
+        }
+        Ok(())
     }
 
     /// Deletes a file or an upload, if `may` accepts its owner. Deleting it again succeeds.
@@ -48,13 +64,17 @@ impl Files {
     pub async fn delete_all_of(&self, user: &UserKey) -> Result<usize> {
         self.wait_for_index().await?;
         self.blocks.retain(|owner, _| owner != user);
-        let ids = self.index.lock().of(user, None, usize::MAX, |_, _| true);
+        let ids = self.index.lock().of(user, None, usize::MAX, |_, _, _| true);
         let count = ids.len();
+        self.remove_all(ids).await.map(|()| count)
+    }
+
+    pub(super) async fn remove_all(&self, ids: Vec<FileId>) -> Result<()> {
         let mut removals = stream::iter(ids).map(|id| self.remove(id)).buffer_unordered(PARALLEL);
         while let Some(removed) = removals.next().await {
             removed?;
         }
-        Ok(count)
+        Ok(())
     }
 
     pub(super) async fn remove(&self, id: FileId) -> Result<()> {
@@ -119,7 +139,8 @@ impl Files {
             // One node is enough to remove a record. If two do, there is no harm.
             let is_first = self.calls.linked().iter().all(|node| self.node < *node);
             let ids = self.index.lock().select(|entry| {
-                (is_first || entry.state == State::Uploading) && self.has_ended(entry.state, entry.at)
+                (is_first || entry.state == State::Uploading)
+                    && self.has_ended(entry.state, entry.at, entry.kept)
             });
             let expire = |id: FileId| async move {
                 if let Err(error) = self.expire(id, is_first).await {
@@ -136,7 +157,7 @@ impl Files {
             self.index.lock().set(id, None);
             return Ok(());
         };
-        if !self.has_ended(stored.state, stored.at) {
+        if !self.has_ended(stored.state, stored.at, stored.kept) {
             return Ok(());
         }
         if stored.state == State::Uploading {

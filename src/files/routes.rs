@@ -143,7 +143,7 @@ impl Files {
             }
             ("GET", ["files"]) => self.list(&user.await?, request).await,
             ("POST", ["uploads", "token"]) => {
-                let token = self.upload_token(&user.await?)?;
+                let token = self.upload_token(&user.await?, Caller::of(&request.extensions).address).await?;
                 Ok(json!({ "token": token.token, "expires": token.expires.millis() }))
             }
             ("GET", ["uploads"]) => {

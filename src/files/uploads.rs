@@ -78,6 +78,7 @@ impl Files {
             at: self.now(),
             state: State::Uploading,
             place: Place::Disk(self.node),
+            kept: false,
         };
         self.index.lock().admit(&self.config, id, &stored)?;
         let created = self.write_new(id, &mut stored).await;
@@ -241,10 +242,13 @@ impl Files {
         name: &str,
         spool: Spool,
     ) -> Result<FileInfo> {
-        let id = key.map_or_else(|| Ok(FileId::random()), |key| self.id_of_key(&owner, key))?;
-        if !matches!(self.find(id).await?, Found::Unknown) {
-            return Err(FileError::new(Code::Exists, "this key has been used. Choose another one"));
+        let ids = key.map_or_else(|| Ok(vec![FileId::random()]), |key| self.ids_of_key(&owner, key))?;
+        for id in &ids {
+            if !matches!(self.find(*id).await?, Found::Unknown) {
+                return Err(FileError::new(Code::Exists, "this key has been used. Choose another one"));
+            }
         }
+        let id = ids[0];
         let stored = self.create(id, owner, name, spool.size()).await?;
         let finished = self.put_whole(id, &stored, spool).await;
         Ok(self.or_remove(id, finished).await?.info(id))

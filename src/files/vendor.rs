@@ -163,10 +163,10 @@ impl Files {
 
     /// The file that a page of `user`'s app has uploaded with this key, or for which it has got this hash.
     pub(super) async fn file_of_key(&self, user: &UserKey, key: &str) -> Result<FileInfo> {
-        let by_key = self.id_of_key(user, key)?;
-        let Ok(hash) = key.parse::<FileId>() else { return self.info(by_key).await };
+        let mut ids = self.ids_of_key(user, key)?;
         // A key can look like a hash.
-        let lookups = [Box::pin(self.info(by_key)), Box::pin(self.info(hash))];
+        ids.extend(key.parse::<FileId>());
+        let lookups: Vec<_> = ids.into_iter().map(|id| Box::pin(self.info(id))).collect();
         future::select_ok(lookups).await.map(|(file, _)| file)
     }
 

@@ -53,7 +53,7 @@ async fn reply(link: &Link, call: &Call, random: u64) -> Reply {
         "queryChrmI" => rooms::members(link, call).await,
         "pullKV" => attributes::pull(link, call).await,
         "setKV" | "delKV" => attributes::change(link, call, random).await,
-        "qnTkn" => uploads::token(link),
+        "qnTkn" => uploads::token(link).await,
         "qnUrl" | "aliUrl" | "s3Url" | "stcUrl" | "minioUrl" => uploads::file_link(link, call).await,
         "reportsdk" => Ok(Vec::new()),
         _ => Err(Failure::NOT_SUPPORTED),

@@ -6,8 +6,9 @@ use super::{
     schema::{FileLink, FileQuery, UploadToken},
 };
 
-pub fn token(link: &Link) -> Reply {
-    let issued = link.session.edge.services.files.upload_token(link.user())?;
+pub async fn token(link: &Link) -> Reply {
+    let issued =
+        link.session.edge.services.files.upload_token(link.user(), link.session.client.address).await?;
     let deadline = (issued.expires.millis() / 1_000) as i64;
     Ok(link.dialect.encode(&UploadToken { deadline, token: issued.token }))
 }

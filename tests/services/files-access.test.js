@@ -1,0 +1,73 @@
+/** Who can store files: clients without a token, the user `*`, and the users of an app that changes. */
+
+import assert from 'node:assert/strict';
+import { statSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { Backend } from './support/backend.js';
+import { beginForm, start, succeeds, vendorClient } from './support/features.js';
+import { MIB, apiUpload, assertContent, at, download, eventually, onDisk, request } from './support/files.js';
+import { decode } from './support/rong-client.js';
+import { KEY } from './support/webhooks.js';
+
+const stored = (node) => onDisk(node).reduce((sum, path) => sum + (statSync(path, { throwIfNoEntry: false })?.size ?? 0), 0);
+
+describe('access to files', { concurrency: true }, () => {
+  test('large forms need an address that has asked any node for a token', { skip: process.platform !== 'linux' && 'needs 127.0.0.2' }, async (t) => {
+    const { nodes: [east, west] } = await start(t, { count: 2 });
+    const [large, stranger] = [Buffer.alloc(9 * MIB), { from: '127.0.0.2' }];
+    assert.equal((await beginForm(west, large).finish('none')).code, 'too_large');
+    const ann = await vendorClient(east, await east.token('ann'));
+    const token = `${decode((await ann.query('qnTkn', '', { 1: 4 })).body)[2][0]}`;
+    await ann.close();
+    assert.match((await beginForm(west, large, stranger).finish(token)).msg, /more than 8 MiB .* address that has asked for the token/);
+    await eventually(() => stored(west) === 0);
+
+    const waiting = beginForm(west, Buffer.alloc(6 * MIB), stranger);
+    await eventually(() => stored(west) > 5 * MIB);
+    assert.equal((await beginForm(west, Buffer.alloc(4 * MIB), stranger).finish('none')).code, 'busy');
+    const { url } = await beginForm(west, large).finish(token);
+    await assertContent(url, large);
+    assert.equal((await waiting.finish('none')).code, 'bad_token');
+    assert.equal((await beginForm(west, Buffer.alloc(7 * MIB), stranger).finish(token)).status, 200);
+  });
+
+  test('the files of the user * are not those of the back end', async (t) => {
+    const { node, users } = await start(t);
+    const own = await apiUpload(node, { name: 'back end' }, 'of the back end');
+    const star = await users.connect(node, '*');
+    const { url } = await star.upload(new Blob(['of the user']), { name: 'user' });
+    await assert.rejects(star.deleteFile(own.url), { code: 'not_allowed' });
+    await star.disconnect();
+    await node.stop();
+    await node.start();
+    const names = async (fields) => (await node.backend.call('file/query', fields)).files.map(({ name }) => name);
+    assert.deepEqual([await names({}), await names({ userId: '*' })], [['back end'], ['user']]);
+    await node.backend.call('user/erase', { userId: '*' });
+    assert.deepEqual([(await download(url)).status, (await download(own.url)).status], [410, 200]);
+  });
+
+  test('tokens, parts and keys are valid during the overlap of a secret, and a disabled app has no links', async (t) => {
+    const { nodes: [east, west] } = await start(t, { count: 2 });
+    const token = await east.token('ann');
+    const { token: uploadToken } = await request(east, token, 'POST', '/v1/uploads/token');
+    const { url } = await beginForm(east, 'early', { key: 'early' }).finish(uploadToken);
+    const upload = await request(east, token, 'POST', '/v1/uploads', { name: 'a', size: 4 });
+    const secret = /App secret +(\S+)/.exec(await succeeds(east, 'app', 'rotate', KEY, '--overlap', '1h', '--show-secret'))[1];
+    const current = new Backend(west, `${KEY}:${secret}`);
+    await eventually(async () => (await current.try('user/query')).code === 200);
+
+    assert.equal((await fetch(west.url + upload.parts[0].url, { method: 'PUT', body: 'part' })).status, 200);
+    await assertContent((await request(west, token, 'POST', `/v1/uploads/${upload.id}/finish`)).url, 'part');
+    assert.equal((await request(west, await current.token('bo'), 'GET', '/v1/uploads?key=early')).url, at(west, url));
+    assert.equal((await beginForm(west, 'other', { key: 'early' }).finish(uploadToken)).code, 'exists');
+    assert.equal((await beginForm(west, 'late', { key: 'late' }).finish(uploadToken)).status, 200);
+
+    await succeeds(west, 'app', 'rotate', KEY, '--overlap', '0');
+    assert.equal((await request(west, token, 'GET', '/v1/files')).code, 'bad_token');
+    assert.equal((await beginForm(west, 'later').finish(uploadToken)).code, 'bad_token');
+    await succeeds(west, 'app', 'disable', KEY);
+    await eventually(async () => (await download(url)).status === 403);
+    await succeeds(west, 'app', 'enable', KEY);
+    await assertContent(at(west, url), 'early');
+  });
+});
