@@ -5,7 +5,7 @@
 //! | `settings` | the URLs of an app |
 //! | `events`, `request` | the form of events, and signed requests |
 //! | `endpoint` | sends the events of one webhook, and repeats failed requests |
-//! | `aside` | events that a receiver keeps refusing |
+//! | `aside`, `erasure` | events that a receiver keeps refusing, and their removal with their user |
 //! | `presence` | events of sessions, including those of lost nodes |
 //! | `before_send` | the check of a message |
 //! | `status` | what operators see |
@@ -15,6 +15,7 @@
 mod aside;
 mod before_send;
 mod endpoint;
+mod erasure;
 mod events;
 mod presence;
 mod request;
@@ -100,6 +101,7 @@ impl Webhooks {
         tokio::join!(
             self.follow_apps(),
             self.count_set_aside(),
+            self.follow_erasures(),
             self.report_sessions(),
             self.end_lost_sessions()
         );

@@ -95,6 +95,8 @@ impl Purge {
         let (_alone, hub) = (self.running.lock().await, &self.services.hub);
         anyhow::ensure!(hub.is_ready(), "it has not caught up with the other nodes yet");
         self.services.erasure.sweep().await?;
+        self.services.webhooks.remove_erased().await?;
+        self.services.files.remove_erased().await?;
         self.services.files.sweep_disk().await?;
         let (now, storage) = (hub.now(), self.storage.clone());
         let expired = super::retention::expired(hub, now, self.retention).await;

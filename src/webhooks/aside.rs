@@ -24,7 +24,7 @@ use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
 
 /// The owner is the app, the name the id of the event.
-const SET_ASIDE: Table = Table(12);
+pub(super) const SET_ASIDE: Table = Table(12);
 /// Events are counted up to this number.
 const MAX_COUNTED: usize = 10_000;
 /// The pauses after which the event of a message is tried again without an operator. Events of the other webhooks would be outdated.
@@ -36,7 +36,7 @@ const SECOND: Duration = Duration::from_secs(1);
 
 /// The value of a record.
 #[derive(Serialize, Deserialize)]
-struct SetAside {
+pub(super) struct SetAside {
     webhook: Hook,
     reason: String,
     /// The conversation of a message.
@@ -44,7 +44,7 @@ struct SetAside {
     conversation: Option<ConversationId>,
     /// The body of any other event.
     #[serde(default)]
-    body: Option<Arc<str>>,
+    pub body: Option<Arc<str>>,
 }
 
 /// An event that is set aside, for operators.

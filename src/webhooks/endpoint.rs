@@ -155,10 +155,10 @@ impl Webhooks {
     async fn deliver(&self, endpoint: &Endpoint, mut inbox: mpsc::Receiver<Event>) {
         let (mut schedule, started) = (Schedule::<Event>::default(), Instant::now());
         let (mut sending, mut storing) = (FuturesUnordered::new(), FuturesUnordered::new());
-        let (mut count, mut bytes) = (0, 0);
+        let (mut count, mut bytes, erasures) = (0, 0, self.hub.erasing());
         loop {
             while let Some((lane, event)) = schedule.start(follow::steady(started)) {
-                sending.push(self.attempt(endpoint, lane, event.payload()));
+                sending.push(self.attempt(endpoint, lane, event.payload(&erasures)));
             }
             let deadline = schedule.deadline().map(|at| started + Duration::from_micros(at.0));
             let finished = tokio::select! {

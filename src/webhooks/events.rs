@@ -4,11 +4,13 @@ use super::request::Payload;
 use crate::{
     follow::Ticket,
     log::Item,
-    model::{Flags, Kind, Message, MessageId, Timestamp, UserKey},
+    model::{Content, Flags, Kind, Message, MessageId, Timestamp, UserKey},
     replica::{Outgoing, RoomEvent, RoomEventKind},
+    store::Erasing,
 };
 use bytes::Bytes;
 use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
 use std::{
     net::{IpAddr, SocketAddr},
     sync::Arc,
@@ -67,8 +69,17 @@ impl Event {
         }
     }
 
-    pub fn payload(&self) -> Payload {
+    /// A message whose user was erased while its event has waited counts as recalled.
+    pub fn payload(&self, erasures: &Erasing) -> Payload {
         match &self.source {
+            Source::Log(item, _) if item.is_erased(|user| erasures.erased_at(user)) => {
+                let recalled = |of: &Message| Message {
+                    content: Content::empty(),
+                    flags: of.flags.with(Flags::RECALLED, true),
+                    ..of.clone()
+                };
+                of_message(self.id, item.message().map(recalled).as_ref())
+            }
             Source::Log(item, _) => stored(item),
             Source::Json(body) => of_json(self.id, body),
         }
@@ -90,8 +101,11 @@ pub(super) fn of_json(id: MessageId, body: &str) -> Payload {
 
 /// The event of a stored message.
 pub(super) fn stored(item: &Item) -> Payload {
-    let id = item.concerned().message;
-    let body = item.message().map(|message| message_form(id, message)).unwrap_or_default();
+    of_message(item.concerned().message, item.message())
+}
+
+fn of_message(id: MessageId, message: Option<&Message>) -> Payload {
+    let body = message.map(|message| message_form(id, message)).unwrap_or_default();
     Payload { id: format!("msg_{id}"), body: body.into() }
 }
 
@@ -131,7 +145,10 @@ pub(super) fn check(from: &UserKey, address: IpAddr, message: &Outgoing, now: Ti
         .append_pair("clientIp", &client_ip(address))
         .extend_pairs(message.push.iter().map(|push| ("pushContent", push.text.as_str())))
         .extend_pairs(message.only.iter().map(|user| ("groupUserIds", &**user)));
-    Payload { id: format!("check_{id}"), body: form.finish().into() }
+    // An edit has the id of its message. A receiver that remembers its answers must not take it for a repeat.
+    let content = Sha256::digest(message.content.json());
+    let content: String = content[..8].iter().map(|byte| format!("{byte:02x}")).collect();
+    Payload { id: format!("check_{id}_{content}"), body: form.finish().into() }
 }
 
 /// Receivers expect a port. That of a client behind a proxy is unknown, so it is always 0.

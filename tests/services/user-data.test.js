@@ -2,12 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment, RealNode } from '../../sdk/js/test/support/real-node.js';
+import { marksBelow as marks } from './support/features.js';
 import { Users, eventually, levelReached } from './support/users.js';
 
 const binary = process.env.TEST_HONGYAN;
@@ -32,24 +32,6 @@ function hongyan(node, ...words) {
   return new Promise((resolve) => {
     execFile(binary, [...words, ...flags], { env: environment }, (error, out, err) => resolve({ code: error?.code ?? 0, out, err }));
   });
-}
-
-/** The texts of the form MARK-word in the files below a directory. The store does not compress its tables. */
-function marks(directory) {
-  const files = readdirSync(directory, { recursive: true, withFileTypes: true }).filter((file) => file.isFile());
-  const found = new Set();
-  for (const file of files) {
-    let bytes = Buffer.alloc(0);
-    try {
-      bytes = readFileSync(join(file.parentPath, file.name));
-    } catch (error) {
-      assert.equal(error.code, 'ENOENT');
-    }
-    for (const mark of ['MARK-', 'mark-']) {
-      for (let at = bytes.indexOf(mark); at >= 0; at = bytes.indexOf(mark, at + 1)) found.add(/^[a-z]*/.exec(bytes.toString('latin1', at + 5, at + 25))[0]);
-    }
-  }
-  return [...found].sort();
 }
 
 const history = async (client, kind, target) => (await client.history(kind, target)).messages;

@@ -54,7 +54,10 @@ impl Replica {
             FactKey::Group(GroupSetting::Dismissed, room) => self.rooms.close_room(turn, room, fact.at),
             // Devices connect again, which those with revoked tokens cannot.
             FactKey::Record(ERASURES, ..) => {
-                key.erases().into_iter().for_each(|user| self.sessions.kick(turn, user, Kick::Stale));
+                if let Some(user) = key.erases() {
+                    self.sessions.kick(turn, user, Kick::Stale);
+                    self.streams.erased(turn.steady, user, fact.at);
+                }
             }
             _ if !self.has_effect(key) => {}
             _ if is_latest || self.options.fault == Some(Fault::LostFacts) => {

@@ -155,6 +155,19 @@ impl Streams {
         }
     }
 
+    /// A user was erased at this time. The streams that the erasure covers end without a message.
+    pub fn erased(&mut self, now: Timestamp, user: UserId, at: Timestamp) {
+        let is_covered = |head: &Message| {
+            let is_receiver = head.kind == Kind::System && UserId::in_app(head.from.app(), &head.to) == user;
+            head.at <= at && (is_receiver || UserId::of(&head.from) == user)
+        };
+        let covered = self.open.iter().filter(|(_, stream)| is_covered(&stream.head));
+        for id in covered.map(|(id, _)| *id).collect::<Vec<_>>() {
+            self.remove(id);
+            self.ended.insert(id, (now, false));
+        }
+    }
+
     pub fn tick(&mut self, now: Timestamp) {
         self.ended.retain(|_, (at, _)| now.since(*at) < GIVE_UP);
         self.asked.retain(|_, at| now.since(*at) < ASK_EVERY);
