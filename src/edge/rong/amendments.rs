@@ -14,6 +14,7 @@ use crate::{
     edge::protocol::ClientRequest,
     log::{Amend, Keys},
     model::{Conversation, Kind, MessageId, Timestamp},
+    words::Verdict,
 };
 use serde::Deserialize;
 use std::{collections::BTreeMap, sync::Arc};
@@ -47,13 +48,17 @@ pub fn parse_command(content: &str) -> Result<(MessageId, Keys), Failure> {
     Ok((mid.parse().map_err(|_| Failure::NO_MESSAGE_TO_EXPAND)?, checked(keys)?))
 }
 
-/// The expansion that is sent with a message, if it has keys.
-pub fn parse_initial(text: &str) -> Result<Option<Keys>, Failure> {
+/// The expansion that is sent with a message, if it has keys. A sensitive word in it refuses the message before that is sent.
+pub fn parse_initial(link: &Link, text: &str) -> Result<Option<Keys>, Failure> {
     if text.is_empty() {
         return Ok(None);
     }
     let values: BTreeMap<Arc<str>, Initial> =
         serde_json::from_str(text).map_err(|_| Failure::BAD_EXPANSION)?;
+    let (words, app) = (&link.session.edge.services.words, link.user().app());
+    if values.values().any(|value| words.check_text(app, &value.v) == Verdict::Blocked) {
+        return Err(Failure::SENSITIVE);
+    }
     let keys: Keys = values.into_iter().map(|(key, value)| (key, Some(value.v))).collect();
     Some(keys).filter(|keys| !keys.is_empty()).map(checked).transpose()
 }

@@ -34,6 +34,11 @@ impl Dialect {
         self.version >= (5, 7)
     }
 
+    /// Whether the client has notification levels besides 0 and 1.
+    pub fn knows_levels(self) -> bool {
+        self.version >= (5, 3)
+    }
+
     /// Whether the client puts the scheme of its page before the address for uploads, even if that has one.
     pub fn adds_upload_scheme(self) -> bool {
         self.version < (5, 7)

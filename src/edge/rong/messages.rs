@@ -22,6 +22,22 @@ pub const GROUP_RECEIPT: &str = "RC:RRRspMsg";
 pub const READ_ELSEWHERE: &str = "RC:SRSMsg";
 /// The class that changes the expansion of a message.
 pub const EXPANSION: &str = "RC:MsgExMsg";
+/// The classes that RongCloud's SDKs obey, because there only the server sends them. They upload logs and the token, remove a message,
+/// change an expansion, or report changes of a chatroom.
+const COMMANDS: [&str; 11] = [
+    "RC:LogCmdMsg",
+    "RC:CCConfigChangeRequestMsg",
+    RECALL,
+    EXPANSION,
+    "RC:InterceptMsg",
+    "RC:ChrmBlockMsg",
+    "RC:ChrmBanMsg",
+    "RC:ChrmSyncMsg",
+    "RC:ChrmMemChange",
+    "RC:ChrmJoinNtf",
+    "RC:ChrmQuitNtf",
+];
+
 /// A page of new messages ends with the one that makes it exceed this size, in bytes. It takes 8 s at 64 kbit/s.
 pub const PAGE_BYTES: usize = 64 << 10;
 
@@ -128,6 +144,11 @@ fn of_message(user: &UserKey, message: &Message, id: MessageId) -> Down {
     if message.flags.has(Flags::RECALLED) {
         make_recall(&mut down, id, "", RecallMarks::default());
         return down;
+    }
+    if !message.flags.has(Flags::FROM_SERVER) && COMMANDS.contains(&&*message.class) {
+        // It keeps its place, because clients page through a history by the times of its messages.
+        let content = json!({ "name": "hongyan:withheld", "data": message.class }).to_string();
+        return Down { classname: "RC:CmdMsg".into(), content, ..down };
     }
     let expandable = if matches!(message.kind, Kind::Private | Kind::Group) { EXPANDABLE } else { 0 };
     let silent = if message.push.as_ref().is_some_and(|push| push.options.disabled) { SILENT } else { 0 };

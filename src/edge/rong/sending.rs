@@ -82,8 +82,8 @@ pub async fn publish(link: Link, call: Call, random: u64) -> Task {
         }
         .boxed();
     }
-    let expansion = match amendments::parse_initial(&up.extra_content) {
-        Ok(keys) => keys.filter(|_| !is_status),
+    let expansion = match amendments::parse_initial(&link, &up.extra_content) {
+        Ok(keys) => keys.filter(|_| !is_status && up.session_id & STORED != 0),
         Err(failure) => return fail(&link, failure),
     };
     let pending = match start(&link, to.clone(), up, is_status, random).await {

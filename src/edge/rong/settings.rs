@@ -14,14 +14,15 @@ use super::{
 };
 use crate::{
     edge::{errors::ClientError, protocol::ClientRequest},
-    log::{ConversationSetting, FactKey, Table},
+    log::{ConversationSetting, FactKey, FactValue, Table},
     model::{Conversation, Kind, UserKey},
+    push::settings as push,
     read::View,
     store::StoreError,
 };
 use std::collections::{BTreeMap, BTreeSet};
 
-/// The notification levels of 5.x that are neither 0 nor 1, by user and conversation. A level above 0 is do-not-disturb.
+/// The notification levels of 5.x that the fact does not tell, by user and conversation: -1 and 5.
 const LEVELS: Table = Table(51);
 // Values of `StateItem::session_state_type`.
 const SILENT: i32 = 1;
@@ -52,6 +53,8 @@ impl Changes {
 #[derive(Default)]
 struct Found {
     silent: bool,
+    /// The level that lets mentions through.
+    level: Option<i32>,
     pinned: bool,
     time: i64,
 }
@@ -73,6 +76,11 @@ fn read(view: View<'_>, user: &UserKey) -> Result<BTreeMap<Conversation, Found>,
                 let flag =
                     if which == ConversationSetting::Pinned { &mut found.pinned } else { &mut found.silent };
                 *flag = fact.value.is_some();
+                if let (ConversationSetting::DoNotDisturb, Some(FactValue::Number(level))) =
+                    (which, &fact.value)
+                {
+                    found.level = i32::try_from(*level).ok();
+                }
                 found.time = found.time.max(fact.at.millis() as i64);
                 after = key;
             }
@@ -114,6 +122,7 @@ pub async fn pull(link: &Link, call: &Call) -> Reply {
         }
         // Another client may have changed the setting without the level.
         let level = levels.get(&*level_name(of)).copied().filter(|level| (*level > 0) == found.silent);
+        let level = found.level.or(level).filter(|_| link.dialect.knows_levels());
         // Clients up to 5.7 reset a setting that is missing.
         let items = [(SILENT, level.unwrap_or(found.silent.into())), (PINNED, found.pinned.into())];
         let item =
@@ -144,18 +153,39 @@ pub async fn set(link: &Link, call: &Call) -> Reply {
                 _ => return Err(Failure::NOT_SUPPORTED),
             }
         }
-        let (hub, user, name) = (&link.session.hub, link.user(), level_name(&conversation));
         let do_not_disturb = level.map(|level| level > 0);
         link.call(ClientRequest::Setting { conversation: conversation.clone(), do_not_disturb, pinned })
             .await?;
-        let Some(level) = level else { continue };
-        let level = Some(level).filter(|level| !matches!(level, 0 | 1));
-        if hub.record::<i32>(LEVELS, user, &name).await.map_err(ClientError::from)? != level {
-            let stored = hub.set_record(LEVELS, user, &name, level.as_ref()).await;
-            stored.map_err(|why| ClientError::from(&why))?;
-            // Devices may have pulled the setting without the level, so they are told again.
-            link.call(ClientRequest::Setting { conversation, do_not_disturb, pinned: None }).await?;
+        if let Some(level) = level {
+            set_level(link, conversation, level).await?;
         }
     }
     Ok(link.dialect.encode(&States { version: link.now(), state: Vec::new() }))
+}
+
+/// Refines do-not-disturb, as `conversation/notification/set` of the server API does.
+async fn set_level(link: &Link, of: Conversation, level: i32) -> Result<(), ClientError> {
+    let (hub, user) = (&link.session.hub, link.user());
+    let records = [
+        (LEVELS, level_name(&of), Some(level).filter(|level| !matches!(level, 0 | 1 | 2 | 4))),
+        (push::LEVELS, push::conversation_name(of.kind, &of.target), Some(level).filter(|level| *level < 0)),
+    ];
+    let mut has_changed = false;
+    for (table, name, value) in records {
+        if hub.record::<i32>(table, user, &name).await? != value {
+            hub.set_record(table, user, &name, value.as_ref())
+                .await
+                .map_err(|why| ClientError::from(&why))?;
+            has_changed = true;
+        }
+    }
+    // Older clients have only a switch, which turns off all notifications.
+    let value = match level {
+        1 | 2 | 4 if link.dialect.knows_levels() => Some(FactValue::Number(level.unsigned_abs().into())),
+        _ if has_changed => (level > 0).then(|| FactValue::Time(hub.now())),
+        _ => return Ok(()),
+    };
+    // Devices may have pulled the setting without the level. The fact tells them again.
+    let key = FactKey::Conversation(ConversationSetting::DoNotDisturb, user.clone(), of.kind, of.target);
+    Ok(hub.set(vec![(key, value)]).await?)
 }

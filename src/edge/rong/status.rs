@@ -19,6 +19,7 @@ impl Failure {
     pub const NOT_SUPPORTED: Self = Self(20_606);
     pub const INTERNAL: Self = Self(25_104);
     pub const TOO_LARGE: Self = Self(30_016);
+    pub const SENSITIVE: Self = Self(21_501);
     pub const NOT_IN_ROOM: Self = Self(23_406);
     pub const NO_MESSAGE_TO_RECALL: Self = Self(25_101);
     pub const NOT_THE_SENDER: Self = Self(25_107);
@@ -31,7 +32,7 @@ impl Failure {
     pub const fn of(error: &ClientError, kind: Kind) -> Self {
         Self(match (error.code, kind) {
             (Code::Blocked, _) => 405,
-            (Code::Sensitive, _) => 21_501,
+            (Code::Sensitive, _) => Self::SENSITIVE.0,
             (Code::NotMember, Kind::Chatroom) => Self::NOT_IN_ROOM.0,
             (Code::NotMember, _) => 22_406,
             (Code::Muted, Kind::Chatroom) => 23_408,
