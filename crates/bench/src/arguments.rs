@@ -4,6 +4,7 @@ use super::{
     fanout,
     load::{Load, Transport},
     network::Conditions,
+    turn::{self, Turn},
 };
 use clap::Args;
 use hongyan_support::UsageError;
@@ -101,6 +102,9 @@ pub struct Arguments {
     /// Number of rounds, with --nodes, --room, --group, --large-group, --groups and --baseline. Each round measures two things in turns
     #[arg(long, value_name = "N", default_value = "3", value_parser = clap::value_parser!(u8).range(1..=50))]
     pub(super) rounds: u8,
+    /// Run one turn of scripts/compare.sh
+    #[arg(long, value_name = "JSON", hide = true, value_parser = turn::parse, conflicts_with_all = ["url", "drain", "room", "large_group", "returning", "groups", "delay", "loss", "bandwidth", "cut", "baseline"])]
+    pub(super) turn: Option<Turn>,
     /// Skip the echo server
     #[arg(long)]
     pub(super) no_echo: bool,

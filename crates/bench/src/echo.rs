@@ -4,14 +4,14 @@
 //! different machines comparable.
 
 use super::{
-    client::Protocol,
-    load::{self, Load, ResourceUsage, Sessions},
+    client::{NEVER, Protocol},
+    load::{self, Ledger, Load, ResourceUsage, Sessions},
     scan::Mark,
     server::Server,
     stats::{Phase, Shared, Times},
     websocket::{self, WebSocketSession},
 };
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use axum::{
     Router,
     extract::{WebSocketUpgrade, ws::WebSocket},
@@ -104,7 +104,7 @@ impl Protocol for Caller {
     }
 
     fn deadline(&self) -> u64 {
-        86_400_000_000_000 * 365 // a year, because there is no deadline
+        NEVER
     }
 
     fn is_live(&self) -> bool {
@@ -116,11 +116,25 @@ impl Protocol for Caller {
     }
 }
 
-/// Measures the echo server `server`.
+/// The number of messages that have not returned.
+pub(super) struct Echoes(Rc<Cell<u64>>);
+
+impl Ledger for Echoes {
+    fn outstanding(&self) -> u64 {
+        self.0.get()
+    }
+
+    fn verify(&self) -> anyhow::Result<()> {
+        ensure!(self.outstanding() == 0, "{} echoes are missing", self.outstanding());
+        Ok(())
+    }
+}
+
+/// Opens the sessions of a load.
 ///
 /// # Errors
 /// If a session fails.
-pub(super) async fn run(load: &Load, server: &Server) -> anyhow::Result<Outcome> {
+pub(super) async fn open(load: &Load, server: &Server) -> anyhow::Result<(Sessions, Echoes)> {
     let mut sessions = Sessions::new()?;
     let shared = sessions.shared.clone();
     let (open, address) = (Rc::new(Cell::new(0)), server.address);
@@ -144,12 +158,21 @@ pub(super) async fn run(load: &Load, server: &Server) -> anyhow::Result<Outcome>
         });
     }
     sessions.all_live(load.pairs).await?;
+    Ok((sessions, Echoes(open)))
+}
+
+/// Measures the echo server `server`.
+///
+/// # Errors
+/// If a session fails.
+pub(super) async fn run(load: &Load, server: &Server) -> anyhow::Result<Outcome> {
+    let (mut sessions, echoes) = open(load, server).await?;
+    let shared = sessions.shared.clone();
     shared.enter(Phase::Warming);
     sessions.watch(load.warmup).await?;
     let used = load::measure(&mut sessions, load.measure, std::slice::from_ref(server)).await?;
-    if !sessions.until(SETTLE_TIMEOUT, || open.get() == 0).await? {
-        bail!("{} echoes are missing", open.get());
-    }
+    sessions.until(SETTLE_TIMEOUT, || echoes.outstanding() == 0).await?;
+    echoes.verify()?;
     let round_trip = Times::of(&shared.end_to_end.borrow());
     Ok(Outcome { returned: shared.delivered.get(), round_trip, used })
 }

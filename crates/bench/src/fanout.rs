@@ -4,16 +4,16 @@
 //! members and several messages are written together.
 
 use super::{
-    client::Protocol,
+    client::{NEVER, Protocol},
     device::Device,
     echo,
-    load::{self, Endpoint, Load, Sessions, Target},
+    load::{self, Endpoint, Ledger, Load, Sessions, Target},
     scan::{self, Frame, Mark},
     server::Server,
     stats::{Phase, Shared, Times},
     websocket::{self, WebSocketSession},
 };
-use anyhow::{Context as _, bail};
+use anyhow::{Context as _, bail, ensure};
 use hongyan_core::model::MessageId;
 use serde_json::{Value, json};
 use std::{
@@ -52,7 +52,7 @@ impl Kind {
 }
 
 /// The measured room or group.
-struct Group {
+pub(super) struct Group {
     kind: Kind,
     members: usize,
     target: RefCell<String>,
@@ -63,6 +63,8 @@ struct Group {
     open: Cell<u64>,
     /// Messages that members have received in all rounds.
     received: Cell<u64>,
+    /// Those of them that were not the next message of their sender.
+    misplaced: Cell<u64>,
 }
 
 impl Group {
@@ -73,6 +75,22 @@ impl Group {
 
     fn missing(&self) -> u64 {
         (self.accepted.get() * (self.members as u64 - 1)).saturating_sub(self.received.get())
+    }
+}
+
+impl Ledger for Group {
+    fn outstanding(&self) -> u64 {
+        let sent = self.accepted.get() + self.open.get();
+        (sent * (self.members as u64 - 1)).saturating_sub(self.received.get())
+    }
+
+    fn verify(&self) -> anyhow::Result<()> {
+        let (missing, misplaced) = (self.outstanding(), self.misplaced.get());
+        ensure!(
+            self.is_settled() && misplaced == 0,
+            "{missing} deliveries are missing, {misplaced} were repeated or out of order"
+        );
+        Ok(())
     }
 }
 
@@ -91,6 +109,8 @@ struct Member {
     asked: bool,
     sent: u64,
     answered: u64,
+    /// The number of the last message of each sender.
+    latest: Vec<u64>,
     entries: u64,
     acked: u64,
     ack_due: Option<u64>,
@@ -119,6 +139,10 @@ impl Member {
                 if let Some(mark) = frame.mark {
                     group.received.set(group.received.get() + 1);
                     self.shared.deliver(mark.sent, now);
+                    let latest = self.latest.get_mut(mark.pair as usize);
+                    if latest.is_none_or(|latest| std::mem::replace(latest, mark.seq) + 1 != mark.seq) {
+                        group.misplaced.set(group.misplaced.get() + 1);
+                    }
                 }
             }
             b"cursor" => self.entries = frame.n.unwrap_or(self.entries),
@@ -225,7 +249,7 @@ impl Protocol for Member {
         if self.live && !self.asked && (self.group.kind == Kind::Room || self.number == 0) {
             return self.shared.now() + 20_000_000;
         }
-        self.ack_due.unwrap_or(86_400_000_000_000 * 365)
+        self.ack_due.unwrap_or(NEVER)
     }
 
     fn is_live(&self) -> bool {
@@ -255,19 +279,16 @@ pub(super) struct Outcome {
     missing: u64,
 }
 
-/// Measures `rounds` rounds with `members` members, of which `load.pairs` send.
+/// Connects `members` members, of which `load.pairs` send, and waits until all are in the room or the group.
 ///
 /// # Errors
 /// If a session fails.
-pub(super) async fn run(
+pub(super) async fn open(
     kind: Kind,
     members: usize,
-    rounds: u8,
     load: &Load,
     target: &Target,
-    server: &Server,
-    echo: &Server,
-) -> anyhow::Result<Outcome> {
+) -> anyhow::Result<(Sessions, Rc<Group>)> {
     let name = if kind == Kind::Room { "bench".to_owned() } else { String::new() };
     let group = Rc::new(Group {
         kind,
@@ -277,6 +298,7 @@ pub(super) async fn run(
         accepted: Cell::new(0),
         open: Cell::new(0),
         received: Cell::new(0),
+        misplaced: Cell::new(0),
     });
     let mut sessions = Sessions::new()?;
     let shared = sessions.shared.clone();
@@ -294,6 +316,7 @@ pub(super) async fn run(
             asked: false,
             sent: 0,
             answered: 0,
+            latest: vec![0; load.pairs],
             entries: 0,
             acked: 0,
             ack_due: None,
@@ -310,6 +333,24 @@ pub(super) async fn run(
     if !sessions.until(ENTER_TIMEOUT, || group.entered.get() == expected).await? {
         bail!("only {} of {expected} members have entered the room", group.entered.get());
     }
+    Ok((sessions, group))
+}
+
+/// Measures `rounds` rounds with `members` members, of which `load.pairs` send.
+///
+/// # Errors
+/// If a session fails.
+pub(super) async fn run(
+    kind: Kind,
+    members: usize,
+    rounds: u8,
+    load: &Load,
+    target: &Target,
+    server: &Server,
+    echo: &Server,
+) -> anyhow::Result<Outcome> {
+    let (mut sessions, group) = open(kind, members, load, target).await?;
+    let shared = sessions.shared.clone();
     let servers = std::slice::from_ref(server);
     let mut measured = Vec::new();
     for _ in 0..rounds {

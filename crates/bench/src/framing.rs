@@ -5,6 +5,8 @@
 
 /// Opcode of a text frame.
 pub(super) const TEXT: u8 = 0x1;
+/// Opcode of a binary frame.
+pub(super) const BINARY: u8 = 0x2;
 /// Opcode of a close frame.
 const CLOSE: u8 = 0x8;
 /// Opcode of a ping.
@@ -29,7 +31,7 @@ pub(super) enum Broken {
 /// A message or control frame.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Got<'a> {
-    /// A text message.
+    /// A text message, or a binary one for [`Decoder::binary`].
     Text(&'a [u8]),
     /// A ping. The pong has the same payload.
     Ping(&'a [u8]),
@@ -64,12 +66,19 @@ pub(super) struct Decoder {
     /// An incomplete message of several frames.
     message: Vec<u8>,
     fragmented: bool,
+    /// Whether binary messages are accepted.
+    binary: bool,
 }
 
 /// A frame's header: first byte, offset and length of the payload.
 type Header = (u8, usize, usize);
 
 impl Decoder {
+    /// A decoder that also accepts binary messages.
+    pub(super) fn binary() -> Self {
+        Self { binary: true, ..Self::default() }
+    }
+
     /// Decodes the next bytes. Calls `each` with all complete messages and control frames.
     ///
     /// # Errors
@@ -96,6 +105,7 @@ impl Decoder {
             let Some(payload) = bytes[used..].get(start..start + len) else { break };
             used += start + len;
             let (last, opcode) = (first & 0x80 != 0, first & 0x0F);
+            let opcode = if self.binary && opcode == BINARY { TEXT } else { opcode };
             match opcode {
                 TEXT | 0 if self.fragmented != (opcode == 0) => return Err(Broken::Header(first, 0)),
                 TEXT if last => each(Got::Text(payload)),

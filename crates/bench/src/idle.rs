@@ -41,32 +41,46 @@ impl Outcome {
 /// # Errors
 /// If a session fails.
 pub(super) async fn run(count: usize, target: &Target, server: &Server) -> anyhow::Result<Outcome> {
-    let mut sessions = Sessions::new()?;
     let opener = Opener::new(target, false);
     let start = |sessions: &mut Sessions, number: usize| {
         let spec = SessionSpec { prefix: "i", number, index: number, endpoint: 0 };
         let shared = sessions.shared.clone();
         sessions.start(opener.clone().session(shared, Role::Idle, Transport::Ws, spec));
     };
+    measure(count, server.pid(), start).await
+}
+
+/// Like [`run`], for any server with the process `pid`.
+///
+/// * `start`: starts the session with a number.
+///
+/// # Errors
+/// If a session fails.
+pub(super) async fn measure(
+    count: usize,
+    pid: u32,
+    start: impl Fn(&mut Sessions, usize),
+) -> anyhow::Result<Outcome> {
+    let mut sessions = Sessions::new()?;
     (0..BASELINE).for_each(|number| start(&mut sessions, number));
     sessions.all_live(BASELINE).await?;
-    let before = stable_memory(&mut sessions, server).await?;
+    let before = stable_memory(&mut sessions, pid).await?;
     let began = std::time::Instant::now();
     (BASELINE..BASELINE + count).for_each(|number| start(&mut sessions, number));
     sessions.all_live(BASELINE + count).await?;
     let seconds = began.elapsed().as_secs_f64();
-    let after = stable_memory(&mut sessions, server).await?;
+    let after = stable_memory(&mut sessions, pid).await?;
     let own = probe::resident_kib(std::process::id())?;
     Ok(Outcome { sessions: count, before, after, own, seconds })
 }
 
 /// Resident memory in KiB, as soon as it has changed by at most 0.2 % for three seconds, or after [`STABLE_TIMEOUT`].
-async fn stable_memory(sessions: &mut Sessions, server: &Server) -> anyhow::Result<u64> {
-    let mut last = probe::resident_kib(server.pid())?;
+async fn stable_memory(sessions: &mut Sessions, pid: u32) -> anyhow::Result<u64> {
+    let mut last = probe::resident_kib(pid)?;
     let mut stable = 0;
     for _ in 0..STABLE_TIMEOUT.as_secs() / INTERVAL.as_secs() {
         sessions.watch(INTERVAL).await?;
-        let now = probe::resident_kib(server.pid())?;
+        let now = probe::resident_kib(pid)?;
         stable = if now.abs_diff(last) <= last / 500 { stable + 1 } else { 0 };
         last = now;
         if stable == 3 {

@@ -8,6 +8,7 @@
 //! Exit codes: 0 no message was lost, duplicated or out of order; 1 otherwise.
 
 mod arguments;
+mod brokers;
 mod client;
 mod cluster;
 mod configuration;
@@ -36,6 +37,7 @@ mod rounds;
 mod scan;
 mod server;
 mod stats;
+mod turn;
 mod websocket;
 
 pub use arguments::Arguments;
@@ -140,9 +142,13 @@ async fn measure(
             directory.path().display()
         );
     }
-    let disk = probe::disk(directory.path())?;
     let connections = arguments.connections(load);
     let options = ServerOptions { config, connections, pin: pinned, program: arguments.program.as_deref() };
+    if let Some(turn) = &arguments.turn {
+        let result = turn::run(turn, arguments, load, directory.path(), options, run).await?;
+        return Ok(output::line(&pretty(&result)?)?);
+    }
+    let disk = probe::disk(directory.path())?;
     if arguments.conditions().is_some() || arguments.baseline.is_some() {
         let plan = links::Plan {
             load,

@@ -15,7 +15,7 @@ use super::{
     websocket::{self, WebSocketSession},
 };
 use crate::http;
-use anyhow::{Context as _, anyhow, bail};
+use anyhow::{Context as _, anyhow, bail, ensure};
 use hongyan_core::{
     model::{Timestamp, UserKey},
     token::{Claims, issue},
@@ -31,7 +31,7 @@ use std::{
 use tokio::{sync::Semaphore, task::JoinSet};
 
 /// Maximum number of sessions that are opened concurrently.
-const MAX_OPENING: usize = 64;
+pub(super) const MAX_OPENING: usize = 64;
 /// Time to open 1,000 sessions.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Time for the last messages to arrive.
@@ -312,6 +312,30 @@ impl Opener {
 
 /// The records of all pairs.
 pub(super) type Pairs = Vec<Rc<RefCell<Pair>>>;
+
+/// The record of what a load has sent and received.
+pub(super) trait Ledger {
+    /// The number of deliveries that are still expected.
+    fn outstanding(&self) -> u64;
+
+    /// Checks that all messages were answered, and were delivered once and in order.
+    ///
+    /// # Errors
+    /// If not, or not yet.
+    fn verify(&self) -> anyhow::Result<()>;
+}
+
+impl Ledger for Pairs {
+    fn outstanding(&self) -> u64 {
+        self.iter().map(|pair| pair.borrow().outstanding()).sum()
+    }
+
+    fn verify(&self) -> anyhow::Result<()> {
+        let (verdict, unanswered) = check(self);
+        ensure!(verdict.passed() && unanswered == 0, "{unanswered} messages have no response; {verdict:?}");
+        Ok(())
+    }
+}
 
 /// To which servers the devices connect.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

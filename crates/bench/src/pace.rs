@@ -14,13 +14,20 @@ pub(super) struct Pace {
     next: u64,
     /// Nanoseconds from the start of the load to the first message.
     offset: u64,
+    /// Whether `every` and latencies count from the time at which a message is really sent.
+    pauses: bool,
 }
 
 impl Pace {
     /// The schedule of the sender `number` of `all`. The first messages of all senders are distributed over `every`.
     pub(super) fn new(every: Duration, number: usize, all: usize) -> Self {
         let every = every.as_nanos() as u64;
-        Self { every, next: 0, offset: every * number as u64 / all.max(1) as u64 }
+        Self { every, next: 0, offset: every * number as u64 / all.max(1) as u64, pauses: false }
+    }
+
+    /// A pause of `every` after each message. Latencies then exclude the error of the timer, which is up to a millisecond.
+    pub(super) fn with_pauses(every: Duration) -> Self {
+        Self { pauses: true, ..Self::new(every, 0, 1) }
     }
 
     /// Schedules the first message. Later calls have no effect.
@@ -39,6 +46,7 @@ impl Pace {
     pub(super) fn due(&self, now: u64) -> usize {
         match self.every {
             0 => usize::MAX,
+            _ if self.pauses => usize::from(now >= self.next),
             every if now >= self.next => 1 + ((now - self.next) / every) as usize,
             _ => 0,
         }
@@ -51,7 +59,7 @@ impl Pace {
 
     /// Takes the next message from the schedule. Returns its scheduled time.
     pub(super) fn take(&mut self, now: u64) -> u64 {
-        let due = if self.every == 0 { now } else { self.next };
+        let due = if self.every == 0 || self.pauses { now } else { self.next };
         self.next = due + self.every;
         due
     }

@@ -69,6 +69,11 @@ impl Pair {
         self.order.received()
     }
 
+    /// The number of messages that were neither delivered nor refused.
+    pub(super) fn outstanding(&self) -> u64 {
+        self.sent.saturating_sub(self.order.received() + self.refused.len() as u64)
+    }
+
     /// Messages without a response, oldest first.
     pub(super) fn open_sends(&self) -> impl Iterator<Item = Open> {
         self.unanswered.iter().copied().flatten()

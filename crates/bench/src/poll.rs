@@ -1,9 +1,10 @@
-//! The polling transport. Each session uses one connection for `GET` and one for `POST`.
+//! The polling transport. Each session uses one connection for `GET` and one for `POST`. Engine.IO, the transport of
+//! Socket.IO, works in the same way.
 //!
 //! It only supports the features of HTTP/1.1 that the server uses.
 
 use super::{
-    client::{Client, Protocol as _},
+    client::{Client, Protocol},
     load::Endpoint,
     scan,
     stats::Shared,
@@ -19,6 +20,8 @@ use tokio::{
 
 /// Longest duration of a poll in seconds.
 const WAIT: u64 = 25;
+/// The path of Engine.IO 4, without a session.
+const ENGINE_IO: &str = "/socket.io/?EIO=4&transport=polling";
 
 /// An HTTP connection.
 struct Connection {
@@ -94,18 +97,28 @@ fn parse_header(bytes: &[u8]) -> anyhow::Result<Option<(u16, usize, usize)>> {
     }
 }
 
+/// The format of polls.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Dialect {
+    /// Responses have a number, which the next poll confirms.
+    Hongyan,
+    /// A response consists of packets.
+    EngineIo,
+}
+
 /// Shared by both connections of a session.
-struct Common {
+struct Common<P> {
+    dialect: Dialect,
     shared: Rc<Shared>,
-    client: RefCell<Client>,
+    client: RefCell<P>,
     /// Notified after each response, because the client may have something to send.
     received: Notify,
     path: String,
 }
 
 /// A polling session.
-pub(super) struct Session {
-    common: Common,
+pub(super) struct Session<P> {
+    common: Common<P>,
     get: Connection,
     post: Connection,
     /// Number of the last response.
@@ -121,10 +134,8 @@ pub(super) async fn open(
     index: usize,
     shared: Rc<Shared>,
     mut client: Client,
-) -> anyhow::Result<Session> {
-    let Endpoint { address, host } = endpoint;
-    let mut post = Connection::new(websocket::connect(*address, 2 * index).await?, host);
-    let get = Connection::new(websocket::connect(*address, 2 * index + 1).await?, host);
+) -> anyhow::Result<Session<Client>> {
+    let (mut post, get) = connect(endpoint, index).await?;
     let mut message = Vec::new();
     client.send(shared.now(), &mut message);
     let response = post.request("POST", "/v1/poll", &message).await?;
@@ -133,11 +144,42 @@ pub(super) async fn open(
     let seq = handle_response(response, &mut client, &shared, read_sid)?;
     let (client, received) = (RefCell::new(client), Notify::new());
     let path = format!("/v1/poll/{sid}");
-    let mut session = Session { common: Common { shared, client, received, path }, get, post, seq };
-    while !session.common.client.borrow().is_live() {
-        session.seq = session.common.poll(&mut session.get, session.seq).await?;
-    }
-    Ok(session)
+    let common = Common { dialect: Dialect::Hongyan, shared, client, received, path };
+    Session { common, get, post, seq }.until_live().await
+}
+
+/// Like [`open`], for a server of Socket.IO.
+///
+/// # Errors
+/// If it fails.
+pub(super) async fn open_engine_io<P: Protocol>(
+    endpoint: &Endpoint,
+    index: usize,
+    shared: Rc<Shared>,
+    mut client: P,
+) -> anyhow::Result<Session<P>> {
+    let (mut post, mut get) = connect(endpoint, index).await?;
+    let response = get.request("GET", ENGINE_IO, b"").await?;
+    let handshake = response.strip_prefix(b"0").context("the server has not opened a session")?;
+    let mut path = String::new();
+    scan::frames(handshake, |fields| {
+        path = format!("{ENGINE_IO}&sid={}", String::from_utf8_lossy(fields.sid))
+    })?;
+    let mut message = Vec::new();
+    client.send(shared.now(), &mut message);
+    post.request("POST", &path, &message).await?;
+    let (client, received) = (RefCell::new(client), Notify::new());
+    let common = Common { dialect: Dialect::EngineIo, shared, client, received, path };
+    Session { common, get, post, seq: 0 }.until_live().await
+}
+
+/// Opens both connections of the session with the number `index`.
+async fn connect(
+    Endpoint { address, host }: &Endpoint,
+    index: usize,
+) -> anyhow::Result<(Connection, Connection)> {
+    let first = Connection::new(websocket::connect(*address, 2 * index).await?, host);
+    Ok((first, Connection::new(websocket::connect(*address, 2 * index + 1).await?, host)))
 }
 
 /// Passes the frames of a response to the client. Returns the number of the response.
@@ -145,7 +187,7 @@ pub(super) async fn open(
 /// * `sid`: called with the session's secret, which is empty except in the first response.
 fn handle_response(
     response: &[u8],
-    client: &mut Client,
+    client: &mut impl Protocol,
     shared: &Shared,
     mut sid: impl FnMut(&[u8]),
 ) -> anyhow::Result<u64> {
@@ -160,7 +202,14 @@ fn handle_response(
     seq.context("the response has no number")
 }
 
-impl Session {
+impl<P: Protocol> Session<P> {
+    async fn until_live(mut self) -> anyhow::Result<Self> {
+        while !self.common.client.borrow().is_live() {
+            self.seq = self.common.poll(&mut self.get, self.seq).await?;
+        }
+        Ok(self)
+    }
+
     /// Runs until the session ends.
     ///
     /// # Errors
@@ -179,12 +228,21 @@ impl Session {
     }
 }
 
-impl Common {
+impl<P: Protocol> Common<P> {
     /// Polls once. Returns the number of the response.
     async fn poll(&self, get: &mut Connection, seq: u64) -> anyhow::Result<u64> {
-        let path = format!("{}?wait={WAIT}&seq={seq}", self.path);
-        let response = get.request("GET", &path, b"").await?;
-        let seq = handle_response(response, &mut self.client.borrow_mut(), &self.shared, |_| {})?;
+        let seq = match self.dialect {
+            Dialect::Hongyan => {
+                let path = format!("{}?wait={WAIT}&seq={seq}", self.path);
+                let response = get.request("GET", &path, b"").await?;
+                handle_response(response, &mut *self.client.borrow_mut(), &self.shared, |_| {})?
+            }
+            Dialect::EngineIo => {
+                let response = get.request("GET", &self.path, b"").await?;
+                self.client.borrow_mut().receive(response, self.shared.now())?;
+                seq
+            }
+        };
         self.received.notify_one();
         Ok(seq)
     }

@@ -6,7 +6,7 @@ use std::{
     fs::{self, File, OpenOptions},
     io::Write as _,
     path::Path,
-    time::Instant,
+    time::{Duration, Instant},
 };
 
 /// Clock ticks per second in `/proc`. Always 100 on Linux.
@@ -23,6 +23,25 @@ const APPEND_BYTES: usize = 4_096;
 pub(super) fn cpu_seconds(pid: u32) -> anyhow::Result<f64> {
     let stat = fs::read_to_string(format!("/proc/{pid}/stat")).context("the server has ended")?;
     cpu_of(&stat).ok_or_else(|| anyhow!("/proc/{pid}/stat has an unknown format"))
+}
+
+/// Name and CPU seconds of each thread of the processes, by the id of the thread.
+///
+/// # Errors
+/// If there is no such process.
+pub(super) fn threads(pids: &[u32]) -> anyhow::Result<BTreeMap<u32, (String, f64)>> {
+    let thread = |entry: fs::DirEntry| {
+        // This fails if the thread has just ended.
+        let stat = fs::read_to_string(entry.path().join("stat")).ok()?;
+        let (id, rest) = stat.split_once(" (")?;
+        Some((id.parse::<u32>().ok()?, (rest.rsplit_once(')')?.0.to_owned(), cpu_of(&stat)?)))
+    };
+    let mut threads = BTreeMap::new();
+    for pid in pids {
+        let entries = fs::read_dir(format!("/proc/{pid}/task")).context("the server has ended")?;
+        threads.extend(entries.flatten().filter_map(thread));
+    }
+    Ok(threads)
 }
 
 /// User and system time: fields 14 and 15, see proc(5).
@@ -84,17 +103,26 @@ impl Spread {
 /// # Errors
 /// If the file cannot be written.
 pub(super) fn disk(directory: &Path) -> anyhow::Result<Spread> {
+    disk_with_pauses(directory, APPENDS, Duration::ZERO)
+}
+
+/// Like [`disk`], with `count` appends and a pause before each of them.
+///
+/// # Errors
+/// If the file cannot be written.
+pub(super) fn disk_with_pauses(directory: &Path, count: usize, pause: Duration) -> anyhow::Result<Spread> {
     let path = directory.join("disk-probe");
     let probe = || -> std::io::Result<Vec<f64>> {
         let mut file: File = OpenOptions::new().create_new(true).append(true).open(&path)?;
         let block = [0x5A; APPEND_BYTES];
         let mut append = |_| {
+            std::thread::sleep(pause);
             let start = Instant::now();
             file.write_all(&block)?;
             file.sync_data()?;
             Ok(start.elapsed().as_secs_f64() * 1e6)
         };
-        (0..APPENDS).map(&mut append).collect()
+        (0..count).map(&mut append).collect()
     };
     let times = probe();
     // An error does not matter, because the directory is deleted at the end of the run.

@@ -98,7 +98,8 @@ pub(super) fn frames<'a>(message: &'a [u8], mut each: impl FnMut(Frame<'a>)) -> 
     }
 }
 
-fn integer(digits: &[u8]) -> Option<u64> {
+/// Parses a decimal number.
+pub(super) fn integer(digits: &[u8]) -> Option<u64> {
     if digits.is_empty() || digits.len() > 19 {
         return None;
     }

@@ -50,11 +50,23 @@ pub(super) async fn connect(address: SocketAddr, index: usize) -> anyhow::Result
     Ok(stream)
 }
 
+/// The frames in which a session sends and receives its messages.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Frames {
+    /// Text frames.
+    Text,
+    /// Binary frames.
+    Binary,
+    /// None: the connection is plain TCP, and the protocol finds the ends of its messages.
+    Absent,
+}
+
 /// A session over WebSocket.
 pub(super) struct WebSocketSession<P> {
     stream: TcpStream,
     shared: Rc<Shared>,
     protocol: P,
+    frames: Frames,
     decoder: Decoder,
     out: Vec<u8>,
     /// Bytes of `out` that have been written.
@@ -93,7 +105,14 @@ impl<P: Protocol> WebSocketSession<P> {
     /// A session over an open WebSocket.
     pub(super) fn new(stream: TcpStream, shared: &Rc<Shared>, protocol: P) -> Self {
         let (decoder, shared) = (Decoder::default(), shared.clone());
-        Self { stream, shared, protocol, decoder, out: Vec::new(), written: 0, timer: None, armed: u64::MAX }
+        let (frames, out) = (Frames::Text, Vec::new());
+        Self { stream, shared, protocol, frames, decoder, out, written: 0, timer: None, armed: u64::MAX }
+    }
+
+    /// Selects the frames of a session that has not begun.
+    pub(super) fn with_frames(self, frames: Frames) -> Self {
+        let decoder = if frames == Frames::Binary { Decoder::binary() } else { Decoder::default() };
+        Self { frames, decoder, ..self }
     }
 
     /// The protocol of the session.
@@ -157,6 +176,9 @@ impl<P: Protocol> WebSocketSession<P> {
             bail!("the server has closed the connection");
         }
         let now = shared.now();
+        if self.frames == Frames::Absent {
+            return self.protocol.receive(buffer.filled(), now).map(|()| true);
+        }
         let mut outcome = Ok(());
         let (protocol, out) = (&mut self.protocol, &mut self.out);
         self.decoder.feed(buffer.filled(), |got| match got {
@@ -183,7 +205,11 @@ impl<P: Protocol> WebSocketSession<P> {
                 if !self.protocol.send(now, &mut message) {
                     break;
                 }
-                framing::encode(&mut self.out, framing::TEXT, &message);
+                match self.frames {
+                    Frames::Text => framing::encode(&mut self.out, framing::TEXT, &message),
+                    Frames::Binary => framing::encode(&mut self.out, framing::BINARY, &message),
+                    Frames::Absent => self.out.extend_from_slice(&message),
+                }
             }
             if self.out.is_empty() {
                 return Ok(false);

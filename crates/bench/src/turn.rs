@@ -1,0 +1,209 @@
+//! `hongyan bench --turn`: one load against one server, as JSON. `scripts/compare.sh` runs it for each server in turns.
+//!
+//! All servers are measured by the same function. The CPU time of a message includes the work after the load, such as compaction,
+//! but not the warm-up.
+
+use super::{
+    Arguments, brokers,
+    cluster::{self, Cluster},
+    echo, fanout, idle,
+    load::{self, Endpoint, Ledger, Load, Placement, Sessions, Target},
+    pace::Pace,
+    probe,
+    server::{self, Server, ServerOptions},
+    stats::{Phase, Times},
+};
+use anyhow::{Context as _, ensure};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::{
+    collections::BTreeMap,
+    path::Path,
+    time::{Duration, Instant},
+};
+
+/// Time for the last messages to arrive, and for the servers to become idle.
+const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
+/// Servers are idle if they use less than [`IDLE_CPU`] in this time.
+const IDLE_TIME: Duration = Duration::from_millis(100);
+/// In seconds. The kernel reports CPU time in steps of 0.01 s.
+const IDLE_CPU: f64 = 0.015;
+
+/// The value of `--turn`. The other options describe the load.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Turn {
+    server: Subject,
+    /// Replaces `--warmup`.
+    warmup_ms: u64,
+    /// Replaces `--seconds`.
+    measure_ms: u64,
+}
+
+/// The measured server.
+#[derive(Clone, Debug, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum Subject {
+    Hongyan,
+    Echo,
+    Broker(brokers::Broker),
+}
+
+/// Parses the value of `--turn`.
+pub(super) fn parse(text: &str) -> Result<Turn, String> {
+    serde_json::from_str(text).map_err(|error| error.to_string())
+}
+
+/// Runs a turn. Nodes have their data in `directory`.
+///
+/// # Errors
+/// If a server or a session fails, or a message is lost, duplicated or out of order.
+pub(super) async fn run(
+    turn: &Turn,
+    arguments: &Arguments,
+    load: &Load,
+    directory: &Path,
+    options: ServerOptions<'_>,
+    run: String,
+) -> anyhow::Result<Value> {
+    let (warmup, measure) = (Duration::from_millis(turn.warmup_ms), Duration::from_millis(turn.measure_ms));
+    let load = &Load { warmup, measure, ..*load };
+    match &turn.server {
+        Subject::Hongyan => hongyan(arguments, load, directory, options, run).await,
+        Subject::Echo => {
+            let server = server::start_echo(options.pin).await?;
+            let (mut sessions, echoes) = echo::open(load, &server).await?;
+            measure_load(&mut sessions, &echoes, load, &[server.pid()], &[]).await
+        }
+        Subject::Broker(broker) => {
+            if let Some(count) = arguments.idle {
+                let (opener, pid) =
+                    (brokers::Opener::new(broker), broker.pids.first().context("no process")?);
+                let start = |sessions: &mut Sessions, number: usize| opener.start_idle(sessions, number);
+                return Ok(idle_json(&idle::measure(count as usize, *pid, start).await?));
+            }
+            let receivers = arguments.fanout().map_or(1, |(_, members)| members - 1);
+            let (mut sessions, topics) = brokers::open(broker, load, receivers).await?;
+            measure_load(&mut sessions, &topics, load, &broker.pids, &[]).await
+        }
+    }
+}
+
+async fn hongyan(
+    arguments: &Arguments,
+    load: &Load,
+    directory: &Path,
+    options: ServerOptions<'_>,
+    run: String,
+) -> anyhow::Result<Value> {
+    let (nodes, app) = if arguments.nodes > 1 {
+        let Cluster { nodes, app, .. } =
+            cluster::start(directory, arguments.nodes.into(), options, None).await?;
+        (nodes, app)
+    } else {
+        let data = directory.join("single-node");
+        let app = options.config.create_app(&data, None)?;
+        (vec![server::start_node(&data, options, &[]).await?], app)
+    };
+    let endpoints = nodes.iter().map(Endpoint::of).collect();
+    let target = Target { endpoints, app: app.key, secret: app.secret, run };
+    let pids: Vec<_> = nodes.iter().map(Server::pid).collect();
+    if let Some(count) = arguments.idle {
+        return Ok(idle_json(&idle::run(count as usize, &target, &nodes[0]).await?));
+    }
+    if let Some((kind, members)) = arguments.fanout() {
+        let (mut sessions, group) = fanout::open(kind, members, load, &target).await?;
+        return measure_load(&mut sessions, &*group, load, &pids, &nodes).await;
+    }
+    let (mut sessions, pairs) = load::open(load, arguments.transport, &target, Placement::Spread).await?;
+    pairs.iter().for_each(|pair| pair.borrow_mut().pace = Pace::with_pauses(load.every));
+    let mut result = measure_load(&mut sessions, &pairs, load, &pids, &nodes).await?;
+    if !load.every.is_zero() {
+        // With the same pauses as the messages, because an idle disk can be slower than a busy one.
+        let count = load.measure.div_duration_f64(load.every).ceil() as usize;
+        result["fsync_us"] = json!(probe::disk_with_pauses(directory, count, load.every)?.median);
+    }
+    Ok(result)
+}
+
+fn idle_json(outcome: &idle::Outcome) -> Value {
+    json!({ "sessions": outcome.sessions, "kib_per_session": outcome.each() })
+}
+
+/// CPU seconds that the processes have used.
+fn cpu(pids: &[u32]) -> anyhow::Result<f64> {
+    pids.iter().copied().map(probe::cpu_seconds).sum()
+}
+
+/// Runs the load, and waits for the last messages and until the servers are idle.
+///
+/// * `pids`: the processes of the servers.
+/// * `nodes`: those of them that have Hongyan's metrics.
+async fn measure_load(
+    sessions: &mut Sessions,
+    ledger: &dyn Ledger,
+    load: &Load,
+    pids: &[u32],
+    nodes: &[Server],
+) -> anyhow::Result<Value> {
+    let (shared, own) = (sessions.shared.clone(), [std::process::id()]);
+    let metrics_before = load::metrics(nodes).await?.unwrap_or_default();
+    shared.enter(Phase::Warming);
+    sessions.watch(load.warmup).await?;
+
+    let threads_before = probe::threads(pids)?;
+    let (start, cpu_before, own_before) = (Instant::now(), cpu(pids)?, cpu(&own)?);
+    shared.enter(Phase::Measuring);
+    sessions.watch(load.measure).await?;
+    shared.enter(Phase::Settling);
+    let (seconds, cpu_at_end, own_at_end) = (start.elapsed().as_secs_f64(), cpu(pids)?, cpu(&own)?);
+    let (delivered, late) = (shared.delivered.get(), ledger.outstanding());
+
+    sessions.until(SETTLE_TIMEOUT, || ledger.verify().is_ok()).await?;
+    let cpu_when_idle = wait_until_idle(sessions, pids).await?;
+    // After the wait, so that a late duplicate counts.
+    ledger.verify()?;
+    ensure!(delivered + late > 0, "no message was delivered");
+
+    let per_message = |seconds: f64| seconds * 1e6 / (delivered + late) as f64;
+    let mut threads = BTreeMap::<String, f64>::new();
+    for (id, (name, seconds)) in probe::threads(pids)? {
+        let before = threads_before.get(&id).map_or(0.0, |(_, seconds)| *seconds);
+        *threads.entry(name).or_default() += per_message(seconds - before);
+    }
+    let metrics = load::metrics(nodes).await?.unwrap_or_default().since(&metrics_before);
+    let commits = metrics.get("hongyan_store_write_duration_seconds_count");
+    let (ack, delivery) = shared.take_times();
+    let times = |times: Times| json!({ "p50": times.p50, "p99": times.p99 });
+    let refused = shared.refused.take();
+    Ok(json!({
+        "delivered": delivered + late,
+        "per_second": delivered as f64 / seconds,
+        "cpu_us": per_message(cpu_when_idle - cpu_before),
+        "threads_us": threads,
+        "server_cores": (cpu_at_end - cpu_before) / seconds,
+        "generator_cores": (own_at_end - own_before) / seconds,
+        "ack_us": times(ack),
+        "delivery_us": times(delivery),
+        "messages_per_commit": (commits > 0.0).then(|| metrics.get("hongyan_messages_accepted_total") / commits),
+        "refused": refused,
+    }))
+}
+
+/// Waits until the servers have finished their background work. Returns the CPU seconds that they have used.
+async fn wait_until_idle(sessions: &mut Sessions, pids: &[u32]) -> anyhow::Result<f64> {
+    let deadline = Instant::now() + SETTLE_TIMEOUT;
+    loop {
+        let before = cpu(pids)?;
+        sessions.watch(IDLE_TIME).await?;
+        let after = cpu(pids)?;
+        if after - before < IDLE_CPU {
+            return Ok(after);
+        }
+        ensure!(
+            Instant::now() < deadline,
+            "the servers are busy {} s after the load",
+            SETTLE_TIMEOUT.as_secs()
+        );
+    }
+}
