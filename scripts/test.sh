@@ -61,6 +61,7 @@ install_packages() {
         echo "Cannot install ${missing[*]}. Tests that need them are skipped or fail." >&2
     fi
     command -v promtool >/dev/null || unpack_promtool || echo "Cannot install promtool. Its test is skipped." >&2
+    scripts/compare/install.sh nats-server mosquitto || echo "Cannot install nats-server or mosquitto. Their tests are skipped." >&2
 }
 
 apt_install() {
@@ -81,7 +82,7 @@ node_packages() {
     local directory
     node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
         if (major * 1000 + minor < 20019) { console.error(`Node.js 20.19 or later is required, found ${process.version}`); process.exit(1); }'
-    for directory in sdk/js tests/browser tests/vendor tests/services scripts/lint; do
+    for directory in sdk/js tests/browser tests/vendor tests/services scripts/compare scripts/lint; do
         (cd "$directory" && npm ci --no-audit --no-fund --silent)
     done
 }
@@ -109,6 +110,7 @@ docs() {
 types() {
     (cd sdk/js && npx --no-install tsc --noEmit -p .)
     sdk/js/node_modules/.bin/tsc --noEmit -p web/test/tsconfig.json
+    sdk/js/node_modules/.bin/tsc --noEmit -p scripts/compare
 }
 
 page_tests() {

@@ -1,0 +1,94 @@
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ROOT, find } from '../../scripts/compare/brokers.js';
+import { binary } from './support/backend.js';
+
+const SMALL = '--rounds 1 --seconds 0.3 --warmup 0 --pairs 3 --members 5 --sessions 5 --no-pin';
+const missing = (name) => !find(name) && `${name} is not installed; run scripts/compare/install.sh ${name}`;
+
+function temporary(t) {
+  const directory = mkdtempSync(join(tmpdir(), 'hongyan-compare-'));
+  t.after(() => rmSync(directory, { recursive: true, force: true }));
+  return directory;
+}
+
+function compare(directory, options, ...more) {
+  const flags = [...`${SMALL} ${options}`.trim().split(' '), '--program', binary, '--data', directory, '--out', directory, ...more];
+  return spawnSync(join(ROOT, 'scripts/compare.sh'), flags, { encoding: 'utf8', timeout: 300_000 });
+}
+
+/** Runs a comparison in which exactly the servers in `expected` must deliver messages. */
+function delivers(t, expected, ...more) {
+  const directory = temporary(t);
+  const servers = new Set(Object.values(expected).flat());
+  const { status, stderr } = compare(directory, `--rows ${Object.keys(expected)} --servers ${[...servers]}`, ...more);
+  assert.equal(status, 0, stderr);
+  assert.deepEqual(readdirSync(directory).sort(), ['results.json', 'results.md', 'results.svg']);
+  const { rounds } = JSON.parse(readFileSync(join(directory, 'results.json'), 'utf8'));
+  for (const [row, [round]] of Object.entries(rounds)) {
+    assert.deepEqual(Object.keys(round), expected[row]);
+    for (const turn of Object.values(round)) assert.ok(turn.delivered > 0, JSON.stringify(turn));
+  }
+  return rounds;
+}
+
+test('Hongyan and the echo server deliver every load', (t) => {
+  const rounds = delivers(t, { 'one-8': ['hongyan', 'echo'], 'two-1': ['hongyan'], poll: ['hongyan'], group: ['hongyan'] });
+  assert.ok('store' in rounds['one-8'][0].hongyan.threads_us);
+});
+
+test('a single message of two programs is measured beside an fsync', (t) => {
+  const { single } = delivers(t, { single: ['hongyan', 'baseline'] }, '--baseline', binary);
+  for (const turn of Object.values(single[0])) assert.ok(turn.fsync_us > 0, JSON.stringify(turn));
+});
+
+test('NATS delivers alone, with JetStream, as a cluster and to a group', { skip: missing('nats-server') }, (t) => {
+  delivers(t, { 'one-8': ['nats', 'jetstream'], 'two-8': ['nats'], group: ['nats'] });
+  // These messages are larger than a read.
+  delivers(t, { 'one-8': ['nats'] }, '--nats-tcp', '--size', '100000');
+});
+
+test('mosquitto delivers', { skip: missing('mosquitto') }, (t) => {
+  delivers(t, { 'one-8': ['mosquitto'] });
+});
+
+test('Socket.IO delivers with long polling', { skip: missing('socket.io') }, (t) => {
+  delivers(t, { poll: ['socket.io'] });
+});
+
+test('a turn that fails is reported, and the others run', (t) => {
+  const { status, stdout } = compare(temporary(t), '--rows one-1 --servers baseline,echo --baseline /bin/false');
+  assert.equal(status, 1);
+  assert.match(stdout, /Failed:\*\* round 1, one-1, baseline: .*the server has ended/);
+  assert.match(stdout, /\| WebSocket echo/);
+  assert.doesNotMatch(stdout, /All messages were delivered/);
+});
+
+test('invalid options are explained', (t) => {
+  for (const [options, reason] of [['--rows one', /one-1, one-8/], ['--rounds 1.5', /integer/], ['--baseline /no/file', /does not exist/], ['--rows poll --servers nats', /none of these/]]) {
+    const { status, stderr } = compare(temporary(t), options);
+    assert.equal(status, 2);
+    assert.match(stderr, reason);
+  }
+});
+
+test('ratios are calculated within a round, and a saturated load generator is marked', (t) => {
+  const directory = temporary(t);
+  const turn = (cpu, generator) => ({
+    per_second: 1e6 / cpu, cpu_us: cpu, threads_us: { store: cpu / 4 }, server_cores: 0.8, generator_cores: generator, other_cores: 0,
+    ack_us: { p50: 1 }, delivery_us: { p50: 1 }, refused: {},
+  });
+  const rounds = { 'one-1': [[10, 10], [40, 20], [30, 10]].map(([own, echo]) => ({ hongyan: turn(own, 0.5), echo: turn(echo, 0.99) })) };
+  const settings = { pairs: 1, members: 2, sessions: 1 };
+  writeFileSync(join(directory, 'in.json'), JSON.stringify({ settings, machine: '', versions: {}, rounds, failures: [] }));
+  const text = compare(directory, '', '--from', join(directory, 'in.json')).stdout.replaceAll(/ +/g, ' ');
+  assert.ok(text.includes('| CPU to the echo | at most 2 | 1.00 / 2.00 / 3.00 | yes |'), text);
+  assert.ok(text.includes('| rate to the baseline | at least 1.6 | | not measured |'), text);
+  assert.ok(text.includes('| 25,000 / 33,300 / 100,000 |') && text.includes('| 50,000 / 100,000 / 100,000 † |'), text);
+  assert.ok(text.includes('| store | 2.50 / 7.50 / 10.0 | 25 % | 133,000 |'), text);
+  assert.match(readFileSync(join(directory, 'results.svg'), 'utf8'), />100,000 †</);
+});
