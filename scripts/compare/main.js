@@ -48,7 +48,7 @@ function readOptions() {
       size: text, members: text, sessions: text, 'nats-tcp': flag, 'no-pin': flag, data: text, out: text, from: text, help: { ...flag, short: 'h' },
     },
   });
-  /** @type {(name: keyof values, preset: number, min: number, max: number) => number} */
+  /** @type {(name: keyof typeof values, preset: number, min: number, max: number) => number} */
   const number = (name, preset, min, max) => {
     const [value, isTime] = [Number(values[name] ?? preset), name === 'seconds' || name === 'warmup'];
     if (value >= min && value <= max && (isTime || Number.isInteger(value))) return value;
@@ -123,16 +123,17 @@ async function measure({ settings, plan, program = build(), baseline, data }) {
         const { needs } = SERVERS[server];
         if (needs && !results.versions[needs]) continue;
         const name = `round ${number}, ${row.name}, ${server}`;
+        const began = performance.now();
         try {
           const turn = await runTurn(row, server, { ...settings, program, baseline, data }, stop.signal);
           round[server] = turn;
-          console.error(`${name}: ${brief(row, turn)}`);
+          console.error(`${name}: ${brief(row, turn)} (${((performance.now() - began) / 1000).toFixed(1)} s)`);
         } catch (error) {
-          const failure = `${name}: ${stop.signal.aborted ? 'interrupted' : /** @type {Error} */ (error).message}`;
+          const failure = `${name}: ${/** @type {Error} */ (error).message}`;
           results.failures.push(failure);
           console.error(failure);
         }
-        if (stop.signal.aborted) return results;
+        if (stop.signal.aborted) return { ...results, failures: [...results.failures, 'the run was interrupted'] };
       }
     }
   }

@@ -56,7 +56,7 @@ export const FIGURES = {
   rate: (turn) => turn.per_second,
   cpu: (turn) => turn.cpu_us,
   memory: (turn) => turn.kib_per_session,
-  ack: (turn) => turn.ack_us.p50 / 1000,
+  ack: (turn) => turn.ack_us.p50 / 1000 || undefined,
   fsync: (turn) => turn.fsync_us && turn.fsync_us / 1000,
   beyondFsync: (turn) => turn.fsync_us && (turn.ack_us.p50 - turn.fsync_us) / 1000,
 };
