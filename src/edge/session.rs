@@ -89,7 +89,7 @@ impl End {
 /// stops sending entries much earlier, so most of these bytes are responses to the client's own requests.
 const MAX_OUTBOX: usize = 4;
 
-/// See [`Session::is_new`]. In microseconds.
+/// How far the time of a new message's id is from that of the node at most, in microseconds. See [`Session::is_new`].
 const RECENT: u64 = 2_000_000;
 
 /// The client of a session.
@@ -187,7 +187,7 @@ impl Session {
                 end: None,
                 cursor: None,
                 missed: Vec::new(),
-                newest: MessageId::last_at(edge.hub.now()),
+                newest: MessageId::last_at(edge.hub.now().plus(RECENT)),
             }),
             hub: edge.hub.with_quota(quota.reads.clone()),
             quota,

@@ -198,6 +198,26 @@ mod tests {
     }
 
     #[tokio::test]
+    async fn bytes_that_were_read_ahead_keep_their_order() {
+        use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
+        let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let mut server = ReadAhead::new(listener.accept().await.unwrap().0);
+        let sent: Vec<_> = (0..50_000_u32).map(|n| (n % 251) as u8).collect();
+        client.write_all(&sent).await.unwrap();
+        drop(client);
+        let mut received = Vec::new();
+        for size in [1, 512, 20_000, 3, ReadAhead::SIZE].into_iter().cycle() {
+            let mut buffer = vec![0; size];
+            match server.read(&mut buffer).await.unwrap() {
+                0 => break,
+                count => received.extend_from_slice(&buffer[..count]),
+            }
+        }
+        assert_eq!(received, sent);
+    }
+
+    #[tokio::test]
     async fn a_client_that_does_not_read_or_is_not_read_uses_little_memory() {
         let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
         let client = TcpSocket::new_v4().unwrap();

@@ -66,6 +66,31 @@ async fn repeated_sends_in_one_array_are_one_message() {
 }
 
 #[tokio::test]
+async fn a_polling_client_can_repeat_a_send_without_saying_so() {
+    let node = TestNode::start().await;
+    let (mut ann, mut bo) = (node.device("ann", "web").polling().connect().await, node.connect("bo").await);
+    let early = text_message("bo", "early");
+    let mut sent = vec![(ann.request(early.clone()).await, early)];
+    // Only later messages of a session are recognised as new without a read of the store.
+    tokio::time::sleep(std::time::Duration::from_millis(2_100)).await;
+    let (older, newer, newest) = ["older", "newer", "newest"].map(|text| text_message("bo", text)).into();
+    for message in [newer, older, newest] {
+        sent.push((ann.request(message.clone()).await, message));
+    }
+    for _ in 0..2 {
+        for (first, message) in sent.iter().rev() {
+            assert!(first.get("dup").is_none());
+            assert_duplicate(first, &ann.request(message.clone()).await);
+        }
+        ann = ann.disconnect().polling().connect().await;
+    }
+    for text in ["early", "newer", "older", "newest"] {
+        assert_eq!(bo.hears().await, text);
+    }
+    bo.expect_nothing().await;
+}
+
+#[tokio::test]
 async fn one_cursor_is_valid_for_websocket_and_polling() {
     let node = TestNode::start().await;
     let mut ann = node.connect("ann").await;

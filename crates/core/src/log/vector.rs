@@ -295,6 +295,10 @@ mod tests {
         let cursor = vector(&[id(1, false, now), id(1, true, 3), id(u32::MAX, false, now + 1)]);
         let text = cursor.to_string();
         assert_eq!((text.parse(), text.len()), (Ok(cursor), 59));
+        for count in 1..=10 {
+            let cursor = vector(&(1..=count).map(|node| id(node, node % 3 == 0, now)).collect::<Vec<_>>());
+            assert_eq!(cursor.to_string().parse(), Ok(cursor));
+        }
         let nothing = Vector::new().to_string();
         assert_eq!((nothing.parse(), nothing.len()), (Ok(Vector::new()), 30));
         for bad in ["", "x", "AAAA", "雁", &text[1..], &format!("{text}{text}"), &"A".repeat(30 * 1_001)] {
