@@ -29,6 +29,7 @@ pub mod metrics;
 pub mod node;
 pub mod public;
 pub mod push;
+pub mod search;
 pub mod services;
 pub mod streams;
 pub mod webhooks;

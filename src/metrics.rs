@@ -119,6 +119,12 @@ metrics! {
         "hongyan_webhook_events_set_aside", "Events in the whole cluster that a receiver keeps refusing, see hongyan webhooks.";
     reader_gaps: Counter = Counter::new(),
         "hongyan_reader_gaps_total", "How often retention has deleted messages whose webhook events or notifications were not sent (retention.unsent).";
+    search_duration: Histogram = Histogram::seconds(LATENCY),
+        "hongyan_search_duration_seconds", "Time that a page of a search for messages takes.";
+    search_unindexed: Gauge = Gauge::new(),
+        "hongyan_search_unindexed_items", "Items of the log that are not in the search index. Up to 1,024 are normal.";
+    search_index_size: Gauge = Gauge::new(),
+        "hongyan_search_index_bytes", "Size of the search index.";
     push_notifications: Family<Counter> = Family::with("outcome", &["sent", "failed", "gone", "dropped"]),
         "hongyan_push_notifications_total", "Push notifications, by what has become of them.";
     push_requests: Family<Counter> = Family::with("service", &["webpush", "apns", "fcm", "gateway"]),

@@ -3,7 +3,7 @@
 use crate::{
     api::registrations::Registrations, apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls,
     config::Config, erasure::Erasure, files::Files, hub::Hub, message_logs::MessageLogs, push::Push,
-    webhooks::Webhooks, why::Refusals, words::Words,
+    search::Search, webhooks::Webhooks, why::Refusals, words::Words,
 };
 use axum::Router;
 use std::sync::Arc;
@@ -29,6 +29,8 @@ pub struct Services {
     pub webhooks: Arc<Webhooks>,
     /// Push notifications.
     pub push: Arc<Push>,
+    /// The search for messages.
+    pub search: Arc<Search>,
     /// Sensitive words.
     pub words: Arc<Words>,
     /// Messages to all users.
@@ -60,6 +62,7 @@ impl Services {
             refusals,
             webhooks,
             push,
+            search: Search::new(config, hub),
             words,
             broadcasts,
             message_logs,
@@ -73,6 +76,7 @@ impl Services {
         tasks.spawn(self.erasure.clone().run());
         tasks.spawn(self.webhooks.clone().run());
         tasks.spawn(self.push.clone().run());
+        tasks.spawn(self.search.clone().run());
         tasks.spawn(self.words.clone().run());
         tasks.spawn(self.broadcasts.clone().run());
     }

@@ -15,6 +15,7 @@ pub mod keys;
 mod load;
 mod problem;
 mod push;
+mod search;
 mod secret_files;
 mod sections;
 mod source;
@@ -28,6 +29,7 @@ pub use files::FilesConfig;
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use problem::{Origin, Problem, Problems};
 pub use push::{PushConfig, PushServices};
+pub use search::SearchConfig;
 pub use sections::{
     ApiConfig, CongestionControl, GroupConfig, Limits, LogConfig, LogFormat, MeshConfig, ProxyConfig,
     ReplicationConfig, RetentionConfig, SessionConfig, StoreConfig, TlsConfig, TokenConfig,
@@ -88,6 +90,8 @@ pub struct Config {
     pub tokens: TokenConfig,
     /// The server API.
     pub api: ApiConfig,
+    /// The search for messages.
+    pub search: SearchConfig,
     /// Push notifications.
     pub push: PushConfig,
     /// Memory and disk space of the store.
@@ -125,6 +129,7 @@ impl Default for Config {
             groups: GroupConfig::default(),
             tokens: TokenConfig::default(),
             api: ApiConfig::default(),
+            search: SearchConfig::default(),
             push: PushConfig::default(),
             store: StoreConfig::default(),
             files: FilesConfig::default(),

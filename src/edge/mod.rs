@@ -38,6 +38,7 @@ mod registry;
 mod requests;
 pub mod rong;
 pub mod rooms;
+mod search;
 pub mod session;
 mod websocket;
 mod words;

@@ -12,6 +12,7 @@ use crate::{
         Unread, UsersPage,
     },
     replica::{Answer, Piece, RoomEnd},
+    search::{Found, SearchRequest},
 };
 use std::sync::Arc;
 
@@ -212,6 +213,8 @@ pub enum ClientRequest {
     Push(PushRequest),
     /// Find users by name.
     Find(Arc<str>, FindFrom, Option<u64>),
+    /// Find messages.
+    Search(Box<SearchRequest>),
     /// Enter a chatroom.
     EnterRoom {
         /// The room.
@@ -382,6 +385,8 @@ pub enum Response {
     Users(Vec<(UserKey, Profile)>),
     /// To [`ClientRequest::Find`].
     Found(UsersPage),
+    /// To [`ClientRequest::Search`].
+    Searched(Found),
     /// To [`ClientRequest::Groups`], and whether there are more.
     Groups(Vec<Named>, bool),
     /// To [`ClientRequest::Members`].

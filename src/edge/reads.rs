@@ -18,7 +18,7 @@ use tokio_util::task::AbortOnDropHandle;
 /// Maximum number of users that a user can block.
 const MAX_BLOCKS: usize = 3_000;
 /// Soft limit for the size of a page, in bytes: the page ends with the message that exceeds it. `limits.outbox` can lower it.
-const PAGE_BYTES: usize = 256 << 10;
+pub(super) const PAGE_BYTES: usize = 256 << 10;
 /// How long a session keeps the order of its conversation list for the next page.
 const KEEP_ORDER: Duration = Duration::from_secs(10);
 

@@ -297,6 +297,10 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             }
             return read(session, r, groups::find(session.clone(), text, from, page_size(limit, 20, 50)?));
         }
+        ClientRequest::Search(request) => {
+            request.conversation.clone().map(supported).transpose()?;
+            return read(session, r, super::search::answer(session.clone(), request));
+        }
         ClientRequest::EnterRoom { room, count, create } => {
             let count = match count {
                 Some(0) => 0,

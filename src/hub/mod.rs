@@ -291,6 +291,12 @@ impl Hub {
         result
     }
 
+    /// The position of the last item that reads see.
+    #[must_use]
+    pub fn end(&self) -> crate::store::Seq {
+        self.inner.reads.end()
+    }
+
     /// Returns an unused session id.
     #[must_use]
     pub fn next_session(&self) -> SessionId {

@@ -77,6 +77,11 @@ impl Reads {
         Self { store, position, running: Arc::new(Semaphore::new((2 * cores).max(MIN_RUNNING))) }
     }
 
+    /// The position of the last item that reads see.
+    pub fn end(&self) -> u64 {
+        self.position.read().seq
+    }
+
     /// Runs `read` at the expense of `quota`. Reads without a quota start at once. Use them only for the node itself.
     ///
     /// # Errors

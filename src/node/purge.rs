@@ -63,7 +63,9 @@ impl Purge {
     }
 
     async fn report(&self) -> Report {
-        (self.name.clone(), self.purge().await.map_err(|error| format!("{error:#}")))
+        // The search index follows the store. Without a request, it has its own schedule.
+        let purged = self.purge().await.and(self.services.search.purge().await);
+        (self.name.clone(), purged.map_err(|error| format!("{error:#}")))
     }
 
     /// Purges this node, then the linked ones. Returns a line for each node of the cluster, and whether all have succeeded.

@@ -172,14 +172,38 @@ pub fn readable(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) ->
         return Ok(None);
     }
     let open = group_setting(view, group, GroupSetting::OpenHistory)?.is_some()
-        || match group.key.sibling(group.key.app()) {
-            Ok(app) => {
-                let all = FactKey::Group(GroupSetting::OpenHistories, GroupKey::new(group.kind, app));
-                view.store.fact(&all)?.is_some_and(|fact| fact.value.is_some())
-            }
-            Err(_) => false,
-        };
+        || are_all_open(view, group.kind, &group.key)?;
     Ok(Some(Access { open, ..access }))
+}
+
+/// Sets [`Access::open`] of each group, as [`readable`] does for one.
+pub(super) fn open_histories(view: View<'_>, user: &UserKey, groups: &mut [Joined]) -> Result<()> {
+    let mut open_kinds = Vec::new();
+    for kind in [Kind::Group, Kind::Discussion] {
+        if are_all_open(view, kind, user)? {
+            open_kinds.push(kind);
+        }
+    }
+    for page in groups.chunks_mut(ROWS) {
+        let key = |Joined { conversation, .. }: &Joined| {
+            // Stored ids are valid, so the fallback is never used.
+            let key = user.sibling(&conversation.target).unwrap_or_else(|_| user.clone());
+            FactKey::Group(GroupSetting::OpenHistory, GroupKey::new(conversation.kind, key))
+        };
+        let settings = view.store.facts_of(&page.iter().map(key).collect::<Vec<_>>())?;
+        for (group, setting) in page.iter_mut().zip(settings) {
+            group.access.open = open_kinds.contains(&group.conversation.kind)
+                || setting.is_some_and(|fact| fact.value.is_some() && fact.at >= group.access.dismissed);
+        }
+    }
+    Ok(())
+}
+
+/// Whether the app of `key` has opened the histories of all its groups of a kind.
+fn are_all_open(view: View<'_>, kind: Kind, key: &UserKey) -> Result<bool> {
+    let Ok(app) = key.sibling(key.app()) else { return Ok(false) };
+    let all = FactKey::Group(GroupSetting::OpenHistories, GroupKey::new(kind, app));
+    Ok(view.store.fact(&all)?.is_some_and(|fact| fact.value.is_some()))
 }
 
 /// Whether a user is banned from a chatroom at `now`.

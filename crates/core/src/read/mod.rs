@@ -15,6 +15,7 @@ mod memberships;
 pub mod permissions;
 pub mod records;
 mod rows;
+mod search;
 mod summaries;
 mod times;
 mod unread;
@@ -36,6 +37,7 @@ pub use history::{Direction, HistoryPage, history};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable,
 };
+pub use search::{Shown, readable_groups};
 pub use summaries::{all_summaries, marks};
 pub use times::direction_at;
 pub use unread::{MAX_UNREAD, Unread, unread};

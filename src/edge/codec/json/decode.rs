@@ -9,8 +9,9 @@ use crate::{
         protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage, PushRequest},
     },
     log::{Amend, Vector},
-    model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, check_id},
+    model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, Timestamp, check_id},
     push::{Registration, Removal, Service},
+    search::SearchRequest,
 };
 use bytes::Bytes;
 use serde::{
@@ -104,6 +105,15 @@ struct RawFrame<'a> {
     language: Option<Box<str>>,
     sandbox: bool,
     all: bool,
+    // Only `search` decodes these: other frames ignore them, whatever their values.
+    #[serde(borrow)]
+    from: Option<&'a RawValue>,
+    #[serde(borrow)]
+    since: Option<&'a RawValue>,
+    #[serde(borrow)]
+    until: Option<&'a RawValue>,
+    #[serde(borrow)]
+    types: Option<&'a RawValue>,
 }
 
 /// A frame that has to be an object: the derived decoder would also accept an array of its fields.
@@ -300,6 +310,7 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
             let after = after.map_err(|bad: &str| ClientError::field("after", bad))?;
             ClientRequest::Find((*frame.text).into(), after.unwrap_or_default(), frame.limit)
         }
+        "search" => ClientRequest::Search(Box::new(search(&frame)?)),
         "room_join" => ClientRequest::EnterRoom {
             room: (*frame.target).into(),
             count: frame.count,
@@ -320,6 +331,34 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         t => return Err(ClientError::field("t:", format_args!("{} is not a frame type", short(t)))),
     };
     Ok(ClientFrame::Request(r, request))
+}
+
+fn search(frame: &RawFrame<'_>) -> Result<SearchRequest, ClientError> {
+    fn field<T: serde::de::DeserializeOwned>(
+        name: &str,
+        value: Option<&RawValue>,
+        expected: &str,
+    ) -> Result<Option<T>, ClientError> {
+        let value = value.map(|value| serde_json::from_str(value.get())).transpose();
+        value.map_err(|_| ClientError::field(name, format_args!("must be {expected}")))
+    }
+    let time = |name, value| {
+        let time = field(name, value, "a time in microseconds");
+        time.map(|time| time.map(|time| Timestamp(time).min(Timestamp::MAX)))
+    };
+    let before = (!frame.before.is_empty()).then(|| frame.before.parse()).transpose();
+    Ok(SearchRequest {
+        text: (*frame.text).into(),
+        from: field("from", frame.from, "a user id")?,
+        conversation: (frame.kind.is_some() || !frame.target.is_empty())
+            .then(|| conversation(frame))
+            .transpose()?,
+        since: time("since", frame.since)?,
+        until: time("until", frame.until)?,
+        types: field("types", frame.types, "an array of message classes")?.unwrap_or_default(),
+        before: before.map_err(|bad: &str| ClientError::field("before", bad))?,
+        limit: frame.limit.map_or(20, |limit| usize::try_from(limit).unwrap_or(usize::MAX)),
+    })
 }
 
 fn push_request(frame: RawFrame<'_>) -> Result<PushRequest, ClientError> {

@@ -177,6 +177,11 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
             list(object.key("messages"), &page.messages, |out, item| item_message(out, item, user));
             next(object, page.next);
         }
+        Response::Searched(page) => {
+            list(object.key("messages"), &page.messages, |out, item| item_message(out, item, user));
+            next(object, page.next);
+            object.flag("indexing", page.indexing);
+        }
         Response::Conversations(page) => {
             list(object.key("conversations"), &page.listed, |out, listed| conversation(out, user, listed));
             next(object, page.next);

@@ -1,0 +1,288 @@
+//! The parts in a directory.
+//!
+//! Invariants: parts are sorted by position and do not overlap. One caller at a time adds, merges or filters them.
+
+use crate::{
+    Builder, Error, Part, Result, Span,
+    builder::{Built, settings},
+    file::{self, Files, Header},
+    part::{Place, Segment},
+};
+use parking_lot::Mutex;
+use std::{
+    cmp::Reverse,
+    collections::BTreeSet,
+    fs::{self, DirBuilder, File, OpenOptions},
+    io::{self, ErrorKind, Write as _},
+    os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _},
+    path::{Path, PathBuf},
+    sync::{
+        Arc,
+        atomic::{AtomicU64, Ordering},
+    },
+};
+use tantivy::{
+    BitSet,
+    directory::{OwnedBytes, RamDirectory},
+    fastfield::{AliveBitSet, write_alive_bitset},
+    indexer::merge_filtered_segments,
+};
+
+/// Parts are merged up to this size, in bytes. A merge needs about as much memory.
+pub const MAX_PART: u64 = 32 << 20;
+/// Size of the index in memory if the directory cannot be written, in bytes.
+const MAX_MEMORY: u64 = 128 << 20;
+/// The extensions of parts, and of files that are being written.
+const PART: &str = "part";
+const UNFINISHED: &str = "new";
+/// The file with the time of the last purge.
+const PURGED: &str = "purged";
+
+/// See the crate's documentation.
+pub struct Index {
+    directory: PathBuf,
+    reserve: u64,
+    parts: Mutex<Vec<Arc<Part>>>,
+    discarded: AtomicU64,
+}
+
+fn remove(path: &Path) -> io::Result<()> {
+    fs::remove_file(path)
+        .or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
+}
+
+fn create(path: &Path) -> io::Result<File> {
+    OpenOptions::new().write(true).create(true).truncate(true).mode(0o600).open(path)
+}
+
+impl Index {
+    /// An index without parts. The directory is created with the first one. Writes leave `reserve` bytes of the disk free.
+    #[must_use]
+    pub fn new(directory: PathBuf, reserve: u64) -> Self {
+        Self { directory, reserve, parts: Mutex::default(), discarded: AtomicU64::new(0) }
+    }
+
+    /// Our files in the directory.
+    fn files(&self) -> Vec<PathBuf> {
+        let paths = fs::read_dir(&self.directory).into_iter().flatten().flatten().map(|entry| entry.path());
+        paths.filter(|path| path.extension().is_some_and(|end| end == PART || end == UNFINISHED)).collect()
+    }
+
+    /// Reads the headers of the files. Deletes those that are damaged, unfinished or merged into others.
+    pub fn load(&self) {
+        let mut found = Vec::new();
+        for path in self.files() {
+            if let Ok(header) = Header::read(&path)
+                && path == self.path(header.span)
+            {
+                found.push(Part::new(header, Place::File(path)));
+            }
+        }
+        found.sort_by_key(|part| (part.span().after, Reverse(part.span().upto)));
+        let mut parts: Vec<Arc<Part>> = Vec::new();
+        for part in found {
+            if parts.last().is_none_or(|last| last.span().upto <= part.span().after) {
+                parts.push(part);
+            }
+        }
+        *self.parts.lock() = parts;
+        // The next purge tries again, and reports the error.
+        let _ = self.remove_unused();
+    }
+
+    /// Deletes the files that belong to no part, and makes all deletions durable.
+    ///
+    /// # Errors
+    /// If a file cannot be deleted.
+    pub fn remove_unused(&self) -> Result<()> {
+        let used: BTreeSet<_> = self
+            .parts()
+            .iter()
+            .filter(|part| matches!(part.place, Place::File(_)))
+            .map(|part| self.path(part.span()))
+            .collect();
+        self.files().iter().filter(|path| !used.contains(*path)).try_for_each(|path| remove(path))?;
+        Ok(File::open(&self.directory).map_or(Ok(()), |directory| directory.sync_all())?)
+    }
+
+    /// The parts, in the order of the log.
+    #[must_use]
+    pub fn parts(&self) -> Vec<Arc<Part>> {
+        self.parts.lock().clone()
+    }
+
+    /// The ranges `(after, upto]` between the positions `after` and `upto` that these parts do not cover, in the order of the log.
+    #[must_use]
+    pub fn gaps(parts: &[Arc<Part>], mut after: u64, upto: u64) -> Vec<(u64, u64)> {
+        let mut gaps = Vec::new();
+        for span in parts.iter().map(|part| part.span()) {
+            gaps.push((after, span.after.min(upto)));
+            after = after.max(span.upto);
+        }
+        gaps.push((after, upto));
+        gaps.retain(|(after, upto)| after < upto);
+        gaps
+    }
+
+    /// Removes a part, unless it has been replaced. Its range becomes a gap.
+    pub fn discard(&self, part: &Arc<Part>) {
+        let mut parts = self.parts.lock();
+        let Some(place) = parts.iter().position(|known| Arc::ptr_eq(known, part)) else { return };
+        self.discarded.fetch_add(1, Ordering::Relaxed);
+        if let Place::File(path) = &parts.remove(place).place {
+            // See `remove_unused`.
+            let _ = remove(path);
+        }
+    }
+
+    /// How many parts were discarded so far.
+    #[must_use]
+    pub fn discarded(&self) -> u64 {
+        self.discarded.load(Ordering::Relaxed)
+    }
+
+    /// Adds the documents of a gap.
+    ///
+    /// # Errors
+    /// If the part cannot be written.
+    pub fn add(&self, span: Span, documents: Builder) -> Result<()> {
+        self.put(span, documents.finish()?)
+    }
+
+    /// The adjacent parts that are most worth merging into one of at most `size` bytes. The largest is at most half of them, so a document is
+    /// merged only a few times.
+    #[must_use]
+    pub fn mergeable(&self, size: u64) -> Option<Vec<Arc<Part>>> {
+        let parts = self.parts();
+        let total = |run: &[Arc<Part>]| run.iter().map(|part| part.size()).sum::<u64>();
+        let is_worth = |run: &&[Arc<Part>]| {
+            let total = total(run);
+            run.windows(2).all(|pair| pair[0].span().upto == pair[1].span().after)
+                && total <= size
+                && run.iter().all(|part| 2 * part.size() <= total)
+        };
+        let best = |count| parts.windows(count).filter(is_worth).min_by_key(|run| total(run));
+        [16, 12, 8, 6, 5, 4].into_iter().find_map(best).map(<[_]>::to_vec)
+    }
+
+    /// Replaces adjacent parts with one.
+    ///
+    /// # Errors
+    /// If it cannot be written, or if a part cannot be read. That part is discarded.
+    pub fn merge(&self, parts: &[Arc<Part>]) -> Result<()> {
+        let (Some(first), Some(end)) = (parts.first(), parts.last()) else { return Ok(()) };
+        let last = parts.iter().rev().find_map(|part| part.span().last);
+        let mut segments = Vec::new();
+        for part in parts {
+            segments.extend(part.segment().inspect_err(|_| self.discard(part))?.map(|of| (of, None)));
+        }
+        self.put(Span { after: first.span().after, upto: end.span().upto, last }, merged(segments)?)
+    }
+
+    /// Writes a part again with only the documents at these ascending positions. No trace of the others remains in it. If that fails, or
+    /// the part lacks one of the positions, it is discarded.
+    pub fn retain(&self, part: &Arc<Part>, seqs: &[u64]) {
+        let filter = || -> Result<()> {
+            let segment = part.segment()?.ok_or(Error::Damaged)?;
+            let mut kept = BitSet::with_max_value(segment.reader.max_doc());
+            for document in 0..segment.reader.max_doc() {
+                if segment.seq.first(document).is_some_and(|seq| seqs.binary_search(&seq).is_ok()) {
+                    kept.insert(document);
+                }
+            }
+            if kept.len() != seqs.len() {
+                return Err(Error::Damaged);
+            }
+            let mut bytes = Vec::new();
+            write_alive_bitset(&kept, &mut bytes)?;
+            let alive = AliveBitSet::open(OwnedBytes::new(bytes));
+            let built = if seqs.is_empty() { None } else { merged(vec![(segment, Some(alive))])? };
+            self.put(part.span(), built)
+        };
+        if filter().is_err() {
+            self.discard(part);
+        }
+    }
+
+    /// The time that [`Self::set_purged`] has stored.
+    #[must_use]
+    pub fn purged(&self) -> Option<u64> {
+        fs::read_to_string(self.directory.join(PURGED)).ok()?.parse().ok()
+    }
+
+    /// Stores the time of a purge, if the directory exists.
+    pub fn set_purged(&self, time: u64) {
+        // Without the file, the next start purges again.
+        let _ = create(&self.directory.join(PURGED)).and_then(|mut file| write!(file, "{time}"));
+    }
+
+    fn path(&self, span: Span) -> PathBuf {
+        self.directory.join(format!("{}-{}.{PART}", span.after + 1, span.upto))
+    }
+
+    /// Stores a part in place of those in its range.
+    fn put(&self, span: Span, built: Option<Built>) -> Result<()> {
+        let (header, files) = file::pack(span, built)?;
+        let is_replaced = |part: &Arc<Part>| part.span().after < span.upto && span.after < part.span().upto;
+        let place = match self.write(&header, &files) {
+            Ok(path) => Place::File(path),
+            Err(Error::Io(error))
+                if matches!(error.kind(), ErrorKind::PermissionDenied | ErrorKind::ReadOnlyFilesystem) =>
+            {
+                let others = self.parts().into_iter().filter(|part| !is_replaced(part));
+                let used: u64 = others
+                    .filter(|part| matches!(part.place, Place::Memory(_)))
+                    .map(|part| part.size())
+                    .sum();
+                if used + header.size() > MAX_MEMORY {
+                    return Err(Error::ReadOnly);
+                }
+                Place::Memory(files)
+            }
+            Err(error) => return Err(error),
+        };
+        let mut parts = self.parts.lock();
+        let replaced: Vec<_> = parts.extract_if(.., |part| is_replaced(part)).collect();
+        let at = parts.partition_point(|part| part.span().after < span.after);
+        parts.insert(at, Part::new(header, place));
+        drop(parts);
+        for part in replaced {
+            if let Place::File(path) = &part.place
+                && *path != self.path(span)
+            {
+                // See `remove_unused`.
+                let _ = remove(path);
+            }
+        }
+        Ok(())
+    }
+
+    fn write(&self, header: &Header, files: &Files) -> Result<PathBuf> {
+        DirBuilder::new().recursive(true).mode(0o700).create(&self.directory)?;
+        let disk = rustix::fs::statvfs(&self.directory).map_err(io::Error::from)?;
+        if disk.f_bavail.saturating_mul(disk.f_frsize) < self.reserve.saturating_add(header.size()) {
+            return Err(Error::Full);
+        }
+        let (path, start) = (self.path(header.span), header.encode()?);
+        let unfinished = path.with_extension(UNFINISHED);
+        let written = create(&unfinished).and_then(|mut file| {
+            file.write_all(&start)?;
+            files.0.iter().try_for_each(|(_, bytes)| file.write_all(bytes.as_slice()))?;
+            fs::rename(&unfinished, &path)
+        });
+        written.inspect_err(|_| drop(remove(&unfinished)))?;
+        Ok(path)
+    }
+}
+
+/// One segment with the documents of these segments that their filters include. `None` without segments.
+fn merged(segments: Vec<(Arc<Segment>, Option<AliveBitSet>)>) -> Result<Option<Built>> {
+    if segments.is_empty() {
+        return Ok(None);
+    }
+    let (segments, filters): (Vec<_>, Vec<_>) =
+        segments.into_iter().map(|(of, filter)| (of.segment.clone(), filter)).unzip();
+    let directory = RamDirectory::create();
+    let index = merge_filtered_segments(&segments, settings(), filters, directory.clone())?;
+    Ok(Some(Built { index, directory }))
+}
