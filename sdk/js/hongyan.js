@@ -13,7 +13,7 @@ import { Files } from './files.js';
 import { Emitter } from './events.js';
 import { checkDefaultUrl, defaultUrl } from './home.js';
 import { DISCUSSION, toConversation, toMessage } from './message.js';
-import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, userPage } from './paging.js';
+import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, searchPage, userPage } from './paging.js';
 import { StreamWriter } from './streams.js';
 import { smallestUlid, ulid, ulidTime } from './ulid.js';
 import { PushRegistration, pushSupported } from './push.js';
@@ -28,6 +28,21 @@ export { applyAmendment, HongyanError, smallestUlid, ulidTime };
 /** @typedef {import('./events.js').Events} Events */
 /** @typedef {import('./events.js').State} State */
 /** @typedef {{key: string, value: string, by: string, at: number}} Attribute of a chatroom. `by`: the user who has set it; `at`: ms */
+
+/**
+ * The conditions of a search. A message has to meet all of them.
+ *
+ * @typedef {object} MessageQuery
+ * @property {string} [text] it contains each of these words, anywhere
+ * @property {string} [from] its sender
+ * @property {number} [kind] with `target`: its conversation
+ * @property {string} [target]
+ * @property {number} [since] its `at` is this time or later, microseconds
+ * @property {number} [until] its `at` is earlier, microseconds
+ * @property {string[]} [types] it has one of these classes
+ * @property {string} [before] `next` of the previous page
+ * @property {number} [limit] 1 to 100; default: 20
+ */
 
 export const VERSION = '0.1.0';
 
@@ -342,6 +357,18 @@ export class Hongyan extends Emitter {
   async history(kind, target, { before, after, limit } = {}) {
     const { messages, more } = await historyPage(this.#request, { kind, target, before, after, limit });
     return { messages: messages.map((m) => toMessage(m, this.user ?? '')), more };
+  }
+
+  /**
+   * Searches all messages that the user can see.
+   *
+   * @param {string | MessageQuery} query a text, or conditions
+   * @returns {Promise<{messages: Message[], more: boolean, next?: string, indexing: boolean}>} newest first. Not empty if there are more.
+   *   `indexing`: messages may be missing, because the node has not indexed them yet
+   */
+  async searchMessages(query) {
+    const page = await searchPage(this.#request, typeof query === 'string' ? { text: query } : query ?? {});
+    return { ...page, messages: page.messages.map((m) => toMessage(m, this.user ?? '')) };
   }
 
   /**

@@ -78,6 +78,24 @@ export async function userPage(request, query) {
   return more ? { users, more, next } : { users, more: false };
 }
 
+/**
+ * The next page of a search that has messages, or the last one.
+ *
+ * @param {Request} request
+ * @param {import('./hongyan.js').MessageQuery} query
+ * @returns {Promise<{messages: any[], more: boolean, next?: string, indexing: boolean}>}
+ */
+export async function searchPage(request, { text, from, kind, target, since, until, types, before, limit }) {
+  const frame = { t: 'search', text, from, kind, target, since, until, types, limit };
+  let ok = await request({ ...frame, before });
+  let indexing = ok.indexing === true;
+  while (ok.more && ok.messages.length === 0) {
+    ok = await further(request, { ...frame, before: ok.next });
+    indexing ||= ok.indexing === true;
+  }
+  return { messages: ok.messages, more: ok.more, ...(ok.more && { next: ok.next }), indexing };
+}
+
 /** Searches until there are `limit` users, or no more. @param {Request} request @param {string} text @param {number} [limit] */
 export async function matchingUsers(request, text, limit) {
   const wanted = limit ?? DEFAULT_FOUND;

@@ -1,0 +1,165 @@
+/** The files of the search index: how they are built, replaced and purged. */
+
+import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { chmodSync, chownSync, cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { describe, it } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { text } from '../../sdk/js/test/support/clients.js';
+import { Machine, accepts, freePort, until } from './support/machine.js';
+import { SearchNode } from './support/search.js';
+
+const DEBIAN = '/usr/lib/postgresql';
+const directories = [...(existsSync(DEBIAN) ? readdirSync(DEBIAN).map((version) => `${DEBIAN}/${version}/bin`) : []), ...process.env.PATH.split(':')];
+const postgres = directories.find((directory) => existsSync(`${directory}/initdb`));
+const SECOND = 1 / 86_400;
+/** Rare characters, whose terms can be recognised in a file. */
+const [KEPT, RECALLED, EDITED, ERASED] = ['\u{2a6a5}', '\u{25b57}', '\u{1f9ed}', '\u{30ede}'];
+
+/** Starts a database, and returns its URL. */
+async function database(machine) {
+  const [port, user] = [await freePort(), process.getuid() === 0 ? { uid: 65534, gid: 65534 } : {}];
+  chmodSync(machine.directory, 0o711);
+  mkdirSync(machine.path('db'), 0o700);
+  chownSync(machine.path('db'), user.uid ?? -1, user.gid ?? -1);
+  execFileSync(`${postgres}/initdb`, ['--no-sync', '--username=admin', '--wal-segsize=1', 'db'], { cwd: machine.directory, ...user, stdio: 'pipe' });
+  const settings = ['fsync=off', `port=${port}`, 'listen_addresses=127.0.0.1', 'unix_socket_directories='];
+  const server = machine.spawn(`${postgres}/postgres`, ['-D', 'db', ...settings.flatMap((setting) => ['-c', setting])], { ...user, stdio: ['ignore', 'ignore', 'pipe'] });
+  server.stopSignal = 'SIGQUIT';
+  let log = '';
+  server.stderr.on('data', (chunk) => (log += chunk));
+  await until(async () => log.includes('ready to accept') && accepts(port), 'the database runs');
+  return `postgres://admin@127.0.0.1:${port}/postgres`;
+}
+
+describe('the search index', { concurrency: 3 }, () => {
+  it('is built for existing data, says so meanwhile, and is deleted when search is off', async (context) => {
+    const node = await SearchNode.start(context, 'search.enabled = false');
+    let ann = await node.user('ann');
+    await ann.send(text('the oldest'));
+    // More items than a search reads without an index.
+    for (let n = 0; n < 17; n++) {
+      const users = Array.from({ length: 1000 }, (_, i) => ['userId', `u${i}`]);
+      assert.equal((await node.api('group/create', [['groupId', `g${n}`], ['groupName', 'g'], ...users])).code, 200);
+    }
+    await ann.send(text('the newest'));
+    await assert.rejects(ann.searchMessages('the'), { code: 'not_supported' });
+    await node.stop();
+
+    // The index cannot be written.
+    writeFileSync(node.machine.path('data/search'), '');
+    await node.start();
+    await node.machine.logged('cannot update the search index');
+    const partial = await (await node.user('ann')).searchMessages('the');
+    assert.deepEqual([partial.messages.map((m) => m.content.content), partial.indexing], [['the newest'], true]);
+    await node.stop();
+    rmSync(node.machine.path('data/search'));
+
+    await node.start();
+    ann = await node.user('ann');
+    await until(async () => !(await ann.searchMessages('the')).indexing, 'the index is built');
+    assert.deepEqual(await ann.find('the'), ['the newest', 'the oldest']);
+    const files = () => [node.machine.path('data/search'), ...node.parts()].map((path) => statSync(path).mtimeMs);
+    const before = files();
+    await sleep(2500);
+    assert.deepEqual(files(), before, 'an idle node writes nothing');
+    assert.equal(statSync(node.parts()[0]).mode & 0o077, 0);
+    await node.machine.output('backup', node.machine.path('backup'));
+    assert.equal(existsSync(node.machine.path('backup/search')), false);
+    await node.stop();
+    await node.machine.output('check');
+    await node.machine.output('repair');
+
+    await node.start('search.enabled = false');
+    await until(() => node.parts().length === 0, 'the index is deleted');
+  });
+
+  it('is built again if it is damaged, or belongs to another log', async (context) => {
+    const node = await SearchNode.start(context);
+    await (await node.user('ann')).send(text('first needle'));
+    await node.index();
+    const flip = (path, at) => writeFileSync(path, readFileSync(path).map((byte, i, all) => (i === (at + all.length) % all.length ? ~byte : byte)));
+    for (const damage of [(path) => flip(path, 20), (path) => flip(path, -300), (path) => truncateSync(path, 100)]) {
+      await node.stop();
+      damage(node.parts()[0]);
+      await node.start();
+      const ann = await node.user('ann');
+      const first = await ann.searchMessages('needle');
+      assert.ok(first.indexing || first.messages.length === 1);
+      assert.deepEqual(await ann.find('needle'), ['first needle']);
+      await until(() => node.parts().length === 1, 'the part is built again');
+    }
+    await node.stop();
+    const [index, old] = [node.machine.path('data/search'), node.machine.path('old')];
+    cpSync(index, old, { recursive: true });
+    rmSync(node.machine.path('data'), { recursive: true });
+    await node.start();
+    const ann = await node.user('ann');
+    for (let n = 0; n < 40; n++) await ann.send(text('second needle'));
+    await node.stop();
+    cpSync(old, index, { recursive: true });
+    await node.start();
+    assert.deepEqual(await (await node.user('ann')).find('second'), Array(40).fill('second needle'));
+  });
+
+  it('loses recalled and erased content with hongyan purge', async (context) => {
+    const node = await SearchNode.start(context);
+    const [ann, cy] = [await node.user('ann'), await node.user('cy')];
+    await ann.send(text(KEPT));
+    const recalled = await ann.send(text(RECALLED));
+    await ann.edit(recalled, { content: EDITED });
+    await cy.send(text(ERASED));
+    await node.index();
+    const terms = () => [KEPT, RECALLED, EDITED, ERASED].map((character) => node.hasTerm(character));
+    await ann.recall(recalled);
+    await node.machine.output('user', 'erase', '--user', 'cy', '--yes');
+    assert.deepEqual(terms(), [true, true, true, true]);
+    await node.machine.output('purge');
+    assert.deepEqual(terms(), [true, false, false, false]);
+    assert.deepEqual(await ann.find(KEPT), [KEPT]);
+  });
+
+  it('loses expired content by itself', async (context) => {
+    const node = await SearchNode.start(context);
+    await (await node.user('ann')).send(text(KEPT));
+    await node.index();
+    assert.equal(node.hasTerm(KEPT), true);
+    await node.stop();
+    await node.start(`retention.messages = ${SECOND}\nretention.purge = ${2 * SECOND}`);
+    await until(() => !node.hasTerm(KEPT), 'the term is gone');
+    assert.deepEqual(await (await node.user('ann')).find(KEPT), []);
+  });
+
+  it('works on each node of a database, also without a data directory', { skip: !postgres && 'PostgreSQL is not installed' }, async (context) => {
+    const server = await Machine.create();
+    const shared = `store.url = "${await database(server)}"\nretention.purge = ${2 * SECOND}`;
+    try {
+      const east = await SearchNode.start(context, `${shared}\nnode = "east"`);
+      const ann = await east.user('ann');
+      await ann.send(text(`${KEPT} 北京`));
+      const recalled = await ann.send(text(RECALLED));
+      await east.index();
+      assert.equal(east.hasTerm(RECALLED), true);
+      await east.stop();
+
+      const west = await SearchNode.create(context);
+      mkdirSync(west.machine.path('locked'), 0o500);
+      if (process.getuid() === 0) west.machine.wrapper = ['setpriv', '--bounding-set=-dac_override'];
+      await west.start(`${shared}\nnode = "west"\ndata = "locked/data"`);
+      await until(async () => (await west.machine.metric('hongyan_search_index_bytes')) > 0, 'the index is in memory');
+      assert.deepEqual(readdirSync(west.machine.path('locked')), []);
+      const again = await west.user('ann');
+      assert.deepEqual(await again.find('京'), [`${KEPT} 北京`]);
+      await again.recall(recalled);
+      assert.deepEqual(await again.find(RECALLED), []);
+      await west.stop();
+
+      await east.start(`${shared}\nnode = "east"`);
+      await until(() => !east.hasTerm(RECALLED), 'the term is gone');
+      assert.equal(east.hasTerm(KEPT), true);
+      await east.stop();
+    } finally {
+      await server.remove();
+    }
+  });
+});

@@ -1,0 +1,97 @@
+/** A node for the tests of the search, and users who search. */
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { client } from '../../../sdk/js/test/support/clients.js';
+import { callApi } from '../../../sdk/js/test/support/real-node.js';
+import { Machine, until } from './machine.js';
+
+export const UNLIMITED = ['sends', 'bytes', 'frames'].map((what) => `limits.${what}_per_second = 0`).join('\n');
+
+export class SearchNode {
+  #clients = [];
+
+  /** `context` is a test, at whose end everything is removed. */
+  static async create(context) {
+    const node = Object.assign(new SearchNode(), { machine: await Machine.create() });
+    context.after(async () => {
+      await node.disconnect();
+      await node.machine.remove();
+    });
+    return node;
+  }
+
+  static async start(context, lines = '') {
+    const node = await SearchNode.create(context);
+    await node.start(lines);
+    return node;
+  }
+
+  start(lines = '') {
+    this.machine.configure(`${UNLIMITED}\n${lines}`);
+    return this.machine.start();
+  }
+
+  disconnect() {
+    return Promise.all(this.#clients.splice(0).map((one) => one.disconnect()));
+  }
+
+  async stop() {
+    await this.disconnect();
+    await this.machine.stop();
+  }
+
+  api(path, fields) {
+    return callApi(this.machine.url, path, fields);
+  }
+
+  /** A client. `find` returns the texts of all pages of a search. */
+  async user(userId) {
+    const one = client(this.machine);
+    this.#clients.push(one);
+    await one.connect((await this.api('user/getToken', { userId, name: userId })).token);
+    one.all = async (query) => {
+      const conditions = typeof query === 'string' ? { text: query } : query;
+      const all = [];
+      for (let page = { more: true }; page.more; all.push(...page.messages)) {
+        page = await one.searchMessages({ ...conditions, before: page.next });
+        if (page.indexing) throw new Error('the index is incomplete');
+      }
+      return all;
+    };
+    one.find = async (query) => (await one.all(query)).map(({ content }) => content.content ?? content.name ?? content);
+    return one;
+  }
+
+  /** Adds enough to the log that the node indexes it, and waits for that. */
+  async index() {
+    const [filler, end] = [await this.user('filler'), this.end()];
+    for (let n = 0; n < 9; n++) await filler.send({ kind: 1, target: 'nobody', type: 'RC:ImgMsg', content: { content: 'A'.repeat(125_000) } });
+    await filler.disconnect();
+    await until(async () => {
+      assert.doesNotMatch(this.machine.log, /cannot update the search index/);
+      return this.end() > end && (await this.machine.metric('hongyan_search_unindexed_items')) < 10;
+    }, 'the log is indexed');
+  }
+
+  /** The paths of the index's files. */
+  parts() {
+    const directory = this.machine.path('data/search');
+    try {
+      return readdirSync(directory).filter((name) => name.endsWith('.part')).map((name) => `${directory}/${name}`);
+    } catch {
+      return [];
+    }
+  }
+
+  /** The last position that the files cover. */
+  end() {
+    return Math.max(0, ...this.parts().map((path) => Number(/(\d+)\.part$/.exec(path)[1])));
+  }
+
+  /** Whether the files have the term of a character with four bytes. The dictionary stores its last bytes backwards, each with a mark. */
+  hasTerm(character) {
+    const [, , third, fourth] = Buffer.from(character);
+    return this.parts().some((path) => readFileSync(path).includes(Buffer.from([fourth, 0x80, third, 0xc0])));
+  }
+}
