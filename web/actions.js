@@ -175,8 +175,8 @@ export class Actions {
     /** @type {import('./view/menu.js').Action[]} */
     const actions = [];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
-    const history = (/** @type {string | undefined} */ before) => this.page.client.history(c.kind, c.target, { before, limit: 100 });
-    actions.push({ label: t('gallery.title'), icon: 'image', run: () => new Gallery(history, store.people, explain) });
+    if (this.search.hasMessages) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
+    actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
     if (c.kind === KIND.room) return [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
     actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
     actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.attempt(chat.setSettings(key, { dnd: !c.dnd })) });
@@ -188,6 +188,15 @@ export class Actions {
     actions.push({ label: t('list.remove'), icon: 'trash', danger: true, run: () => this.hide(key) });
     if (c.kind === KIND.discussion && !store.people.isFormer(c)) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) });
     return actions;
+  }
+
+  /** @param {Conversation} c */
+  #gallery(c) {
+    new Gallery(async (types, before) => {
+      const page = await this.search.ofTypes(c, types, before);
+      await this.names.load(page.messages.map((m) => m.from));
+      return page;
+    }, this.store.people, explain);
   }
 
   /** Leaves a group or chatroom. @param {Conversation} c */

@@ -65,7 +65,7 @@ export function messageActions(page) {
       for (const key of keys) chat.send(type, content, actions.conversation(key).key);
       toast(t('forward.done'));
     }),
-    jump: (id) => actions.attempt(chat.reach(id).then((result) => (result === 'found' ? page.thread?.show(id) : toast(t(`quote.${result}`))))),
+    jump: (id) => page.show(id, t('quote.gone')),
     view(item) {
       const shown = store.thread(keyOf(item.kind, item.target)).items.flatMap((one) => {
         const what = describe(one);

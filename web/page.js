@@ -6,6 +6,7 @@ import { Actions, explain } from './actions.js';
 import { countText, distinctId } from './format.js';
 import { t } from './language.js';
 import { messageActions } from './message-actions.js';
+import { searchView } from './message-search.js';
 import { preview } from './model/content.js';
 import { keyOf, KIND } from './model/conversation.js';
 import { Store } from './model/store.js';
@@ -168,11 +169,16 @@ export class Page {
       create: () => actions.create(),
       find: (text) => this.search.find(text),
       incomplete: () => this.search.incomplete,
+      hasMessages: () => this.search.hasMessages,
+      messages: async (text) => (await searchView(this)).first(text),
+      allMessages: (text) => this.searchMessages({ text }),
       more: () => actions.attempt(chat.loadConversations(store.nextConversations)),
       write: (user) => actions.write(user),
     });
     this.thread = new ThreadView(store, {
       older: () => chat.loadOlder(),
+      newer: () => chat.loadNewer(),
+      newest: () => chat.leavePast(),
       atEnd: () => this.#read(),
       ...messageActions(this),
     });
@@ -197,6 +203,7 @@ export class Page {
     client.addEventListener('kick', (e) => this.#kicked(code(/** @type {CustomEvent} */ (e).detail)));
     connection.addEventListener('change', () => store.people.setAway(connection.lost));
     connection.addEventListener('change', () => this.#later({ part: 'thread', key: store.open })); // links to files name the node
+    this.search.watch((id) => this.list?.outdate(id));
     chat.addEventListener('slow', () => connection.check());
     addEventListener('beforeunload', (e) => this.uploads.busy && !this.#stopped && e.preventDefault());
     addEventListener('offline', () => connection.check());
@@ -319,12 +326,12 @@ export class Page {
 
   // ---- opening and closing ----
 
-  /** @param {string} key @param {boolean} [write] move the focus to the text field */
-  open(key, write = false) {
+  /** @param {string} key @param {boolean} [write] move the focus to the text field @param {boolean} [searching] keep the results in the list */
+  open(key, write = false, searching = false) {
     const c = this.store.conversations.get(key);
     if (!c) return;
     player().stop();
-    this.list?.clearSearch();
+    if (!searching) this.list?.clearSearch();
     this.chat.openConversation(key);
     this.#wanted = '';
     this.memory.setOpen(key);
@@ -333,6 +340,26 @@ export class Page {
     this.#draw(new Set(['list', 'thread']));
     if (write && !narrow.matches && c.kind !== KIND.system) this.composer?.focus();
     else if (narrow.matches) byId('log', HTMLElement).focus({ preventScroll: true });
+  }
+
+  /** Opens the dialog of the search. @param {{text?: string, key?: string}} start */
+  searchMessages(start) {
+    this.actions.attempt(searchView(this).then((view) => view.open(start)));
+  }
+
+  /** Opens the conversation of a message at its place. @param {import('./model/types.js').Message} m */
+  openAt(m) {
+    const { key } = this.store.conversation(m.kind, m.target);
+    this.open(key, false, true);
+    this.show(m.id, t('search.gone'));
+  }
+
+  /** Scrolls to a message of the open conversation. @param {string} id @param {string} gone shown if there is none */
+  show(id, gone) {
+    this.actions.attempt(this.chat.reach(id).then((result) => {
+      if (result === 'found') this.thread?.show(id);
+      else if (result === 'gone') toast(gone);
+    }));
   }
 
   /** Returns to the list. */

@@ -28,7 +28,8 @@ export function takeSnapshot(store) {
   let left = THREADS_SIZE;
   const conversations = listed.map((c) => {
     const messages = [];
-    for (const item of (store.threads.get(c.key)?.items ?? []).filter((i) => i.state === 'sent' && !i.unfinished).slice(-MESSAGES).reverse()) {
+    const thread = store.threads.get(c.key);
+    for (const item of (thread && !thread.detached ? thread.items : []).filter((i) => i.state === 'sent' && !i.unfinished).slice(-MESSAGES).reverse()) {
       const message = { ...item, local: undefined, again: undefined, readers: undefined };
       const size = JSON.stringify(message).length;
       if (size > left) break;

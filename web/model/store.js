@@ -104,7 +104,7 @@ export class Store extends EventTarget {
   forgetThread(key) {
     const t = this.thread(key);
     t.items = t.items.filter((i) => i.state !== 'sent');
-    Object.assign(t, { loaded: false, more: false, loading: '', divider: '' });
+    Object.assign(t, { loaded: false, more: false, loading: '', divider: '', detached: undefined });
     this.#changed('thread', key);
   }
 
@@ -175,7 +175,8 @@ export class Store extends EventTarget {
   /** @param {string} key '': closes the open conversation */
   setOpen(key) {
     const old = this.threads.get(this.open);
-    if (old && this.open !== key) {
+    if (old?.detached && this.open !== key) this.forgetThread(old.key);
+    else if (old && this.open !== key) {
       old.divider = '';
       const excess = old.items.length - KEPT;
       if (excess > 0) {
@@ -211,7 +212,7 @@ export class Store extends EventTarget {
     t.loading = '';
     const c = this.conversations.get(key);
     const last = messages.at(-1);
-    if (c && last && isShown(last) && (!c.last || c.last.id <= last.id)) c.last = last;
+    if (c && last && !t.detached && isShown(last) && (!c.last || c.last.id <= last.id)) c.last = last;
     if (newest) {
       t.loaded = true;
       if (c?.unread) t.divider = dividerOf(t, c);
@@ -250,7 +251,7 @@ export class Store extends EventTarget {
     const isNew = !c.last || m.id > c.last.id;
     const counts = !m.mine && m.counted !== false && !m.recalled && m.kind !== KIND.room;
     const t = this.thread(key);
-    if (t.loaded || t.loading === 'busy' || t.items.some((i) => i.id === m.id)) {
+    if ((!t.detached && (t.loaded || t.loading === 'busy')) || t.items.some((i) => i.id === m.id)) {
       putMessage(t, m);
       sortThread(t);
     }
@@ -376,7 +377,7 @@ export class Store extends EventTarget {
   /** Shows a streamed message with its text so far. It counts as a message only when it is finished. @param {Message} m */
   addUnfinished(m) {
     const t = this.threads.get(keyOf(m.kind, m.target));
-    if (!t?.loaded || t.items.some((i) => i.id === m.id && !i.unfinished)) return;
+    if (!t?.loaded || t.detached || t.items.some((i) => i.id === m.id && !i.unfinished)) return;
     putMessage(t, { ...m, unfinished: true });
     sortThread(t);
     this.#changed('thread', t.key);

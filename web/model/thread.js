@@ -63,7 +63,8 @@ export const newestId = (thread) => thread.items.findLast((i) => i.id)?.id ?? ''
 export function dividerOf(thread, c) {
   if (!c?.unread) return '';
   const known = c.firstUnread && thread.items.find((i) => i.id >= c.firstUnread && isCounted(i));
-  return known ? known.id : firstUnread(thread, c.unread);
+  if (known) return known.id;
+  return thread.detached ? '' : firstUnread(thread, c.unread);
 }
 
 /**

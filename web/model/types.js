@@ -71,8 +71,14 @@
  * @property {Item[]} items oldest first
  * @property {boolean} loaded the newest page is loaded
  * @property {boolean} more the server has older messages
+ * @property {string} [detached] if the thread shows an older part of the history: the id after which messages are not loaded
  * @property {'' | 'busy' | 'failed'} loading
  * @property {string} divider id of the first new message, or ''
+ */
+
+/**
+ * @typedef {{text?: string, from?: string, kind?: number, target?: string, since?: number, until?: number, types?: string[],
+ *   before?: string, limit?: number}} MessageQuery
  */
 
 /** @typedef {{id: string, name: string, portrait: string}} Person */
@@ -112,6 +118,7 @@
  *   deleteForMe(message: Message): Promise<unknown>,
  *   recall(message: Message): Promise<unknown>,
  *   history(kind: number, target: string, options?: {before?: string, after?: string, limit?: number}): Promise<{messages: Message[], more: boolean}>,
+ *   searchMessages(query: MessageQuery): Promise<{messages: Message[], more: boolean, next?: string, indexing: boolean}>,
  *   conversations(options?: {limit?: number, before?: string, preview?: boolean}): Promise<{conversations: any[], more: boolean, next?: string}>,
  *   conversation(kind: number, target: string, options?: {preview?: boolean}): Promise<any>,
  *   removeConversation(kind: number, target: string): Promise<unknown>,

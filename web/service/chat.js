@@ -20,8 +20,8 @@ const PAGE = 30;
 const MAX_PAGE = 100;
 /** A conversation opens with at most this many messages, even if its first unread one is older. */
 const MAX_OPENED = 3000;
-/** A quote leads to its original through at most this many messages. */
-const MAX_REACHED = 10_000;
+/** Precedes the ids of all messages. */
+const FIRST_ID = '0'.repeat(26);
 /** Conversations per request, and how many are loaded until the user asks for more. */
 const LIST_PAGE = 200;
 const LIST_STEP = 1000;
@@ -54,6 +54,9 @@ export class Chat extends EventTarget {
   #recounts = new Map();
   /** Key → number of the newest call of `#loadNewest`. Earlier ones stop. @type {Map<string, number>} */
   #loads = new Map();
+  #loadingNewer = false;
+  /** Number of the newest call of `reach`. */
+  #reaches = 0;
   #started = false;
   #sent = 0;
 
@@ -238,39 +241,83 @@ export class Chat extends EventTarget {
     if (!t.loaded) return this.#loadNewest(key);
     const before = t.items.find((i) => i.state === 'sent')?.id;
     if (!t.more || !before) return;
+    const turn = this.#loads.get(key);
     this.store.setLoading(key, 'busy');
     try {
       const { messages, more } = await this.client.history(c.kind, c.target, { before, limit: t.items.length > 5 * PAGE ? MAX_PAGE : PAGE });
-      this.store.addHistory(key, messages, more);
+      if (this.#loads.get(key) === turn && t.loaded) this.store.addHistory(key, messages, more);
     } catch {
       this.store.setLoading(key, 'failed');
     }
   }
 
   /**
-   * Loads older messages of the open conversation until it has this one.
+   * Makes the thread of the open conversation contain a message. If it is not loaded, the messages around it replace the loaded ones.
    *
    * @param {string} id
-   * @returns {Promise<'found' | 'gone' | 'far'>} `far`: more than `MAX_REACHED` messages are newer
+   * @returns {Promise<'found' | 'gone' | 'left'>} `left`: the user has gone elsewhere meanwhile
    */
   async reach(id) {
-    const { key, kind, target } = this.store.conversations.get(this.store.open) ?? {};
-    if (!key || !kind || !target) return 'gone';
-    const t = this.store.thread(key);
-    for (let before = t.items.find((i) => i.id)?.id; before && before > id && t.more && key === this.store.open;) {
-      if (t.items.length > MAX_REACHED) return 'far';
-      const { messages, more } = await this.client.history(kind, target, { before, limit: MAX_PAGE });
-      if (key === this.store.open && t.loaded) this.store.addHistory(key, messages, more);
-      before = messages[0]?.id;
-    }
-    return t.items.some((i) => i.id === id) ? 'found' : 'gone';
+    const { store, client } = this;
+    const c = store.conversations.get(store.open);
+    if (!c || !/^[0-7][0-9A-HJKMNP-TV-Z]{25}$/.test(id)) return 'gone';
+    const { key, kind, target } = c;
+    const t = store.thread(key);
+    if (t.loaded && t.items.some((i) => i.id === id)) return 'found';
+    const turn = ++this.#reaches;
+    const older = await client.history(kind, target, { before: id, limit: PAGE });
+    const newer = await client.history(kind, target, { after: older.messages.at(-1)?.id ?? FIRST_ID, limit: 2 * PAGE });
+    if (turn !== this.#reaches || key !== store.open) return 'left';
+    if (!newer.messages.some((m) => m.id === id)) return 'gone';
+    this.#loads.set(key, (this.#loads.get(key) ?? 0) + 1);
+    store.forgetThread(key);
+    t.detached = this.#detached(c, newer);
+    store.addHistory(key, [...older.messages, ...newer.messages], older.more, true);
+    return 'found';
+  }
+
+  /**
+   * The value of `Thread.detached` after a page of newer messages. One that has arrived during the request is not in the page.
+   *
+   * @param {import('../model/types.js').Conversation} c
+   * @param {{messages: Message[], more: boolean}} page
+   */
+  #detached(c, { messages, more }) {
+    const last = messages.at(-1)?.id;
+    return last && (more || (c.last && c.last.id > last)) ? last : undefined;
+  }
+
+  /** Loads the next messages below an older part of the history. After an error, the next call tries again. */
+  async loadNewer() {
+    const { store } = this;
+    const c = store.conversations.get(store.open);
+    const t = store.threads.get(store.open);
+    const after = t?.detached;
+    if (!c || !t || !after || this.#loadingNewer) return;
+    this.#loadingNewer = true;
+    const last = c.last;
+    const page = await this.client.history(c.kind, c.target, { after, limit: MAX_PAGE }).catch(() => null);
+    this.#loadingNewer = false;
+    if (!page || t.detached !== after) return;
+    t.detached = page.messages.length === 0 && c.last !== last ? after : this.#detached(c, page);
+    const { more, loading } = t;
+    store.addHistory(c.key, page.messages, more);
+    if (loading) store.setLoading(c.key, loading); // of older messages
+  }
+
+  /** Replaces an older part of the history with the newest messages. @param {string} [key] */
+  leavePast(key = this.store.open) {
+    if (!this.store.threads.get(key)?.detached) return;
+    this.store.forgetThread(key);
+    this.#loadNewest(key);
   }
 
   /** The user has read the open conversation to its end. */
   markRead() {
     const key = this.store.open;
     const c = this.store.conversations.get(key);
-    if (!c?.last || !c.unread || !this.store.threads.get(key)?.loaded) return;
+    const t = this.store.threads.get(key);
+    if (!c?.last || !c.unread || !t?.loaded || t.detached) return;
     this.store.markRead(key);
     this.#unreported.set(key, c.last.id);
     this.#reportRead(key);
@@ -312,6 +359,7 @@ export class Chat extends EventTarget {
   addPending(key, type, content) {
     const c = this.store.conversations.get(key);
     if (!c) return null;
+    this.leavePast(key);
     clearTimeout(this.#typingPause);
     this.#typingPause = undefined;
     const mentioned = content.mentionedInfo ? { mentioned: true } : {};

@@ -1,10 +1,12 @@
 /**
- * Finds users by name. If the server does not allow it, by their full id.
+ * Finds messages, and users by name. If the server does not allow that, it finds users by their full id.
  */
 
 import { firstBytes, fitsId, ID_BYTES } from '../format.js';
 import { matching } from '../model/mentions.js';
 import { code } from './chat.js';
+
+/** @typedef {import('../model/types.js').Message} Message */
 
 /** Maximum number of results. */
 const LIMIT = 30;
@@ -12,8 +14,14 @@ const LIMIT = 30;
 const PAGES = 3;
 /** The server does not allow the search, or does not support it yet. */
 const UNAVAILABLE = new Set(['not_allowed', 'not_supported', 'bad_frame']);
+/** The server accepts texts of up to this many bytes. */
+const TEXT_BYTES = 1024;
+/** Without the server's index, one step reads the history until it has found `LIMIT` messages, or has read this many pages. */
+const HISTORY_PAGES = 20;
 
 export class Search {
+  /** Whether the server searches messages, as far as the page knows. */
+  hasMessages = true;
   /** Whether the server finds users only by their full id. */
   idsOnly = false;
   /** Whether the last search has left out users who match, or may match. */
@@ -28,6 +36,55 @@ export class Search {
   constructor(client, store) {
     this.client = client;
     this.store = store;
+  }
+
+  /** A page of messages, newest first. @param {import('../model/types.js').MessageQuery} query */
+  async messages(query) {
+    try {
+      return await this.client.searchMessages({ ...query, text: query.text && firstBytes(query.text, TEXT_BYTES) });
+    } catch (e) {
+      if (code(e) === 'not_supported') this.hasMessages = false;
+      throw e;
+    }
+  }
+
+  /**
+   * Reports what makes results outdated.
+   *
+   * @param {(id: string) => void} changed gets the id of a message that was recalled, edited or deleted; '': a history was cleared
+   * @returns {() => void} ends the reports
+   */
+  watch(changed) {
+    const listener = (/** @type {Event} */ e) => {
+      const { what, id } = /** @type {CustomEvent} */ (e).detail;
+      if (e.type === 'recall' || what === 'edit' || what === 'hide') changed(id);
+      else if (what === 'clear') changed('');
+    };
+    for (const name of ['recall', 'amended']) this.client.addEventListener(name, listener);
+    return () => ['recall', 'amended'].forEach((name) => this.client.removeEventListener(name, listener));
+  }
+
+  /**
+   * The next messages of some classes in a conversation, newest first. Reads the history if the server's index cannot tell.
+   *
+   * @param {{kind: number, target: string}} conversation
+   * @param {string[]} types
+   * @param {string} [before] `next` of the previous page
+   * @returns {Promise<{messages: Message[], next?: string}>} can be empty although there is a next page
+   */
+  async ofTypes({ kind, target }, types, before) {
+    if (this.hasMessages) {
+      const page = await this.messages({ kind, target, types, before, limit: LIMIT }).catch((e) => (UNAVAILABLE.has(code(e)) ? null : Promise.reject(e)));
+      if (page && !page.indexing) return { messages: page.messages, next: page.more ? page.messages.at(-1)?.id : undefined };
+    }
+    const messages = [];
+    let next = before;
+    for (let pages = 0; pages < HISTORY_PAGES && messages.length < LIMIT && (next || pages === 0); pages++) {
+      const page = await this.client.history(kind, target, { before: next, limit: 100 });
+      next = page.more ? page.messages[0]?.id : undefined;
+      messages.push(...page.messages.filter((m) => types.includes(m.type)).reverse());
+    }
+    return { messages, next };
   }
 
   /** Users other than the current one: first those that the page knows. @param {string} text */

@@ -14,80 +14,89 @@ import { Viewer } from './viewer.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 
-/** One step reads the history until it has found this many, or has read this many pages. */
-const STEP_FOUND = 30;
-const STEP_PAGES = 20;
+/**
+ * @typedef {object} Tab
+ * @property {string} title
+ * @property {string[]} types its message classes
+ * @property {HTMLElement} list
+ * @property {string} [next] where its next page begins
+ * @property {'new' | 'loading' | 'more' | 'complete'} state
+ * @property {string} [error]
+ */
 
 export class Gallery {
   /** @type {import('./viewer.js').Shown[]} */
   #pictures = [];
-  #grid = h('ul', { class: 'gallery' });
-  #files = h('ul', { class: 'gallery-files', hidden: true });
+  /** @type {Tab[]} */
+  #tabs = [
+    { title: t('gallery.pictures'), types: ['RC:ImgMsg', 'RC:GIFMsg', 'RC:SightMsg'], list: h('ul', { class: 'gallery' }), state: 'new' },
+    { title: t('gallery.files'), types: ['RC:FileMsg'], list: h('ul', { class: 'gallery-files' }), state: 'new' },
+  ];
+  #tab = this.#tabs[0];
+  #buttons = this.#tabs.map((tab) => h('button', { type: 'button', onclick: () => this.#choose(tab) }, tab.title));
   #status = h('p', { class: 'people-status', role: 'status' });
-  #more = h('button', { type: 'button', class: 'link', onclick: () => this.#load() }, t('gallery.more'));
-  /** Id of the oldest message that was read. @type {string | undefined} */
-  #before;
-  #loading = false;
-  #error = '';
+  #more = h('button', { type: 'button', class: 'link', onclick: () => this.#load(this.#tab) }, t('gallery.more'));
 
   /**
    * Opens the dialog.
    *
-   * @param {(before?: string) => Promise<{messages: Message[], more: boolean}>} history
+   * @param {(types: string[], before?: string) => Promise<{messages: Message[], next?: string}>} find newest first
    * @param {import('../model/people.js').People} people
    * @param {(e: unknown) => string} explain
    */
-  constructor(history, people, explain) {
-    this.history = history;
+  constructor(find, people, explain) {
+    this.find = find;
     this.people = people;
     this.explain = explain;
-    const tabs = [this.#grid, this.#files].map((list, i) => h('button', { type: 'button', 'aria-pressed': String(i === 0), onclick: () => {
-      tabs.forEach((tab, j) => (tab.ariaPressed = String(i === j)));
-      for (const one of [this.#grid, this.#files]) one.hidden = one !== list;
-      this.#drawStatus();
-    } }, t(i === 0 ? 'gallery.pictures' : 'gallery.files')));
-    this.dialog = dialog('info-dialog gallery-dialog', t('gallery.title'), h('div', { class: 'tabs' }, tabs), this.#grid, this.#files, this.#status, this.#more);
-    this.#load();
+    this.dialog = dialog('info-dialog gallery-dialog', t('gallery.title'), h('div', { class: 'tabs' }, this.#buttons),
+      this.#tabs.map((tab) => tab.list), this.#status, this.#more);
+    this.#choose(this.#tab);
   }
 
-  async #load() {
-    if (this.#loading) return;
-    this.#loading = true;
-    this.#error = '';
+  /** @param {Tab} chosen */
+  #choose(chosen) {
+    this.#tab = chosen;
+    this.#tabs.forEach((tab, i) => {
+      tab.list.hidden = tab !== chosen;
+      this.#buttons[i].ariaPressed = String(tab === chosen);
+    });
+    if (chosen.state === 'new') this.#load(chosen);
+    else this.#drawStatus();
+  }
+
+  /** @param {Tab} tab */
+  async #load(tab) {
+    if (tab.state === 'loading') return;
+    Object.assign(tab, { state: 'loading', error: '' });
     this.#drawStatus();
     try {
-      for (let pages = 0, found = 0; pages < STEP_PAGES && found < STEP_FOUND && !this.#more.hidden && this.dialog.open; pages++) {
-        const { messages, more } = await this.history(this.#before);
-        this.#before = messages[0]?.id;
-        this.#more.hidden = !more;
-        for (const message of messages.reverse()) found += Number(this.#add(message));
-      }
+      const { messages, next } = await this.find(tab.types, tab.next);
+      for (const message of messages) tab.list.append(this.#item(message) ?? '');
+      Object.assign(tab, { next, state: next ? 'more' : 'complete' });
     } catch (e) {
-      this.#error = this.explain(e);
+      Object.assign(tab, { state: 'more', error: this.explain(e) });
     }
-    this.#loading = false;
     this.#drawStatus();
   }
 
   #drawStatus() {
-    const isEmpty = !(this.#grid.hidden ? this.#files : this.#grid).childElementCount;
-    fill(this.#status, this.#loading ? t('thread.loading') : this.#error || (isEmpty && t(this.#more.hidden ? 'gallery.none' : 'gallery.none.yet')));
+    const { list, state, error } = this.#tab;
+    if (state === 'complete' && document.activeElement === this.#more) this.#buttons[this.#tabs.indexOf(this.#tab)].focus({ preventScroll: true });
+    this.#more.hidden = state === 'complete' || (state === 'loading' && !this.#tab.next);
+    const empty = !list.childElementCount && t(state === 'complete' ? 'gallery.none' : 'gallery.none.yet');
+    fill(this.#status, state === 'loading' ? t('thread.loading') : error || empty);
   }
 
-  /** @param {Message} m @returns {boolean} whether it has a picture or a file */
-  #add(m) {
+  /** @param {Message} m @returns {HTMLElement | null} null if it has neither a picture nor a file */
+  #item(m) {
     const what = describe(m);
     const origin = `${this.people.name(m.from)} · ${listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') })}`;
-    if (what.as === 'file') {
-      this.#files.append(h('li', {}, attachment('file', what.name || t('file.name'), [bytes(what.size), origin], what.url).body));
-      return true;
-    }
-    if ((what.as !== 'image' && what.as !== 'video') || !(what.url || pictureSource(what.data))) return false;
+    if (what.as === 'file') return h('li', {}, attachment('file', what.name || t('file.name'), [bytes(what.size), origin], what.url).body);
+    if ((what.as !== 'image' && what.as !== 'video') || !(what.url || pictureSource(what.data))) return null;
     const index = this.#pictures.push(what) - 1;
     const src = pictureSource(what.data) || (what.as === 'image' && isOwnFile(what.url) ? fileUrl(what.url) : '');
     const label = `${t(what.as === 'video' ? 'video.open' : 'image.open')}: ${origin}`;
-    this.#grid.append(h('li', {}, h('button', { type: 'button', 'aria-label': label, title: origin, onclick: () => new Viewer(this.#pictures, index) },
-      src ? h('img', { src, alt: '', loading: 'lazy' }) : icon('image'), what.as === 'video' && h('span', { class: 'photo-play' }, icon('play')))));
-    return true;
+    return h('li', {}, h('button', { type: 'button', 'aria-label': label, title: origin, onclick: () => new Viewer(this.#pictures, index) },
+      src ? h('img', { src, alt: '', loading: 'lazy' }) : icon('image'), what.as === 'video' && h('span', { class: 'photo-play' }, icon('play'))));
   }
 }

@@ -24,6 +24,9 @@ import { progressIcon } from './message.js';
  * @property {() => void} create starts a new chat
  * @property {(text: string) => Promise<Person[]>} find finds users by name
  * @property {() => boolean} incomplete whether the last search has left out users
+ * @property {() => boolean} hasMessages whether the server searches messages
+ * @property {(text: string) => Promise<HTMLLIElement[]>} messages returns the rows of the first messages with a text
+ * @property {(text: string) => void} allMessages opens the search for messages
  * @property {() => void} more loads older conversations
  * @property {(user: string) => void} write opens the chat with a user
  */
@@ -60,6 +63,8 @@ export class ListView {
   #query = '';
   /** Users that match the query and are not in the list. @type {Person[]} */
   #found = [];
+  /** The rows of messages that match the query. @type {HTMLLIElement[]} */
+  #messages = [];
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
 
@@ -94,6 +99,7 @@ export class ListView {
     this.#rows.clear();
     this.#more = null;
     this.list.replaceChildren();
+    this.outdate('');
     this.render();
   }
 
@@ -110,9 +116,11 @@ export class ListView {
     if (query === this.#query) return;
     this.#query = query;
     this.#found = [];
+    this.#messages = [];
     clearTimeout(this.#timer);
     if (query) {
       this.#timer = setTimeout(async () => {
+        this.#searchMessages();
         const found = await this.actions.find(query).catch(() => []);
         if (query !== this.#query) return;
         this.#found = found;
@@ -120,6 +128,20 @@ export class ListView {
       }, TYPING);
     }
     this.render();
+  }
+
+  async #searchMessages() {
+    const query = this.#query;
+    if (!query || !this.actions.hasMessages()) return;
+    const rows = await this.actions.messages(query).catch(() => []); // the dialog reports errors
+    if (query !== this.#query) return;
+    this.#messages = rows;
+    this.render();
+  }
+
+  /** Searches again if this message is among the results. @param {string} id '': any */
+  outdate(id) {
+    if (this.#messages.some((li) => li.dataset.key?.startsWith(id))) this.#searchMessages();
   }
 
   /** Whether the query is in the name or in what the list shows. @param {Conversation} c */
@@ -144,7 +166,9 @@ export class ListView {
     if (groups.length) rows.push(h('li', { class: 'list-title' }, t('new.groups')), ...groups.map((g) => this.#result(g.key, g, '', () => this.actions.start(g.key))));
     if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#result(`user:${p.id}`, p, distinctId(p), () => this.actions.write(p.id))));
     if (found.length && this.actions.incomplete()) rows.push(h('li', { class: 'list-more hint' }, t('new.more')));
+    if (this.#messages.length) rows.push(h('li', { class: 'list-title' }, t('search.messages')), ...this.#messages);
     if (!rows.length) rows.push(this.#empty());
+    if (this.#query && this.actions.hasMessages()) rows.push(this.#allMessages());
     const kept = new Set(/** @type {Element[]} */ (rows));
     for (const [key, { li }] of this.#rows) if (!kept.has(li)) this.#rows.delete(key);
     for (const li of [...this.list.children]) if (!kept.has(li)) li.remove();
@@ -164,6 +188,11 @@ export class ListView {
 
   #moreRow() {
     return (this.#more ??= h('li', { class: 'list-more' }, h('button', { type: 'button', class: 'link', onclick: () => this.actions.more() }, t('more'))));
+  }
+
+  #allMessages() {
+    return h('li', { class: 'hit search-all', 'data-key': 'search' },
+      h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick: () => this.actions.allMessages(this.#query) }, icon('search'), t('search.all')));
   }
 
   #empty() {

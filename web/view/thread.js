@@ -33,6 +33,8 @@ const sizeOf = (li) => 1 + li.querySelectorAll('*').length;
 /**
  * @typedef {object} ScrollActions
  * @property {() => void} older loads older messages
+ * @property {() => void} newer loads the next messages below an older part of the history
+ * @property {() => void} newest replaces such a part with the newest messages
  * @property {() => void} atEnd the user has scrolled to the end
  *
  * @typedef {ScrollActions & import('./message.js').MessageActions} ThreadActions
@@ -249,6 +251,10 @@ export class ThreadView {
 
   /** @param {boolean} [smooth] */
   toEnd(smooth = false) {
+    if (this.store.threads.get(this.#key)?.detached) {
+      this.stuck = true;
+      return this.actions.newest();
+    }
     if (this.#below) {
       this.stuck = true;
       this.render();
@@ -262,7 +268,9 @@ export class ThreadView {
   #scrolled() {
     const { scrollTop, scrollHeight, clientHeight } = this.log;
     const rest = scrollHeight - scrollTop - clientHeight;
-    const end = rest < NEAR && !this.#below;
+    const detached = this.store.threads.get(this.#key)?.detached;
+    if (detached && !this.#below && rest < EARLY) this.actions.newer();
+    const end = rest < NEAR && !this.#below && !detached;
     const came = end && !this.stuck;
     this.stuck = end;
     this.#drawPill();

@@ -56,7 +56,7 @@ export function join(entry, read) {
         if (namespace !== '') head += `const ${namespace} = ${from};\n`;
         continue;
       }
-      if (/(^|[^\w$.])import\(/.test(code)) fail('dynamic imports are not supported');
+      if (/(^|[^\w$.])import\((?!new URL\()/.test(code)) fail('dynamic imports are not supported');
       if (code.replaceAll('import.meta.url', '').includes('import.meta')) fail('of import.meta, only url is supported');
       if (!code.startsWith(' ') && words(code).includes('await') && !code.includes('async')) fail('await is not supported at the top level');
       let line = text;

@@ -2,7 +2,8 @@
 //!
 //! Each module becomes a function with its own scope, which runs after those of its imports. Imports and exports begin at the
 //! start of a line. What would behave differently than in a module is an error that names file and line: circular imports,
-//! `export let`, `export *`, dynamic imports and `await` at the top level. Lines that contain only a comment are dropped.
+//! `export let`, `export *`, dynamic imports other than `import(new URL(…))`, and `await` at the top level.
+//! Lines that contain only a comment are dropped.
 
 use std::collections::HashMap;
 
@@ -197,7 +198,10 @@ fn begins_link(code: &str) -> bool {
 /// Why a line cannot be part of a classic script.
 fn unsupported(code: &str) -> Option<&'static str> {
     let is_keyword = |at: usize| !code[..at].ends_with(|before| is_name_character(before) || before == '.');
-    if code.match_indices("import(").any(|(at, _)| is_keyword(at)) {
+    if code
+        .match_indices("import(")
+        .any(|(at, _)| is_keyword(at) && !code[at..].starts_with("import(new URL("))
+    {
         Some("dynamic imports are not supported")
     } else if code.replace("import.meta.url", "").contains("import.meta") {
         Some("of import.meta, only url is supported")
