@@ -7,6 +7,7 @@ mod stored;
 
 use crate::{
     model::{BadId, Timestamp, check_id},
+    signin::settings::{Editable, Oidc},
     token::{self, Claims, TokenError},
     webhooks,
 };
@@ -50,6 +51,10 @@ pub struct App {
     pub disabled: bool,
     /// Where its events are sent.
     pub webhooks: webhooks::Settings,
+    /// Its OpenID Connect provider.
+    pub oidc: Oidc,
+    /// What its users may change.
+    pub profile: Editable,
 }
 
 impl App {
@@ -62,6 +67,8 @@ impl App {
             previous: Vec::new(),
             disabled: false,
             webhooks: webhooks::Settings::default(),
+            oidc: Oidc::default(),
+            profile: Editable::default(),
         }
     }
 

@@ -31,6 +31,7 @@ pub mod public;
 pub mod push;
 pub mod search;
 pub mod services;
+pub mod signin;
 pub mod streams;
 pub mod webhooks;
 pub mod why;

@@ -3,7 +3,7 @@
 use crate::{
     api::registrations::Registrations, apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls,
     config::Config, erasure::Erasure, files::Files, hub::Hub, message_logs::MessageLogs, push::Push,
-    search::Search, webhooks::Webhooks, why::Refusals, words::Words,
+    search::Search, signin::SignIn, webhooks::Webhooks, why::Refusals, words::Words,
 };
 use axum::Router;
 use std::sync::Arc;
@@ -31,6 +31,8 @@ pub struct Services {
     pub push: Arc<Push>,
     /// The search for messages.
     pub search: Arc<Search>,
+    /// Invitations and OpenID Connect.
+    pub sign_in: Arc<SignIn>,
     /// Sensitive words.
     pub words: Arc<Words>,
     /// Messages to all users.
@@ -49,6 +51,7 @@ impl Services {
         let (erasure, refusals) = (Erasure::new(hub, &files), Refusals::default());
         let webhooks = Webhooks::new(config, hub, apps, &calls);
         let push = Push::new(config, hub, apps, &calls)?;
+        let sign_in = SignIn::new(config, hub, apps, &calls);
         let words = Words::new(hub, config.api.max_words, config.limits.content);
         let broadcasts = Broadcasts::new(config, hub);
         let message_logs = MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60);
@@ -63,6 +66,7 @@ impl Services {
             webhooks,
             push,
             search: Search::new(config, hub),
+            sign_in,
             words,
             broadcasts,
             message_logs,

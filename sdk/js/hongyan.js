@@ -28,6 +28,7 @@ export { applyAmendment, HongyanError, smallestUlid, ulidTime };
 /** @typedef {import('./events.js').Events} Events */
 /** @typedef {import('./events.js').State} State */
 /** @typedef {{key: string, value: string, by: string, at: number}} Attribute of a chatroom. `by`: the user who has set it; `at`: ms */
+/** @typedef {{name: string, portrait: string, editable: ('name' | 'portrait')[]}} Profile `editable`: what the app lets users change */
 
 /**
  * The conditions of a search. A message has to meet all of them.
@@ -440,6 +441,23 @@ export class Hongyan extends Emitter {
   /** @param {string[]} ids @returns {Promise<Map<string, {id: string, name: string, portrait: string}>>} */
   async users(ids) {
     return new Map((await allUsers(this.#request, ids)).map((user) => [user.id, user]));
+  }
+
+  /** @returns {Promise<Profile>} the user's own name and picture */
+  async profile() {
+    const { name, portrait, editable } = await this.#request({ t: 'profile' });
+    return { name, portrait, editable };
+  }
+
+  /**
+   * Changes what is given. Rejects with `not_allowed` unless the app's setting `profile` allows it.
+   *
+   * @param {{name?: string, portrait?: string}} changes `portrait`: the `url` of a picture from `upload`; '' removes it
+   * @returns {Promise<Profile>}
+   */
+  async setProfile(changes) {
+    const { name, portrait, editable } = await this.#request({ t: 'profile_set', name: changes.name, portrait: changes.portrait });
+    return { name, portrait, editable };
   }
 
   /**

@@ -26,7 +26,7 @@ use std::{collections::BTreeSet, sync::Arc};
 pub struct Listing {
     /// Whether the node has a mesh or a shared store.
     pub is_cluster: bool,
-    /// The apps that the cluster stores: key, secret, name and `disabled`.
+    /// The apps that the cluster stores: key, secret, name, `disabled` and `oidc`.
     pub stored: Vec<config::App>,
     /// The keys that this node or a linked one uses.
     pub taken: BTreeSet<String>,
@@ -80,6 +80,7 @@ impl AppRoutes {
             secret: app.secret.clone(),
             name: app.name.clone(),
             disabled: app.disabled,
+            oidc: app.oidc.clone(),
             ..config::App::default()
         };
         let stored = state.stored.values().flatten().map(|stored| brief(&stored.app)).collect();

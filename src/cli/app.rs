@@ -97,7 +97,7 @@ pub(super) struct RotateArguments {
 }
 
 /// Parses a duration. A number without a unit counts seconds.
-fn seconds(text: &str) -> Result<u64, &'static str> {
+pub(super) fn seconds(text: &str) -> Result<u64, &'static str> {
     let units = [('s', 1), ('m', 60), ('h', 3_600), ('d', 86_400)];
     let found = units.into_iter().find_map(|(unit, seconds)| Some((text.strip_suffix(unit)?, seconds)));
     let (number, unit) = found.unwrap_or((text, 1));

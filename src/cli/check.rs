@@ -42,7 +42,7 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     for line in crate::files::check(&loaded.config).map_err(anyhow::Error::msg)? {
         eprintln!("{line}");
     }
-    Ok(())
+    super::invite::check_providers(&loaded.config)
 }
 
 fn check_database(config: &Config) -> anyhow::Result<()> {

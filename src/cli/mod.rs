@@ -14,6 +14,7 @@ mod forget;
 mod health;
 mod http;
 mod import;
+mod invite;
 mod local_node;
 mod operator;
 mod push;
@@ -52,6 +53,8 @@ enum Command {
     /// Create, list and change apps
     #[command(subcommand)]
     App(app::Command),
+    /// Print a link with which a user signs in to the chat page once
+    Invite(invite::Arguments),
     /// Create a user token for tests
     Token(token::Arguments),
     /// Create the certificates that nodes use to authenticate each other
@@ -178,6 +181,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Serve(arguments) => serve::run(&arguments, loaded, sources),
         Command::Demo(arguments) => demo::run(&arguments, &loaded.config),
         Command::App(command) => app::run(command, &loaded.config),
+        Command::Invite(arguments) => invite::run(&arguments, &loaded.config),
         Command::Token(arguments) => token::run(&arguments, &loaded.config),
         Command::Certs(command) => certs::run(&command, &loaded.config),
         Command::Check => check::run(&loaded, &sources),

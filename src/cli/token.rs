@@ -73,7 +73,7 @@ pub(super) fn select_app<'a>(apps: &'a [App], key: Option<&str>) -> anyhow::Resu
 }
 
 /// Registers a user with the id as name. Keeps the profile of a registered one.
-fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow::Result<()> {
+pub(super) fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow::Result<()> {
     let address = http::connect_address(config.listen);
     // A signed request must not go to another program.
     local_node::ping(config).with_context(|| format!("no node at {address}"))?;
@@ -86,7 +86,7 @@ fn register_if_new(config: &Config, app: &App, user: &str) -> anyhow::Result<()>
 }
 
 /// Registers the user through the server API of a running node (`user/getToken`).
-fn register(
+pub(super) fn register(
     config: &Config,
     app: &App,
     user: &str,

@@ -3,6 +3,7 @@
 pub use hongyan_support::names::is_name;
 
 use super::{Origin, Problem};
+use crate::signin::settings::{Editable, Oidc};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt};
 
@@ -20,6 +21,10 @@ pub struct App {
     pub disabled: bool,
     /// Where its events are sent.
     pub webhooks: crate::webhooks::Settings,
+    /// Its OpenID Connect provider.
+    pub oidc: Oidc,
+    /// What its users may change.
+    pub profile: Editable,
 }
 
 impl fmt::Debug for App {
@@ -34,7 +39,13 @@ impl fmt::Debug for App {
 
 impl From<&App> for crate::apps::App {
     fn from(app: &App) -> Self {
-        Self { disabled: app.disabled, webhooks: app.webhooks.clone(), ..Self::new(&app.key, &app.secret) }
+        Self {
+            disabled: app.disabled,
+            webhooks: app.webhooks.clone(),
+            oidc: app.oidc.clone(),
+            profile: app.profile,
+            ..Self::new(&app.key, &app.secret)
+        }
     }
 }
 
@@ -53,6 +64,7 @@ impl App {
             problems.push(("name", "must be at most 64 bytes without control characters"));
         }
         problems.extend(self.webhooks.problems());
+        problems.extend(self.oidc.problems());
         problems
     }
 }

@@ -6,7 +6,7 @@ use super::{
     load::Setting,
     secret_files, syntax,
 };
-use crate::webhooks::Settings;
+use crate::{signin::settings::from_table, webhooks::Settings};
 use serde::Deserialize as _;
 use std::{ffi::OsString, ops::Range, path::Path};
 use toml::{
@@ -17,7 +17,7 @@ use toml::{
 const PREFIX: &str = "HONGYAN_";
 /// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
 const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
-const APP_FIELDS: [&str; 5] = ["key", "secret", "name", "disabled", "webhooks"];
+const APP_FIELDS: [&str; 7] = ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile"];
 
 /// A value and its origin.
 pub(super) struct Entry {
@@ -151,11 +151,25 @@ fn app(
                     Err(error) => error.message().to_owned(),
                 }
             }
+            ("oidc", _) => match to_value(value.clone()).and_then(from_table) {
+                Ok(oidc) => {
+                    app.oidc = oidc;
+                    continue;
+                }
+                Err(why) => why,
+            },
+            ("profile", _) => match to_value(value.clone()).and_then(from_table) {
+                Ok(profile) => {
+                    app.profile = profile;
+                    continue;
+                }
+                Err(why) => why,
+            },
             ("disabled", _) => "must be true or false".into(),
             ("key" | "secret" | "name", _) => "must be a string in quotes".into(),
             (unknown, _) => match similar(unknown, APP_FIELDS) {
                 Some(known) => format!("unknown key, did you mean apps.{known}?"),
-                None => "unknown key. The keys of an app are key, secret, name, disabled and webhooks".into(),
+                None => format!("unknown key. The keys of an app are {}", APP_FIELDS.join(", ")),
             },
         };
         let key = format!("apps.{}", name.get_ref());

@@ -50,7 +50,9 @@ pub(super) fn router(edge: &Arc<Edge>) -> Router {
         .route("/v1/dev/login", post(local_login::login))
         .route("/v1/dev/users", get(local_login::users))
         .layer(DefaultBodyLimit::max(4_096));
-    clients.merge(own).merge(rong::routes(edge)).fallback(get(assets::serve)).with_state(edge.clone())
+    let sign_in = edge.services.sign_in.routes().layer(from_fn_with_state(edge.clone(), cors));
+    let routes = clients.merge(own).merge(rong::routes(edge)).fallback(get(assets::serve));
+    sign_in.merge(routes.with_state::<()>(edge.clone()))
 }
 
 async fn upgrade(

@@ -41,12 +41,13 @@ pub async fn mode(
     ClientAddress(address): ClientAddress,
     headers: HeaderMap,
 ) -> Response {
+    let providers = edge.services.sign_in.providers();
     if check(&edge, address, &headers).is_err() {
         let proxy = edge.config.dev_login_on() && is_forwarded(&headers);
-        return Json(json!({ "dev_login": false, "proxy": proxy })).into_response();
+        return Json(json!({ "dev_login": false, "proxy": proxy, "providers": providers })).into_response();
     }
     let app = first_app(&edge).map(|(key, _)| key.to_string()).unwrap_or_default();
-    Json(json!({ "dev_login": true, "app": app })).into_response()
+    Json(json!({ "dev_login": true, "app": app, "providers": providers })).into_response()
 }
 
 #[derive(Deserialize)]

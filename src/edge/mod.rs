@@ -7,7 +7,7 @@
 //! | `codec` | encodings of frames |
 //! | `protocol`, `errors` | frames and errors, independent of the encoding |
 //! | `open`, `session`, `outbox` | sessions |
-//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `checks`, `push`, `rate` | process the frames of clients |
+//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `checks`, `push`, `profile`, `rate` | process the frames of clients |
 //! | `registry`, `idle`, `drain` | all sessions: limits, timeouts, shutdown |
 //! | `rong` | RongCloud's own web SDKs |
 //! | `nodes`, `peers` | the other nodes |
@@ -30,6 +30,7 @@ mod open;
 mod outbox;
 pub mod peers;
 mod polling;
+mod profile;
 pub mod protocol;
 mod push;
 mod rate;
@@ -171,6 +172,16 @@ impl Edge {
                 session.end(End::Code(Code::BadToken), "the app has a new secret or was disabled");
             }
         }
+    }
+
+    /// Ends the sessions whose tokens are signed out, at any node. Never returns.
+    pub async fn end_signed_out_sessions(self: Arc<Self>) {
+        let end = || {
+            for session in self.registry.all().iter().filter(|session| session.is_signed_out()) {
+                session.end(End::Code(Code::TokenExpired), open::SIGNED_OUT);
+            }
+        };
+        self.services.sign_in.sign_outs.follow(end).await;
     }
 
     /// The node's push notifications.

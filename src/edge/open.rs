@@ -15,6 +15,8 @@ use crate::{
 use bytes::Bytes;
 use std::{net::IpAddr, sync::Arc};
 
+pub(super) const SIGNED_OUT: &str = "the token was signed out";
+
 /// Opens a session with the first message of a connection, which must be a `hello`. The session sends the response.
 ///
 /// # Errors
@@ -77,6 +79,7 @@ pub async fn open_with(
     let window = if tap.is_some() { Open::HELD } else { window };
     let session = Session::with_tap(edge, client, tap);
     let secret = session.secret.get_or_init(|| secret).clone();
+    session.token_issued.get_or_init(|| claims.issued);
     session
         .quota
         .frames
@@ -98,6 +101,10 @@ pub async fn open_with(
         // The token has become invalid before `Edge::replace_apps` could find the session.
         return Err(ClientError::new(Code::Busy, "the apps have changed; connect again"));
     }
+    // After the session is in the registry, where a later sign-out finds it.
+    if session.is_signed_out() {
+        return Err(ClientError::new(Code::TokenExpired, SIGNED_OUT));
+    }
     let open =
         Open { session: session.id, user, device, token_issued: claims.issued, cursor, window, amendments };
     let opened = edge.hub.open(open, session.clone()).await;
@@ -107,6 +114,13 @@ pub async fn open_with(
         return Err(leaving());
     }
     Ok(session)
+}
+
+impl Session {
+    pub(super) fn is_signed_out(&self) -> bool {
+        let sign_outs = &self.edge.services.sign_in.sign_outs;
+        self.token_issued.get().is_some_and(|issued| sign_outs.contains(&self.client.user, *issued))
+    }
 }
 
 struct CloseOnDrop(Option<Arc<Session>>);

@@ -211,6 +211,10 @@ pub enum ClientRequest {
     Readers(Conversation, MessageId),
     /// About push notifications.
     Push(PushRequest),
+    /// The user's own name and picture.
+    Profile,
+    /// Change the user's name and picture, as far as they are given.
+    SetProfile(Option<Arc<str>>, Option<Arc<str>>),
     /// Find users by name.
     Find(Arc<str>, FindFrom, Option<u64>),
     /// Find messages.
@@ -369,6 +373,8 @@ pub enum Response {
     Answer(Answer),
     /// To [`PushRequest::Key`].
     PushKey(String),
+    /// To [`ClientRequest::Profile`] and [`ClientRequest::SetProfile`], and what the user may change.
+    Profile(Profile, crate::signin::settings::Editable),
     /// To [`ClientRequest::Blocks`].
     Blocks(Vec<Arc<str>>),
     /// To [`ClientRequest::IsBlocked`].

@@ -135,6 +135,7 @@ fn cost(frame: &Decoded) -> Cost {
         | Of::SetGroup { .. }
         | Of::Setting { .. }
         | Of::EnterRoom { .. }
+        | Of::SetProfile(..)
         | Of::Block(_)
         | Of::Unblock(_) => ITEM,
         Of::Push(PushRequest::Register(new)) => ITEM * 4 + new.address.len(),
@@ -252,6 +253,10 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
         }
         ClientRequest::Push(request) => {
             return read(session, r, super::push::answer(session.clone(), request));
+        }
+        ClientRequest::Profile => return read(session, r, super::profile::get(session.clone())),
+        ClientRequest::SetProfile(name, portrait) => {
+            return read(session, r, super::profile::set(session.clone(), name, portrait));
         }
         ClientRequest::Unread => return read(session, r, reads::unread(session.clone())),
         ClientRequest::Groups { after, limit } => {

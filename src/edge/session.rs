@@ -139,6 +139,8 @@ pub struct Session {
     pub(super) edge: Arc<Edge>,
     /// The secret that has signed its token.
     pub(super) secret: std::sync::OnceLock<crate::apps::Secret>,
+    /// When its token was issued.
+    pub(super) token_issued: OnceLock<crate::model::Timestamp>,
     state: Mutex<State>,
     /// Gets the frames instead of the outbox.
     tap: Option<Arc<Tap>>,
@@ -181,6 +183,7 @@ impl Session {
             edge: edge.clone(),
             tap,
             secret: std::sync::OnceLock::new(),
+            token_issued: OnceLock::new(),
             state: Mutex::new(State {
                 outbox: Outbox::new(edge.outgoing.clone()),
                 welcomed: false,

@@ -199,6 +199,7 @@ impl Node {
         let all_apps = ClusterApps::start(&config, &hub, move |apps| sessions.replace_apps(apps)).await?;
         let differences = Differences::new(&all_apps, &services.calls);
         services.words.load().await?;
+        services.sign_in.sign_outs.load().await?;
         let options = api::Options::from_config(&config);
         let api = api::router(api::ApiState {
             hub: hub.clone(),
@@ -220,6 +221,7 @@ impl Node {
         let mut helpers = tokio::task::JoinSet::new();
         services.tasks(&mut helpers);
         helpers.spawn(edge.clone().end_idle_sessions());
+        helpers.spawn(edge.clone().end_signed_out_sessions());
         if config.sample_group_on()
             && let Some(app) = edge.local_app()
         {

@@ -167,6 +167,14 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         Response::PushKey(key) => {
             object.text("key", key);
         }
+        Response::Profile(profile, may) => {
+            let editable = [may.name.then_some("name"), may.portrait.then_some("portrait")];
+            let editable: Vec<_> = editable.into_iter().flatten().collect();
+            object
+                .text("name", &profile.name)
+                .text("portrait", &profile.portrait)
+                .texts("editable", &editable);
+        }
         Response::Blocks(users) => {
             object.texts("users", users);
         }

@@ -1,0 +1,98 @@
+//! `hongyan invite`: register a user, and print a link that signs this user in once. Also the part of `hongyan check` about sign-in.
+
+use super::{UsageError, app, http, output, token};
+use crate::{
+    config::Config,
+    hub,
+    model::UserKey,
+    public::BaseUrl,
+    signin::{self, invitations},
+};
+use anyhow::{bail, ensure};
+use clap::Args;
+
+/// Longest validity of an invitation, in seconds: 90 days.
+const MAX_VALIDITY: u64 = 90 * 86_400;
+
+/// Options of `hongyan invite`.
+#[derive(Debug, Args)]
+pub(super) struct Arguments {
+    /// App key. Optional if there is only one app
+    #[arg(long, value_name = "KEY")]
+    app: Option<String>,
+    /// User ID
+    #[arg(long, value_name = "ID")]
+    user: String,
+    /// The name that others see [default: the user's current name, or the ID]
+    #[arg(long)]
+    name: Option<String>,
+    /// Time until the link expires, such as 30m, 12h or 7d. At most 90d
+    #[arg(long, value_name = "TIME", default_value = "7d", value_parser = app::seconds)]
+    expires: u64,
+    /// Public address of the chat page [default: the value of mesh.public_url]
+    #[arg(long, value_name = "URL")]
+    url: Option<String>,
+}
+
+pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
+    let Arguments { user: id, name, expires, .. } = arguments;
+    if !(1..=MAX_VALIDITY).contains(expires) {
+        bail!(UsageError("--expires must be between 1s and 90d".into()));
+    }
+    let is_name = |name: &String| {
+        !name.trim().is_empty() && name.len() <= signin::MAX_NAME && !name.chars().any(char::is_control)
+    };
+    if !name.as_ref().is_none_or(is_name) {
+        bail!(UsageError(format!(
+            "--name must be 1 to {} bytes without control characters",
+            signin::MAX_NAME
+        )));
+    }
+    let invalid = || UsageError("--url must be a URL such as https://example.com/chat".into());
+    let given = arguments.url.as_deref().map(|url| BaseUrl::parse(url).ok_or_else(invalid)).transpose()?;
+    let apps = app::all(config)?;
+    let app = token::select_app(&apps, arguments.app.as_deref())?;
+    let user = UserKey::new(&app.key, id).map_err(|error| UsageError(format!("--user {error}")))?;
+    let registered = super::local_node::ping(config).map_err(anyhow::Error::from).and_then(|()| match name {
+        Some(name) => token::register(config, app, id, name, None),
+        None => token::register_if_new(config, app, id),
+    });
+    if let Err(error) = registered {
+        bail!("an invitation needs the running node at {}: {error:#}", http::connect_address(config.listen));
+    }
+    let base = given.or_else(|| BaseUrl::configured(config)).map_or_else(
+        || {
+            eprintln!(
+                "The link has the address of this machine. For another one, use --url or set mesh.public_url."
+            );
+            local_address(config)
+        },
+        |base| base.to_string(),
+    );
+    let now = hub::now();
+    let invitation = invitations::issue(&app.secret, user, now, now.plus(expires * 1_000_000));
+    // Browsers do not send the fragment, so it is in no access log.
+    Ok(output::line(&format!("{base}/#invite={invitation}"))?)
+}
+
+fn local_address(config: &Config) -> String {
+    let scheme = if config.tls_files().is_some() { "https" } else { "http" };
+    format!("{scheme}://{}", http::connect_address(config.listen))
+}
+
+/// Checks the OpenID Connect providers of all apps.
+pub(super) fn check_providers(config: &Config) -> anyhow::Result<()> {
+    let base = BaseUrl::configured(config).map_or_else(|| local_address(config), |base| base.to_string());
+    let mut problems = Vec::new();
+    for app in app::all(config)?.iter().filter(|app| !app.disabled && app.oidc.is_on()) {
+        match hongyan_oidc::check(app.oidc.registration(), &format!("{base}/")) {
+            Ok(()) => eprintln!(
+                "The provider of the app {} is reachable and does not refuse the client. Its redirect URI must be the address of the chat page, such as {base}/",
+                app.key
+            ),
+            Err(why) => problems.push(format!("sign-in of the app {}: {why}", app.key)),
+        }
+    }
+    ensure!(problems.is_empty(), problems.join("\nhongyan: "));
+    Ok(())
+}
