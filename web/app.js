@@ -19,12 +19,19 @@ import { code } from './service/chat.js';
 import {
   devLogin, fetchMode, home, lastName, leaveNotice, rememberName, removeLogin, saveLogin, savedLogin, takeNotice, watchLogin,
 } from './service/login.js';
-import { endedDialog } from './view/dialogs.js';
-import { applyTexts } from './view/dom.js';
+import {
+  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, finishSignIn, invitationInAddress, readInvitation, signOut,
+} from './service/sign-in.js';
+import { confirm, endedDialog } from './view/dialogs.js';
+import { applyTexts, toast } from './view/dom.js';
 import { LoginView } from './view/login.js';
 
 /** Errors after which a token is of no use. */
 const REFUSED = new Set(['bad_token', 'token_expired', 'banned']);
+/** Errors after which the same request can succeed. */
+const PASSING = new Set(['network', 'busy', 'not_supported']);
+/** How long a logout waits for each of its requests, ms. */
+const PATIENCE = 2500;
 
 /** The login that is in use or being tried. @type {import('./service/login.js').Login | null} */
 let current = null;
@@ -39,24 +46,98 @@ let preloaded = fetchMode();
 preloaded.catch(() => (preloaded = null));
 
 const login = new LoginView({
-  submit: (value) => (mode === 'name' ? logInAs(value) : logIn({ token: value, dev: false })),
+  submit: (value) => (mode === 'name' ? logInAs(value) : logInWith(value)),
   retry: () => begin(),
-  cancel: () => logOut(),
+  // An invited person cannot log in again, so the login stays.
+  cancel: () => (current?.via === 'invitation' ? location.reload() : logOut()),
+  signIn,
+  accept,
+  decline() {
+    clearAddress();
+    begin();
+  },
 });
 
-/** Shows the login form that the server supports. @param {string} [error] code of an error to explain */
-async function showLogin(error = '') {
+/** Shows the login form that the server supports. @param {string} [error] code of an error to explain @param {string} [detail] */
+async function showLogin(error = '', detail = '') {
   login.show('');
   login.busy(() => t('login.busy'));
   try {
-    const { devLogin: byName, proxy } = await (preloaded ?? fetchMode());
+    const { devLogin: byName, proxy, providers } = await (preloaded ?? fetchMode());
     mode = byName ? 'name' : 'token';
-    login.show(mode, mode === 'name' ? lastName() : '');
-    if (error) login.fail(() => errorText(error));
+    login.show(mode, mode === 'name' ? lastName() : '', providers);
+    if (error) login.fail(() => (error === 'provider_error' ? t('error.provider_error', { detail }) : errorText(error)));
     else if (proxy) login.fail(() => t('login.proxy'));
   } catch (e) {
-    login.fail(() => (code(e) === 'network' ? t('login.unreachable') : explain(e)));
+    fail(e);
   }
+}
+
+/** @param {unknown} e */
+function fail(e) {
+  login.fail(() => (code(e) === 'network' ? t('login.unreachable') : explain(e)));
+}
+
+/** Only a click uses an invitation, so a preview of the link does not. @param {string} invitation */
+async function showInvitation(invitation) {
+  login.show('');
+  login.busy(() => t('login.busy'));
+  try {
+    const { userId, name } = await readInvitation(invitation);
+    const other = savedLogin()?.user ?? '';
+    login.invite(name || userId, other === userId ? '' : other);
+  } catch (e) {
+    await (PASSING.has(code(e)) && !savedLogin() ? fail(e) : refused(e));
+  }
+}
+
+async function accept() {
+  login.busy(() => t('login.busy'));
+  try {
+    await admit(await acceptInvitation(invitationInAddress()), 'invitation');
+  } catch (e) {
+    await (PASSING.has(code(e)) ? fail(e) : refused(e));
+  }
+}
+
+/** @param {string} app */
+async function signIn(app) {
+  login.busy(() => t('login.busy'));
+  await beginSignIn(app).catch(fail);
+}
+
+/** The provider has sent the browser back. @param {URLSearchParams} callback */
+async function returnFromProvider(callback) {
+  clearAddress();
+  login.busy(() => t('login.busy'));
+  await finishSignIn(callback).then((admission) => admit(admission, 'provider'), refused);
+}
+
+/** An invitation or a sign-in has failed. Who is logged in has probably opened an old link, and gets the chats. @param {unknown} e */
+function refused(e) {
+  clearAddress();
+  const account = savedLogin();
+  if (!account) return showLogin(code(e), e instanceof Error ? e.message : '');
+  if (code(e) !== 'invitation_used' && code(e) !== 'sign_in_expired') toast(explain(e));
+  return logIn(account);
+}
+
+/** Replaces the login of this browser. @param {import('./service/sign-in.js').Admission} admission @param {'invitation' | 'provider'} via */
+function admit({ userId, token }, via) {
+  const [old, account] = [savedLogin(), { token, dev: false, user: userId, via }];
+  if (old && old.token !== token) signOut(old);
+  if (old && old.user !== userId) Page.forget(old);
+  saveLogin(account); // at once, because the token cannot be requested again
+  clearAddress();
+  login.show('');
+  return logIn(account);
+}
+
+/** An installed page has no address bar, so its field also takes the link of an invitation. @param {string} text */
+function logInWith(text) {
+  const invitation = /#invite=[\w-]+/.exec(text)?.[0];
+  if (invitation) location.hash = invitation;
+  else logIn({ token: text, dev: false });
 }
 
 /** @param {string} name */
@@ -85,7 +166,7 @@ async function logIn(account) {
   const countdown = setInterval(() => login.render(), 500);
   page = new Page(client, account, {
     accepted: (user) => current === account && saveLogin(Object.assign(account, { user })),
-    logout: () => logOut(),
+    logout: async () => (account.via !== 'invitation' || (await confirm(t('logout.invited'), t('logout')))) && logOut(),
     ended,
   });
   try {
@@ -99,7 +180,7 @@ async function logIn(account) {
     current = null;
     await page.stop({ logout: REFUSED.has(code(e)) && account.user !== undefined });
     if (REFUSED.has(code(e))) forget(account);
-    if (!savedLogin()) return await showLogin(code(e));
+    if (!savedLogin()) return await showLogin(notice(account, code(e)));
     login.show('');
     login.fail(() => explain(e));
   } finally {
@@ -113,6 +194,11 @@ function forget(account) {
   if (!savedLogin() || account.dev) Page.forget(account);
 }
 
+/** Who has not pasted a token is not told about tokens. @param {import('./service/login.js').Login} account @param {string} error */
+function notice(account, error) {
+  return account.via && error.includes('token') ? `ended_${account.via}` : error;
+}
+
 /** The server has ended the session. @param {string} error */
 function ended(error) {
   return REFUSED.has(error) ? logOut(error) : endedDialog(errorText(error), () => location.reload());
@@ -120,15 +206,21 @@ function ended(error) {
 
 /** Reloads the page, which then shows the login. @param {string} [error] code of an error that the login explains */
 async function logOut(error = '') {
-  if (current) forget(current);
+  const account = current;
+  // After a logout in another tab, there is nothing to explain.
+  if (error && account && savedLogin()?.token === account.token) leaveNotice(notice(account, error));
+  if (account) forget(account);
   current = null;
-  if (error) leaveNotice(error);
-  await Promise.race([page?.stop({ logout: true }), new Promise((resolve) => setTimeout(resolve, 2500))]);
+  const briefly = (/** @type {unknown} */ work) => Promise.race([work, new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
+  await briefly(page?.stop({ logout: true })); // first, because it needs the session
+  if (account) await briefly(signOut(account));
   location.reload();
 }
 
 function begin() {
-  const account = savedLogin();
+  const [invitation, callback, account] = [invitationInAddress(), callbackInAddress(), savedLogin()];
+  if (invitation) return showInvitation(invitation);
+  if (callback) return returnFromProvider(callback);
   return account ? logIn(account) : showLogin(takeNotice());
 }
 
@@ -149,5 +241,8 @@ watchLogin(async () => {
   await page?.stop();
   location.reload();
 });
+addEventListener('hashchange', () => invitationInAddress() && location.reload());
+// The user has come back from the provider with the back button.
+addEventListener('pageshow', ({ persisted }) => persisted && !current && location.reload());
 // After the login or the chats, because it competes with them for the line.
 begin().then(registerWorker);

@@ -38,7 +38,6 @@ export function messageActions(page) {
       title: t('reply.title', { name: store.people.name(item.from) }),
       preview: previewOf(item),
       fields: referenceTo(item),
-      send: (content) => page.send('RC:ReferenceMsg', content),
     }),
     edit(item) {
       const text = textOf(item) ?? '';

@@ -18,6 +18,7 @@ import { Groups } from './service/groups.js';
 import { Memory } from './service/memory.js';
 import { Names } from './service/names.js';
 import { Presence } from './service/presence.js';
+import { Profile } from './service/profile.js';
 import { Refresher } from './service/refresher.js';
 import { Rooms, STORED as ROOMS } from './service/rooms.js';
 import { Search } from './service/search.js';
@@ -72,6 +73,7 @@ export class Page {
     this.uploads = new Uploads(client, store, this.chat);
     this.alerts = new Alerts(client);
     this.presence = new Presence(client, store);
+    this.profile = new Profile(client, store);
     this.search = new Search(client, store);
     this.connection = new Connection(client, () => ping(client.node?.url ?? ''));
     this.actions = new Actions(this);
@@ -97,6 +99,7 @@ export class Page {
     await connected;
     this.owner.accepted(this.store.people.me.id);
     this.names.loadGroups();
+    this.profile.load();
     await this.#load(early);
     await this.rooms.restore();
     if (early) this.memory.restoreDrafts(); // those of chatrooms
@@ -148,6 +151,7 @@ export class Page {
     this.refresher.stop();
     this.presence.stop();
     this.changes.stop();
+    if (logout) navigator.clearAppBadge?.().catch(() => {});
     if (logout) await this.client.disablePush(); // also if the page has not been connected
     await this.chat.stop();
   }
@@ -182,7 +186,7 @@ export class Page {
       atEnd: () => this.#read(),
       ...messageActions(this),
     });
-    this.settings = new SettingsView(this.alerts, explain);
+    this.settings = new SettingsView(this.alerts, explain, this.profile);
     this.composer = new Composer({
       send: (type, content) => this.send(type, content),
       attach: (key, files) => {
@@ -194,6 +198,9 @@ export class Page {
       members: () => actions.mentionable(),
       loadMembers: () => this.groups.loadManyMembers(store.open).catch(() => {}),
       leave: () => this.close(),
+      editLast: () => this.thread?.editLast(),
+      reply: (key) => this.memory.reply(key),
+      keepReply: (key, reply) => this.memory.setReply(key, reply),
     });
   }
 
@@ -222,6 +229,8 @@ export class Page {
     byId('back', HTMLElement).addEventListener('click', () => this.close());
     byId('options', HTMLElement).addEventListener('click', (e) => openMenu(/** @type {Element} */ (e.currentTarget), actions.options(store.open), t('thread.options')));
     addEventListener('focus', () => this.#read());
+    addEventListener('focus', () => this.profile.load());
+    this.profile.addEventListener('change', () => this.renderAll());
     addEventListener('blur', () => this.#away());
     document.addEventListener('visibilitychange', () => (document.hidden ? this.#away() : this.#read()));
     addEventListener('popstate', () => {
@@ -300,7 +309,10 @@ export class Page {
     this.#drawLandmarks();
     const n = store.unread;
     const title = n ? `(${countText(n)}) ${t('app')}` : t('app');
-    if (document.title !== title) document.title = title;
+    if (document.title !== title) {
+      document.title = title;
+      navigator.setAppBadge?.(n).catch(() => {}); // on the icon of the installed page
+    }
     this.#read();
   }
 

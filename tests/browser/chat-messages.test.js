@@ -98,7 +98,7 @@ describe('the chat page', () => {
     for (const one of [gus, hal]) await one.leave();
   });
 
-  it('keeps fewer than 5,000 elements for 10,000 messages, and a quote leads to its original', async () => {
+  it('keeps fewer than 5,000 elements for 10,000 messages, and a quote leads to its original', async (t) => {
     const sender = client({ url: Person.server.origin });
     await sender.connect(await Person.server.token('cy'));
     const sent = await Promise.all(Array.from({ length: 10_000 }, (_, n) => sender.send(text(`${n}`, 'di'))));
@@ -128,6 +128,7 @@ describe('the chat page', () => {
       assert.ok(Math.abs(box.y - top) < 2, `the row has moved by ${box.y - top} px`);
       assert.ok((await elements()) < 5000);
     }
+    t.diagnostic(`${await elements()} elements`);
     await cy.page.locator('#pill').click();
     await until('the newest message is in view', () => inView(cy.message('about this')));
     assert.ok((await elements()) < 5000);

@@ -387,7 +387,7 @@ describe('the chat page', () => {
     await keyboard.press('Enter');
     await ann.page.getByRole('menu').waitFor();
     await ann.shot('keyboard-menu-desk');
-    await keyboard.press('ArrowDown');
+    for (let i = 0; i < 4; i++) await keyboard.press('ArrowDown');
     await keyboard.press('Enter');
     await ann.page.locator('.line', { hasText: 'You recalled a message' }).waitFor();
     await keyboard.press('Escape');

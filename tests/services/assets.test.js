@@ -40,12 +40,13 @@ test('a file is compressed with the best coding that the client accepts', async 
   }
 });
 
-test('the page has relative links, and less than 150 kB even with gzip', async () => {
+test('the page has relative links, and less than 150 kB even with gzip', async (t) => {
   const links = await linked();
   assert.deepEqual(links.filter((link) => /^(\/|\w+:)/.test(link)), []);
   const responses = await Promise.all(['', 'sw.js', ...links].map((link) => request(`/${link}`, { 'accept-encoding': 'gzip' })));
   assert.equal(links.filter((link) => /\.(js|css)$/.test(link)).length, 2);
   const size = responses.reduce((sum, { body }) => sum + body.length, 0);
+  t.diagnostic(`${size} bytes`);
   assert.ok(size > 20_000 && size < 150_000, `${size} bytes`);
 });
 

@@ -37,18 +37,28 @@ async function ask(path, options) {
   }
   const body = await response.json().catch(() => null);
   if (response.ok && body) return body;
-  throw new ServerError(response.status >= 502 ? 'network' : String(body?.code ?? response.status), body?.msg);
+  throw new ServerError(String(body?.code ?? (response.status >= 502 ? 'network' : response.status)), body?.msg);
 }
 
-/** `proxy`: the server allows logins by name, but not through the reverse proxy. @returns {Promise<{devLogin: boolean, proxy: boolean}>} */
+/** @param {string} path @param {object} body @param {RequestInit} [options] */
+export function post(path, body, options) {
+  return ask(path, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body), ...options });
+}
+
+/** @typedef {{app: string, label: string}} Provider an app whose users sign in with OpenID Connect */
+
+/**
+ * @returns {Promise<{devLogin: boolean, proxy: boolean, providers: Provider[]}>} `proxy`: the server allows logins by name, but not through the
+ *   reverse proxy
+ */
 export async function fetchMode() {
   const mode = await ask('/v1/mode', { credentials: 'same-origin' }); // like the preload in index.html, so that its response is used
-  return { devLogin: mode.dev_login === true, proxy: mode.proxy === true };
+  return { devLogin: mode.dev_login === true, proxy: mode.proxy === true, providers: mode.providers ?? [] };
 }
 
 /** @param {string} name @returns {Promise<{userId: string, token: string, name: string}>} */
 export function devLogin(name) {
-  return ask('/v1/dev/login', { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ name }) });
+  return post('/v1/dev/login', { name });
 }
 
 /** @returns {Promise<{id: string, name: string, portrait: string, online: boolean}[]>} */
@@ -56,7 +66,13 @@ export async function devUsers() {
   return (await ask('/v1/dev/users')).users ?? [];
 }
 
-/** @typedef {{token: string, dev: boolean, user?: string}} Login `dev`: by name; `user`: the id, once the server has accepted the token */
+/**
+ * @typedef {object} Login
+ * @property {string} token
+ * @property {boolean} dev by name
+ * @property {string} [user] the id, once the server has accepted the token
+ * @property {'invitation' | 'provider'} [via] where the token is from, unless it was pasted
+ */
 
 /** A key of the storage. Services below different paths of one host have different keys. @param {string} key */
 export function scoped(key) {

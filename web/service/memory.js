@@ -1,5 +1,5 @@
 /**
- * What survives a reload: drafts, the open conversation, and a snapshot for a start without a network.
+ * What survives a reload: drafts and what they reply to, the open conversation, and a snapshot for a start without a network.
  *
  * Drafts and snapshot are in the storage of the login, and end with it. The open conversation belongs to the tab.
  */
@@ -11,6 +11,7 @@ import { savedLogin, scoped, storageOf } from './login.js';
 
 const OPEN = 'hongyan.open';
 const DRAFTS = 'hongyan.drafts';
+const REPLIES = 'hongyan.replies';
 const SNAPSHOT = 'hongyan.snapshot';
 /** The snapshot is saved this long after a change, and when the page is hidden, ms. */
 const DELAY = 5000;
@@ -29,7 +30,7 @@ export class Memory {
   /** Removes what was stored with this login. @param {import('./login.js').Login} account */
   static forget(account) {
     session.removeItem(OPEN);
-    for (const key of [DRAFTS, SNAPSHOT]) storageOf(account).removeItem(scoped(key));
+    for (const key of [DRAFTS, REPLIES, SNAPSHOT]) storageOf(account).removeItem(scoped(key));
   }
 
   /** Fills the store with the last state. @returns {boolean} false: there is none */
@@ -66,9 +67,22 @@ export class Memory {
     this.storage.setItem(scoped(DRAFTS), JSON.stringify({ user: this.store.people.me.id, drafts }));
   }
 
-  /** @returns {Record<string, unknown>} */
-  #drafts() {
-    const stored = this.storage.getJson(scoped(DRAFTS));
+  /** The message to which the draft of a conversation replies. @param {string} key @returns {import('../view/composer.js').Subject | null} */
+  reply(key) {
+    const reply = this.#drafts(REPLIES)[key];
+    return reply?.fields ? reply : null;
+  }
+
+  /** @param {string} key @param {import('../view/composer.js').Subject | null} reply */
+  setReply(key, reply) {
+    if (!this.#isLoggedIn() || !(reply ?? this.reply(key))) return;
+    const drafts = { ...this.#drafts(REPLIES), [key]: reply ?? undefined };
+    this.storage.setItem(scoped(REPLIES), JSON.stringify({ user: this.store.people.me.id, drafts }));
+  }
+
+  /** @returns {Record<string, any>} by conversation */
+  #drafts(name = DRAFTS) {
+    const stored = this.storage.getJson(scoped(name));
     return (stored?.user === this.store.people.me.id && stored.drafts) || {};
   }
 

@@ -7,10 +7,14 @@ import { hasMembers, KIND } from '../model/conversation.js';
 
 /** Maximum number of users per request. */
 const BATCH = 100;
+/** The names in the open conversation are requested again after this time, because users can change them, ms. */
+const FRESH = 30_000;
 
 export class Names {
   /** @type {Set<string>} ids of users and keys of groups that were requested */
   #requested = new Set();
+  /** When each user was last requested. @type {Map<string, number>} */
+  #asked = new Map();
   #queued = false;
   /** @type {Promise<void> | undefined} */
   #loadingGroups;
@@ -49,6 +53,16 @@ export class Names {
     for (const item of store.threads.get(store.open)?.items ?? []) for (const user of [...usersIn(item), ...reactors(item)]) users.add(user);
     if (newGroup) this.loadGroups();
     this.load(users);
+    this.#renew();
+  }
+
+  #renew() {
+    const { conversations, threads, open, people } = this.store;
+    const c = conversations.get(open);
+    const senders = threads.get(open)?.items.slice(-BATCH + 1).map((item) => item.from) ?? [];
+    const users = new Set(c?.kind === KIND.private ? [c.target] : senders);
+    const stale = [...users].filter((id) => id !== people.me.id && Date.now() - (this.#asked.get(id) ?? 0) > FRESH);
+    if (stale.length) this.#loadBatch(stale);
   }
 
   /** Loads the user's groups and discussions. The list can be long, so calls during a request lead to one more. */
@@ -83,6 +97,7 @@ export class Names {
   /** @param {string[]} users */
   async #loadBatch(users) {
     for (const id of users) this.#requested.add(id);
+    for (const id of users) this.#asked.set(id, Date.now());
     try {
       this.store.people.add((await this.client.users(users)).values());
     } catch {

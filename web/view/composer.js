@@ -20,7 +20,7 @@ import { askFiles } from './send-files.js';
  * @property {string} preview
  * @property {object} fields are added to the content
  * @property {string} [text] replaces the draft meanwhile
- * @property {(content: {content: string}) => void} send
+ * @property {(content: {content: string}) => void} [send] default: as a reply
  */
 
 /**
@@ -32,6 +32,9 @@ import { askFiles } from './send-files.js';
  * @property {() => import('./mention-list.js').Person[]} members whom the message can mention
  * @property {() => Promise<unknown>} loadMembers loads more of them, in a large group
  * @property {() => void} leave Escape was pressed in the empty field
+ * @property {() => void} editLast the up arrow was pressed there
+ * @property {(key: string) => Subject | null} reply what the draft of a conversation replies to
+ * @property {(key: string, reply: Subject | null) => void} keepReply
  */
 
 export class Composer {
@@ -97,7 +100,7 @@ export class Composer {
     if (key === this.#key) return;
     if (this.#recorder) this.#endRecording();
     this.#key = key;
-    this.#setSubject(null);
+    this.#setSubject(this.actions.reply(key));
     this.input.value = draft;
     this.#resize();
   }
@@ -105,6 +108,7 @@ export class Composer {
   /** Makes the next text a reply or an edit. @param {Subject | null} subject null: an ordinary message */
   about(subject) {
     this.#setSubject(subject);
+    this.actions.keepReply(this.#key, subject?.send ? null : subject);
     this.#resize();
     this.focus();
   }
@@ -152,6 +156,9 @@ export class Composer {
       this.about(null);
     } else if (e.key === 'Escape' && !this.input.value) {
       this.actions.leave();
+    } else if (e.key === 'ArrowUp' && !this.input.value && !this.#subject) {
+      e.preventDefault();
+      this.actions.editLast();
     }
   }
 
@@ -164,8 +171,8 @@ export class Composer {
       toast(t('compose.long', { size: bytes(size), limit: bytes(CONTENT_LIMIT) }));
       return;
     }
-    if (this.#subject) this.#subject.send(content);
-    else this.actions.send('RC:TxtMsg', content);
+    if (this.#subject?.send) this.#subject.send(content);
+    else this.actions.send(this.#subject ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content);
     this.input.value = '';
     this.about(null);
     this.actions.draft(this.#key, this.input.value);

@@ -91,6 +91,14 @@ export function iconButton(name, label, onclick, props = {}) {
   return h('button', { type: 'button', class: 'icon-button', 'aria-label': label, title: label, onclick, ...props }, icon(name));
 }
 
+/** @type {(url: string) => string} */
+let pictureUrl = (url) => url;
+
+/** @param {typeof pictureUrl} locate returns the address from which a picture is loaded */
+export function locatePictures(locate) {
+  pictureUrl = locate;
+}
+
 /**
  * The picture of a user or a group, or its initials or symbol.
  *
@@ -103,7 +111,7 @@ export function avatar(person, { online = false, size } = {}) {
     h('span', { class: 'avatar-letters' }, face), online && h('span', { class: 'dot' }));
   const src = webAddress(person.portrait);
   if (src) {
-    const img = h('img', { src, alt: '', referrerpolicy: 'no-referrer', onerror: () => img.remove() });
+    const img = h('img', { src: pictureUrl(src), alt: '', referrerpolicy: 'no-referrer', onerror: () => img.remove() });
     el.prepend(img);
   }
   return el;

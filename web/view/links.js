@@ -2,7 +2,7 @@
  * Links in messages: to files of this service, and to other hosts.
  */
 
-import { h } from './dom.js';
+import { h, locatePictures } from './dom.js';
 
 /** @type {{fileUrl(url: string): string, node: {url: string} | null} | null} */
 let client = null;
@@ -10,6 +10,7 @@ let client = null;
 /** Files are loaded from the node of this client. @param {NonNullable<typeof client>} one */
 export function useClient(one) {
   client = one;
+  locatePictures(fileUrl);
 }
 
 /** The address from which the page loads a file. The node in its link may be gone. @param {string} url */

@@ -1,13 +1,19 @@
 /**
- * The login form.
+ * The login: a form, the buttons of providers, or an invitation.
  */
 
-import { byId, setText } from './dom.js';
+import { byId, fill, h, setText } from './dom.js';
 import { t } from '../language.js';
 
 export class LoginView {
   /** @type {'name' | 'token' | ''} */
   #mode = '';
+  /** @type {{provider: import('../service/login.js').Provider, button: HTMLButtonElement}[]} */
+  #providers = [];
+  /** Whether the form for a token is behind a link, because there are providers. */
+  #isFolded = false;
+  /** Who is invited, and whose login that would end. @type {{name: string, current: string} | null} */
+  #invitation = null;
   /** Functions, because the language can change. @type {() => string} */
   #error = () => '';
   /** @type {() => string} */
@@ -18,8 +24,14 @@ export class LoginView {
    * @param {(value: string) => void} actions.submit
    * @param {() => void} actions.retry the server was unreachable
    * @param {() => void} actions.cancel
+   * @param {(app: string) => void} actions.signIn
+   * @param {() => void} actions.accept the invitation
+   * @param {() => void} actions.decline
    */
   constructor(actions) {
+    this.actions = actions;
+    this.accept = byId('login-accept', HTMLButtonElement);
+    this.other = byId('login-other', HTMLButtonElement);
     this.root = byId('login', HTMLElement);
     this.form = byId('login-form', HTMLFormElement);
     this.input = byId('login-input', HTMLInputElement);
@@ -36,10 +48,29 @@ export class LoginView {
     this.input.addEventListener('input', () => this.fail(() => ''));
     this.retry.addEventListener('click', () => actions.retry());
     this.cancel.addEventListener('click', () => actions.cancel());
+    this.accept.addEventListener('click', () => actions.accept());
+    byId('login-decline', HTMLElement).addEventListener('click', () => actions.decline());
+    this.other.addEventListener('click', () => {
+      this.#isFolded = false;
+      this.fail(() => '');
+      this.input.focus();
+    });
   }
 
-  /** Shows the form for a name or a token. @param {'name' | 'token' | ''} mode '' while it is not known @param {string} [value] */
-  show(mode, value = '') {
+  /**
+   * Shows the form for a name or a token.
+   *
+   * @param {'name' | 'token' | ''} mode '' while it is not known
+   * @param {string} [value]
+   * @param {import('../service/login.js').Provider[]} [providers]
+   */
+  show(mode, value = '', providers = []) {
+    this.#invitation = null;
+    this.#isFolded = mode === 'token' && providers.length > 0;
+    this.#providers = providers.map((provider) => ({
+      provider, button: h('button', { type: 'button', class: 'button primary wide', onclick: () => this.actions.signIn(provider.app) }),
+    }));
+    fill(byId('login-providers', HTMLElement), this.#providers.map(({ button }) => button));
     this.root.hidden = false;
     this.root.classList.remove('busy');
     this.#mode = mode;
@@ -49,10 +80,22 @@ export class LoginView {
     this.input.maxLength = mode === 'token' ? 4096 : 64;
     this.input.autocomplete = mode === 'token' ? 'off' : 'username';
     this.render();
-    if (mode) {
-      this.input.focus();
-      this.input.select();
-    }
+    this.#focus();
+    if (mode && !this.#isFolded) this.input.select();
+  }
+
+  /** Asks whether to accept an invitation. @param {string} name @param {string} current the user who is logged in, or '' */
+  invite(name, current) {
+    this.show('');
+    this.#invitation = { name, current };
+    this.render();
+    this.#focus();
+  }
+
+  #focus() {
+    if (this.#invitation) this.accept.focus();
+    else if (this.#isFolded) this.#providers[0].button.focus();
+    else if (this.#mode) this.input.focus();
   }
 
   hide() {
@@ -75,15 +118,16 @@ export class LoginView {
     this.#status = () => '';
     this.#error = text;
     this.render();
-    if (text() && this.#mode) this.input.focus();
+    if (text()) this.#focus();
   }
 
   render() {
     const mode = this.#mode;
     const busy = this.root.classList.contains('busy');
     const error = this.#error();
-    this.form.hidden = !mode || (busy && this.#status() !== t('login.busy'));
-    this.retry.hidden = Boolean(mode) || busy || !error;
+    this.#renderChoices(busy);
+    this.form.hidden = !mode || this.#isFolded || (busy && this.#status() !== t('login.busy'));
+    this.retry.hidden = Boolean(mode || this.#invitation) || busy || !error;
     this.cancel.hidden = !busy;
     this.input.readOnly = busy;
     this.input.setAttribute('aria-invalid', String(Boolean(error && mode)));
@@ -95,5 +139,21 @@ export class LoginView {
     setText(byId('login-label', HTMLElement), t(`login.${mode}`));
     setText(byId('login-hint', HTMLElement), t(`login.${mode}.hint`));
     setText(this.button, t(mode === 'name' ? 'login.start' : 'login.connect'));
+  }
+
+  /** @param {boolean} busy */
+  #renderChoices(busy) {
+    const invitation = this.#invitation;
+    byId('login-invitation', HTMLElement).hidden = !invitation || busy;
+    byId('login-providers', HTMLElement).hidden = !this.#providers.length || busy;
+    this.other.hidden = !this.#isFolded || busy;
+    this.button.classList.toggle('primary', !this.#providers.length);
+    for (const { provider, button } of this.#providers) {
+      const name = provider.label || (this.#providers.length > 1 ? provider.app : '');
+      setText(button, t(name ? 'login.provider' : 'login.provider.unnamed', { name }));
+    }
+    if (!invitation) return;
+    const lines = [t('invitation.text', invitation), invitation.current && t('invitation.replaces', invitation)];
+    setText(byId('login-invited', HTMLElement), lines.filter(Boolean).join('\n'));
   }
 }

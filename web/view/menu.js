@@ -21,8 +21,9 @@ let closeOpen = null;
  * @param {Element | {x: number, y: number}} anchor
  * @param {Action[]} actions
  * @param {string} label
+ * @param {Element} [subject] is highlighted meanwhile
  */
-export function openMenu(anchor, actions, label) {
+export function openMenu(anchor, actions, label, subject) {
   closeOpen?.();
   if (!actions.length) return;
   const before = document.activeElement;
@@ -37,6 +38,7 @@ export function openMenu(anchor, actions, label) {
   /** @param {boolean} [giveBack] whether the focus returns to where it was */
   function close(giveBack = false) {
     menu.remove();
+    subject?.classList.remove('has-menu');
     removeEventListener('pointerdown', outside, true);
     removeEventListener('resize', leave);
     removeEventListener('wheel', leave);
@@ -63,6 +65,7 @@ export function openMenu(anchor, actions, label) {
   [...document.querySelectorAll('#side, #thread')].findLast((pane) => pane.clientWidth > 0)?.append(menu);
   place(menu, anchor instanceof Element ? anchor.getBoundingClientRect() : new DOMRect(anchor.x, anchor.y, 0, 0));
   if (anchor instanceof Element) anchor.setAttribute('aria-expanded', 'true');
+  subject?.classList.add('has-menu');
   closeOpen = leave;
   addEventListener('pointerdown', outside, true);
   addEventListener('resize', leave);

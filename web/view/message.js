@@ -142,18 +142,19 @@ export function actionsOf(row, actions) {
   const list = [];
   const add = (/** @type {string} */ key, /** @type {import('./menu.js').Action['icon']} */ symbol, /** @type {(item: Item) => void} */ run, danger = false) =>
     list.push({ label: t(key), icon: symbol, danger, run: () => run(item) });
+  const isComplete = item.state === 'sent' && !item.unfinished;
+  if (isComplete && what.as !== 'unknown' && actions.canWrite()) add('message.reply', 'reply', actions.reply);
   if (what.as === 'text') add('message.copy', 'copy', () => copyText(textOf(item) ?? ''));
   if (row.progress === 'failed') {
     add('retry', 'retry', actions.retry);
     add('message.delete', 'trash', actions.drop, true);
   } else if (item.upload) add('cancel', 'close', actions.drop);
-  if (item.state !== 'sent' || item.unfinished) return list;
+  if (!isComplete) return list;
   const canAmend = item.kind !== KIND.room && actions.canWrite();
-  if (item.mine) add('message.recall', 'undo', actions.recall, true);
-  if (what.as !== 'unknown' && actions.canWrite()) add('message.reply', 'reply', actions.reply);
   if (what.as !== 'unknown') add('message.forward', 'forward', actions.forward);
   if (item.mine && what.as === 'text' && canAmend) add('message.edit', 'compose', actions.edit);
   if (item.mine && hasMembers(item)) add('readers.show', 'eye', actions.readers);
+  if (item.mine) add('message.recall', 'undo', actions.recall, true);
   if (item.kind !== KIND.room) add('message.remove', 'trash', actions.remove, true);
   if (canAmend) list.push(...OFFERED.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) })));
   return list;

@@ -1,17 +1,19 @@
 /**
- * The menu with the settings of this browser, and the question about notifications.
+ * The menu with the user's profile and the settings of this browser, and the question about notifications.
  */
 
 import { t } from '../language.js';
 import { byId, toast } from './dom.js';
 import { openMenu } from './menu.js';
+import { editProfile } from './profile.js';
 
 export class SettingsView {
   #question = byId('ask', HTMLElement);
   #button = byId('settings', HTMLElement);
 
-  /** @param {import('../service/alerts.js').Alerts} alerts @param {(e: unknown) => string} explain */
-  constructor(alerts, explain) {
+  /** @param {import('../service/alerts.js').Alerts} alerts @param {(e: unknown) => string} explain @param {import('../service/profile.js').Profile} profile */
+  constructor(alerts, explain, profile) {
+    this.profile = profile;
     this.alerts = alerts;
     this.explain = explain;
     this.#button.addEventListener('click', () => openMenu(this.#button, this.#actions(), t('settings')));
@@ -26,9 +28,12 @@ export class SettingsView {
 
   /** @returns {import('./menu.js').Action[]} */
   #actions() {
-    const { alerts } = this;
+    const { alerts, profile } = this;
     const { muted, client: { pushEnabled } } = alerts;
+    /** @type {import('./menu.js').Action} */
+    const edit = { label: t('profile'), icon: 'person', run: () => editProfile(profile, this.explain) };
     return [
+      ...(profile.may('name') || profile.may('portrait') ? [edit] : []),
       { label: t(muted ? 'sound.on' : 'sound.off'), icon: muted ? 'sound' : 'silent', run: () => {
         alerts.muted = !muted;
         alerts.sound();

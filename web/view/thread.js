@@ -10,6 +10,7 @@ import { KIND } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
 import { firstUnread } from '../model/thread.js';
 import { avatar, byId, fill, h, icon } from './dom.js';
+import { replyGestures } from './gestures.js';
 import { openMenu, pressed } from './menu.js';
 import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
 
@@ -65,6 +66,7 @@ export class ThreadView {
     this.pill = byId('pill', HTMLButtonElement);
     this.log.addEventListener('scroll', () => this.#scrolled(), { passive: true });
     this.log.addEventListener('keydown', (e) => this.#keydown(e));
+    replyGestures(this.rows, (li) => this.#action([...this.#drawn.values()].find((drawn) => drawn.li === li)?.row, 'reply')?.run());
     this.pill.addEventListener('click', () => {
       this.log.focus({ preventScroll: true }); // first, because it would end the scrolling
       this.toEnd(true);
@@ -179,10 +181,24 @@ export class ThreadView {
     if (bubble instanceof HTMLElement) pressed(bubble, (at) => this.#menu(key, at));
   }
 
+  /** An action of a message's menu, by its icon. @param {Row | undefined} row @param {string} symbol */
+  #action(row, symbol) {
+    return row && actionsOf(row, this.actions).find((action) => action.icon === symbol);
+  }
+
+  /** Edits the user's newest text. */
+  editLast() {
+    if (this.#below) return;
+    const own = [...this.#drawn.values()].map(({ row }) => row).filter((row) => row.as === 'bubble' && row.item.mine && row.what.as === 'text');
+    // A message that is being sent has no id, and is the newest.
+    const order = (/** @type {Row} */ row) => itemOf(row)?.id || '~';
+    this.#action(own.sort((a, b) => (order(a) < order(b) ? -1 : 1)).at(-1), 'compose')?.run();
+  }
+
   /** @param {string} key @param {Element | {x: number, y: number}} anchor */
   #menu(key, anchor) {
-    const row = this.#drawn.get(key)?.row;
-    if (row) openMenu(anchor, actionsOf(row, this.actions), t('message.actions'));
+    const drawn = this.#drawn.get(key);
+    if (drawn) openMenu(anchor, actionsOf(drawn.row, this.actions), t('message.actions'), drawn.li);
   }
 
   /** @param {import('../model/types.js').Thread} thread @param {import('../model/types.js').Conversation} c */

@@ -25,6 +25,12 @@ export function publish(fromUserId, toUserId, objectName, content) {
   return Person.server.api('message/private/publish', { fromUserId, toUserId, objectName, content: JSON.stringify(content) });
 }
 
+/** The login that a browser has after its restart, without the name of its device, so that both can be connected. */
+export async function storageAfterRestart(context) {
+  const { cookies, origins } = await context.storageState();
+  return { cookies, origins: origins.map((one) => ({ ...one, localStorage: one.localStorage.filter(({ name }) => name.startsWith('hongyan.login')) })) };
+}
+
 /** Waits until an expression is true. The policy of the page refuses the `eval` of `waitForFunction`. */
 export const holds = (page, expression) => until(expression, () => page.evaluate(`Boolean(${expression})`));
 

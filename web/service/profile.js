@@ -1,0 +1,45 @@
+/**
+ * The user's own name and picture, and whether the app lets users change them. Emits `change`.
+ */
+
+export class Profile extends EventTarget {
+  /** @type {string[]} */
+  #editable = [];
+
+  /**
+   * @param {import('../model/types.js').Client} client
+   * @param {import('../model/store.js').Store} store
+   */
+  constructor(client, store) {
+    super();
+    this.client = client;
+    this.store = store;
+  }
+
+  /** @param {'name' | 'portrait'} field */
+  may(field) {
+    return this.#editable.includes(field);
+  }
+
+  /** Another device can have changed the profile. Nodes of an older version refuse the request. */
+  async load() {
+    if (this.client.state === 'connected') await this.client.profile().then((profile) => this.#take(profile), () => {});
+  }
+
+  /** @param {string | undefined} name @param {Blob | null | undefined} picture null removes it; undefined: unchanged */
+  async save(name, picture) {
+    if (name === undefined && picture === undefined) return;
+    const portrait = picture ? (await this.client.upload(picture, { name: 'portrait.jpg' })).url : picture === null ? '' : undefined;
+    this.#take(await this.client.setProfile({ name, portrait }));
+  }
+
+  /** @param {{name: string, portrait: string, editable: string[]}} profile */
+  #take({ name, portrait, editable }) {
+    const { people } = this.store;
+    const me = { id: people.me.id, name: name || people.me.id, portrait };
+    this.#editable = editable;
+    if (me.name === people.me.name && portrait === people.me.portrait) return;
+    people.me = me;
+    this.dispatchEvent(new Event('change'));
+  }
+}

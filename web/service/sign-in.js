@@ -1,0 +1,80 @@
+/**
+ * Invitations and OpenID Connect: what the address of the page carries, and the requests that turn it into a token.
+ */
+
+import { local } from '../storage.js';
+import { home, post, scoped, ServerError } from './login.js';
+
+/** The sign-ins that this browser has begun. Not per tab, because a provider can send a link by mail. */
+const FLOWS = 'hongyan.flows';
+const MAX_FLOWS = 5;
+/** Exists if the provider has to ask who is signing in. */
+const AGAIN = 'hongyan.again';
+/** Lets this browser repeat its request for an invitation. */
+const KEY = 'hongyan.key';
+
+/** @typedef {{userId: string, token: string}} Admission */
+
+/** The invitation in the address, or ''. */
+export const invitationInAddress = () => new URLSearchParams(location.hash.slice(1)).get('invite') ?? '';
+
+/** The provider's response in the address. */
+export function callbackInAddress() {
+  const query = new URLSearchParams(location.search);
+  return query.has('state') && (query.has('code') || query.has('error')) ? query : null;
+}
+
+/** Removes both from the address and from the history of the tab. */
+export const clearAddress = () => history.replaceState(null, '', location.pathname);
+
+/** Changes nothing. @param {string} invitation @returns {Promise<{userId: string, name: string}>} */
+export const readInvitation = (invitation) => post('/v1/sign-in/invitation', { invitation, key: local.getItem(scoped(KEY)) ?? '' });
+
+/** @param {string} invitation @returns {Promise<Admission>} */
+export async function acceptInvitation(invitation) {
+  const key = local.getItem(scoped(KEY)) ?? crypto.getRandomValues(new Uint32Array(8)).join('-');
+  local.setItem(scoped(KEY), key);
+  const admission = await post('/v1/sign-in/accept', { invitation, key });
+  local.removeItem(scoped(KEY));
+  return admission;
+}
+
+/** @returns {{state: string, flow: string}[]} */
+function flows() {
+  const stored = local.getJson(scoped(FLOWS));
+  return Array.isArray(stored) ? stored : [];
+}
+
+/** Leaves the page for the provider of an app. @param {string} app */
+export async function beginSignIn(app) {
+  const { url, flow } = await post('/v1/sign-in/begin', { app, redirect_uri: `${home()}/`, again: local.getItem(scoped(AGAIN)) !== null });
+  const state = new URL(url).searchParams.get('state');
+  local.setItem(scoped(FLOWS), JSON.stringify([...flows(), { state, flow }].slice(-MAX_FLOWS)));
+  location.assign(url);
+}
+
+/** @param {URLSearchParams} callback @returns {Promise<Admission>} */
+export async function finishSignIn(callback) {
+  const { state, code, iss, error } = Object.fromEntries(callback);
+  const begun = flows().find((one) => one?.state === state);
+  if (!begun) throw new ServerError('sign_in_expired');
+  local.setItem(scoped(FLOWS), JSON.stringify(flows().filter((one) => one?.state !== state)));
+  askAgain(); // after a refusal, another account can be chosen
+  if (error === 'access_denied') throw new ServerError('sign_in_denied');
+  if (error) throw new ServerError('provider_error', error.slice(0, 64));
+  const admission = await post('/v1/sign-in/finish', { flow: begun.flow, state, code, iss });
+  local.removeItem(scoped(AGAIN));
+  return admission;
+}
+
+/** The provider keeps its own session. Without this, it would let the next person in as the same user. */
+function askAgain() {
+  local.setItem(scoped(AGAIN), '1');
+}
+
+/** Revokes the token of an invitation or a provider. That of a back end may be in use elsewhere. @param {import('./login.js').Login} login */
+export async function signOut({ token, via }) {
+  if (via === 'provider') askAgain();
+  // Without a network, the token is only removed from the browser.
+  if (via) await post('/v1/sign-out', { token }, { keepalive: true }).catch(() => {});
+}

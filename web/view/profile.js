@@ -1,0 +1,88 @@
+/**
+ * The dialog in which users change their name and picture.
+ */
+
+import { t } from '../language.js';
+import { dialog } from './dialogs.js';
+import { avatar, fill, h, setText } from './dom.js';
+import { draw, PictureError, toBlob } from './media.js';
+
+/** Width and height of a picture, px. */
+const SIDE = 320;
+/** Longest name, bytes. */
+const MAX_NAME = 128;
+
+/** The square in the middle of a photo, without metadata. @param {Blob} file */
+async function square(file) {
+  const whole = await createImageBitmap(file).catch(() => Promise.reject(new PictureError('unreadable')));
+  const side = Math.min(whole.width, whole.height);
+  const middle = await createImageBitmap(whole, Math.floor((whole.width - side) / 2), Math.floor((whole.height - side) / 2), side, side);
+  const canvas = draw(middle, Math.min(side, SIDE), Math.min(side, SIDE));
+  for (const bitmap of [whole, middle]) bitmap.close();
+  return toBlob(canvas, 'image/jpeg', 0.88);
+}
+
+/**
+ * @param {import('../service/profile.js').Profile} profile
+ * @param {(e: unknown) => string} explain
+ */
+export function editProfile(profile, explain) {
+  const { me } = profile.store.people;
+  /** A new picture; null: none; undefined: the same. @type {Blob | null | undefined} */
+  let picture;
+  let isSaving = false;
+  const face = h('span');
+  const error = h('p', { id: 'profile-error', class: 'error', role: 'alert' });
+  const name = h('input', { value: me.name, autocomplete: 'name', 'aria-describedby': 'profile-error' });
+  const file = h('input', { type: 'file', accept: 'image/*', hidden: true, onchange: choose });
+  const change = h('button', { type: 'button', class: 'link', onclick: () => file.click() }, t('profile.choose'));
+  const remove = h('button', { type: 'button', class: 'link', onclick: () => { show(null); change.focus(); } }, t('profile.remove'));
+  const submit = h('button', { class: 'button primary' }, t('save'));
+  const el = dialog('profile', t('profile'), h('form', { onsubmit: save },
+    h('div', { class: 'info-head' }, face, profile.may('portrait') && h('div', { class: 'profile-picture' }, change, remove, file)),
+    profile.may('name') && h('label', { class: 'field' }, t('login.name'), name),
+    error,
+    h('div', { class: 'dialog-actions' }, h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel')), submit)));
+  show(undefined);
+  (profile.may('name') ? name : change).focus();
+  name.select();
+
+  /** @param {typeof picture} chosen */
+  function show(chosen) {
+    picture = chosen;
+    const shown = avatar(chosen === undefined ? me : { ...me, portrait: '' }, { size: 'large' });
+    if (chosen) {
+      const src = URL.createObjectURL(chosen);
+      shown.prepend(h('img', { src, alt: '', onload: () => URL.revokeObjectURL(src) }));
+    }
+    fill(face, shown);
+    remove.hidden = chosen === undefined ? !me.portrait : !chosen;
+  }
+
+  async function choose() {
+    const [chosen] = file.files ?? [];
+    file.value = '';
+    setText(error, '');
+    if (chosen) await square(chosen).then(show, () => setText(error, t('profile.unreadable')));
+  }
+
+  /** @param {Event} e */
+  async function save(e) {
+    e.preventDefault();
+    const text = name.value.trim();
+    const problem = !text ? t('login.name.empty') : new TextEncoder().encode(text).length > MAX_NAME ? t('profile.long') : '';
+    setText(error, problem);
+    if (problem || isSaving) return;
+    isSaving = true;
+    setText(submit, t('profile.saving'));
+    try {
+      await profile.save(text === me.name ? undefined : text, picture);
+      el.close();
+    } catch (why) {
+      setText(error, /** @type {{code?: string}} */ (why).code === 'sensitive_word' ? t('profile.word') : explain(why));
+    } finally {
+      isSaving = false;
+      setText(submit, t('save'));
+    }
+  }
+}
