@@ -122,21 +122,12 @@ impl SignIn {
 
     /// Verifies an invitation with all valid secrets of its app.
     fn verify(&self, invitation: &str) -> Result<Claims, Failure> {
-        let apps = self.apps.now();
-        let mut number = 0;
-        loop {
-            let key = |app: &str| {
-                let secret = apps.get(app).filter(|app| !app.disabled)?.secrets().nth(number)?;
-                Some(signing_key(secret.reveal()))
-            };
-            match token::verify(invitation, self.hub.now(), key) {
-                Ok(claims) => return Ok(claims),
-                Err(TokenError::BadSignature) => number += 1,
-                Err(TokenError::Expired { .. }) => {
-                    return Err(Failure::new(Reason::InvitationExpired, "the invitation has expired"));
-                }
-                Err(_) => return Err(Failure::new(Reason::InvitationInvalid, "the invitation is not valid")),
+        match self.apps.now().verify_derived(invitation, self.hub.now(), |secret| signing_key(secret)) {
+            Ok((claims, _)) => Ok(claims),
+            Err(TokenError::Expired { .. }) => {
+                Err(Failure::new(Reason::InvitationExpired, "the invitation has expired"))
             }
+            Err(_) => Err(Failure::new(Reason::InvitationInvalid, "the invitation is not valid")),
         }
     }
 
