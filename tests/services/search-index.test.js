@@ -46,6 +46,12 @@ describe('the search index', { concurrency: 3 }, () => {
     await assert.rejects(ann.searchMessages('the'), { code: 'not_supported' });
     await node.stop();
 
+    await node.start('', 1_048_576);
+    await node.machine.logged('too little disk space');
+    assert.deepEqual(node.parts(), []);
+    await node.stop();
+    rmSync(node.machine.path('data/search'), { recursive: true });
+
     // The index cannot be written.
     writeFileSync(node.machine.path('data/search'), '');
     await node.start();

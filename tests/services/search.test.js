@@ -3,9 +3,11 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
+import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { open } from './support/frames.js';
-import { until } from './support/machine.js';
+import { binary, until } from './support/machine.js';
 import { SearchNode } from './support/search.js';
+import { Users } from './support/users.js';
 
 const group = (content, target = 'g', more = {}) => text(content, target, { kind: 3, ...more });
 
@@ -136,6 +138,21 @@ describe('search', { concurrency: 2 }, () => {
     assert.equal(await found(cy), 'before,during,edited');
     await node.machine.output('user', 'erase', '--user', 'ann', '--yes');
     assert.deepEqual([await found(bo), await found(cy)], ['', '']);
+  });
+
+  it('finds the messages of other nodes, and continues on another node', async (context) => {
+    const [cluster, users] = [new Cluster(binary, ['east', 'west']), new Users()];
+    context.after(async () => {
+      await users.disconnect();
+      await cluster.stop();
+    });
+    await cluster.start();
+    const [east, west] = await Promise.all([...cluster.nodes.values()].map((node) => users.connect(node, 'ann', node.name)));
+    const sent = await Promise.all(Array.from({ length: 12 }, (_, n) => (n % 2 ? east : west).send(text(`雁 ${n}`))));
+    for (const one of [east, west]) await until(async () => (await one.searchMessages('雁')).messages.length === 12, 'the node has all messages');
+    const found = [];
+    for (let n = 0, page = { more: true }; page.more; n++, found.push(...page.messages)) page = await (n % 2 ? east : west).searchMessages({ text: '雁', limit: 5, before: page.next });
+    assert.deepEqual(found.map((m) => m.id), sent.map((m) => m.id).sort().reverse());
   });
 
   it('refuses invalid requests, and other frames ignore its fields', async (context) => {

@@ -6,7 +6,7 @@ import { client } from '../../../sdk/js/test/support/clients.js';
 import { callApi } from '../../../sdk/js/test/support/real-node.js';
 import { Machine, until } from './machine.js';
 
-export const UNLIMITED = ['sends', 'bytes', 'frames'].map((what) => `limits.${what}_per_second = 0`).join('\n');
+const UNLIMITED = ['sends', 'bytes', 'frames'].map((what) => `limits.${what}_per_second = 0`).join('\n');
 
 export class SearchNode {
   #clients = [];
@@ -27,8 +27,9 @@ export class SearchNode {
     return node;
   }
 
-  start(lines = '') {
+  start(lines = '', reserve = 16) {
     this.machine.configure(`${UNLIMITED}\n${lines}`);
+    this.machine.environment.HONGYAN_STORE_RESERVE = String(reserve);
     return this.machine.start();
   }
 
