@@ -140,6 +140,20 @@ describe('search', { concurrency: 2 }, () => {
     assert.deepEqual([await found(bo), await found(cy)], ['', '']);
   });
 
+  it('covers all groups of a user who is in many', async (context) => {
+    const node = await SearchNode.start(context);
+    const names = Array.from({ length: 120 }, (_, n) => `g${n}`);
+    const create = (groupId, n) => node.api('group/create', [['groupId', groupId], ['groupName', groupId], ['userId', 'bo'], ['userId', n % 6 ? 'ann' : 'cy']]);
+    await Promise.all(names.map(create));
+    const [ann, bo] = [await node.user('ann'), await node.user('bo')];
+    await Promise.all(names.map((name, n) => bo.send(group(n < 3 ? `rare ${n}` : 'common', name))));
+    await bo.send(text('rare private', 'cy'));
+    await twice(node, async () => {
+      assert.deepEqual((await ann.find('rare')).sort(), ['rare 1', 'rare 2']);
+      assert.equal((await ann.find('common')).length, 98);
+    });
+  });
+
   it('finds the messages of other nodes, and continues on another node', async (context) => {
     const [cluster, users] = [new Cluster(binary, ['east', 'west']), new Users()];
     context.after(async () => {

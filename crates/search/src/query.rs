@@ -8,12 +8,16 @@ use crate::{
 };
 use std::ops::RangeInclusive;
 use tantivy::{
-    BitSet, DocId, DocSet as _, TERMINATED, Term, postings::SegmentPostings, query::BitSetDocSet,
+    BitSet, DocId, DocSet, TERMINATED, Term, postings::SegmentPostings, query::BitSetDocSet,
     schema::IndexRecordOption::Basic,
 };
 
 /// Only this many terms of the words are looked up in each document: the rarest ones.
 const MAX_TERMS: usize = 16;
+/// With this many scopes, they are ignored if few documents meet the other conditions.
+const MANY_SCOPES: usize = 64;
+/// Looking up this many scopes takes as long as the caller needs to check a candidate.
+const SCOPES_PER_CANDIDATE: usize = 8;
 
 /// The documents that have a key, and whose [`at`](crate::Document::at) is in a range.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,7 +39,8 @@ pub struct Query {
     pub keys: Vec<Vec<u64>>,
 }
 
-/// A document that may match: it has the pairs of characters of the words, but perhaps in other places. Ordered by time.
+/// A document that may match: it has the pairs of characters of the words, but perhaps in other places. It can also be outside the
+/// scopes. Ordered by time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Candidate {
     /// See [`Document::time`](crate::Document::time).
@@ -55,20 +60,39 @@ impl Part {
         let scopes: Vec<_> = query.scopes.iter().filter(overlaps).collect();
         let segment = if scopes.is_empty() { None } else { self.segment()? };
         let Some(segment) = segment else { return Ok(Vec::new()) };
-        let Some(mut conditions) = conditions(&segment, query)? else { return Ok(Vec::new()) };
-        let mut documents = BitSetDocSet::from(in_scopes(&segment, &scopes, at)?);
-        let mut found = Vec::new();
-        while documents.doc() != TERMINATED {
-            let document = documents.doc();
-            if conditions.iter_mut().all(|any| any.iter_mut().any(|postings| has(postings, document)))
-                && let (Some(time), Some(seq)) = (segment.time.first(document), segment.seq.first(document))
-            {
-                found.push(Candidate { time, seq });
+        let Some(conditions) = conditions(&segment, query)? else { return Ok(Vec::new()) };
+        if scopes.len() >= MANY_SCOPES
+            && let Some([rarest]) = conditions.first().map(Vec::as_slice)
+        {
+            let few = scopes.len() / SCOPES_PER_CANDIDATE;
+            let found = matching(&segment, rarest.clone(), conditions.clone(), few);
+            if found.len() < few {
+                return Ok(found);
             }
-            documents.advance();
         }
-        Ok(found)
+        let documents = BitSetDocSet::from(in_scopes(&segment, &scopes, at)?);
+        Ok(matching(&segment, documents, conditions, usize::MAX))
     }
+}
+
+/// The first `limit` documents that meet the conditions.
+fn matching(
+    segment: &Segment,
+    mut documents: impl DocSet,
+    mut conditions: Vec<Vec<SegmentPostings>>,
+    limit: usize,
+) -> Vec<Candidate> {
+    let mut found = Vec::new();
+    while documents.doc() != TERMINATED && found.len() < limit {
+        let document = documents.doc();
+        if conditions.iter_mut().all(|any| any.iter_mut().any(|postings| has(postings, document)))
+            && let (Some(time), Some(seq)) = (segment.time.first(document), segment.seq.first(document))
+        {
+            found.push(Candidate { time, seq });
+        }
+        documents.advance();
+    }
+    found
 }
 
 /// Documents have to be asked for in ascending order.
