@@ -23,7 +23,7 @@ use futures_util::SinkExt as _;
 use std::sync::Arc;
 use tokio::time::timeout;
 
-/// Serves a connection until it ends. Steps that are rare are boxed, so that an idle session needs little memory.
+/// Opens a session, and starts the task that serves it. Steps that are rare are boxed, so that an idle session needs little memory.
 pub async fn run(
     edge: Arc<Edge>,
     mut socket: WebSocket,
@@ -34,21 +34,31 @@ pub async fn run(
 ) {
     let connected = Box::pin(Adapter::connect(&edge, &token, dialect, Transport::WebSocket, caller)).await;
     drop(token);
-    let (last, end) = match connected {
-        Ok(mut adapter) => {
-            let is_open = serve(&mut socket, &mut adapter, &connection).await;
-            let Some(end) = adapter.link.session.ended().filter(|_| is_open) else { return };
-            (status::farewell(end), end)
+    let mut adapter = match connected {
+        Ok(adapter) => adapter,
+        Err(code) => {
+            let refusal = status::refusal(code, dialect);
+            return Box::pin(finish(&edge, &mut socket, refusal, End::Code(code))).await;
         }
-        Err(code) => (status::refusal(code, dialect), End::Code(code)),
     };
-    let _closing = Closing::begin(&edge);
+    // In a task of its own, because that of the upgrade is several times as large.
+    tokio::spawn(async move {
+        let is_open = serve(&mut socket, &mut adapter, &connection).await;
+        let Some(end) = adapter.link.session.ended().filter(|_| is_open) else { return };
+        drop(adapter);
+        Box::pin(finish(&edge, &mut socket, status::farewell(end), end)).await;
+    });
+}
+
+/// Sends the last frame, and closes the connection.
+async fn finish(edge: &Arc<Edge>, socket: &mut WebSocket, last: Option<Outgoing>, end: End) {
+    let _closing = Closing::begin(edge);
     let farewell = async {
-        if write(&edge, &mut socket, last.into_iter().collect(), false).await.is_ok() {
-            close(&mut socket, end.close(), end.word()).await;
+        if write(edge, socket, last.into_iter().collect(), false).await.is_ok() {
+            close(socket, end.close(), end.word()).await;
         }
     };
-    let _ = Box::pin(timeout(CLOSE_WITHIN, farewell)).await;
+    let _ = timeout(CLOSE_WITHIN, farewell).await;
 }
 
 /// Runs until the session ends. Returns whether the connection is still open.
