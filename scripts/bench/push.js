@@ -7,10 +7,14 @@
  * The push service runs in this process, with HTTP/1.1 on loopback. The times include `push.delay`, 3 s.
  */
 
-import { parseArgs } from 'node:util';
-import { Device, PushService, absent, call, say, sleep, startNodes, until } from '../../tests/services/support/push.js';
+import { execFile } from 'node:child_process';
+import { parseArgs, promisify } from 'node:util';
+import { environment } from '../../sdk/js/test/support/real-node.js';
+import { PushService, absent, binary, call, say, startNodes, until } from '../../tests/services/support/push.js';
 
 const { values } = parseArgs({ options: { members: { type: 'string', default: '10000' }, rounds: { type: 'string', default: '3' } } });
+/** `push.delay` in seconds. */
+const DELAY = 3;
 const users = Array.from({ length: Number(values.members) }, (_, n) => `member-${n}`);
 
 /** @param {string} name @param {number[]} numbers @param {string} unit */
@@ -21,25 +25,24 @@ function report(name, numbers, unit) {
 }
 
 const service = await PushService.start();
-const cluster = await startNodes(['one'], { delay: '3' });
+const cluster = await startNodes(['one'], { delay: `${DELAY}` });
 const node = cluster.nodes.get('one');
 
-/** Sends private messages until `isOver`. @param {() => boolean} isOver @returns {Promise<number>} p99 of the time until each is stored, ms */
-async function chat(isOver) {
-  const times = [];
-  while (!isOver()) {
-    const start = performance.now();
-    await say(node, 'ann', 'bo', 'hello');
-    times.push(performance.now() - start);
-    await sleep(10);
-  }
-  return times.sort((a, b) => a - b)[Math.floor(times.length * 0.99)];
+/**
+ * Chats for 2 s, in a process of its own: this one is busy with the notifications.
+ *
+ * @param {number} after seconds until the measurement begins
+ * @returns {Promise<number>} p99 of the time until a message is delivered, ms
+ */
+async function chat(after) {
+  const load = { url: node.url, pairs: 25, every: 100, warmup: after, seconds: 2 };
+  const flags = Object.entries(load).flatMap(([name, value]) => [`--${name}`, `${value}`]);
+  const { stdout } = await promisify(execFile)(binary, ['bench', ...flags, '--no-echo', '--json'], { env: environment });
+  return JSON.parse(stdout).end_to_end_us.p99 / 1000;
 }
 
 try {
-  const bo = await Device.connect(node, 'bo');
-  const idleEnd = Date.now() + 2000;
-  const idle = await chat(() => Date.now() > idleEnd);
+  const idle = await chat(1);
   /** @type {any[]} */
   const subscriptions = [];
   const waiting = users.values();
@@ -51,14 +54,12 @@ try {
   for (let round = 0; round < Number(values.rounds); round += 1) {
     const start = Date.now();
     await say(node, 'ann', { group: 'all' }, `round ${round}`);
-    const isOver = () => subscriptions.every((one) => one.requests.length > round) || Date.now() > start + 60_000;
-    ratios.push((await chat(isOver)) / idle);
+    ratios.push((await chat(DELAY)) / idle);
     await until(() => subscriptions.every((one) => one.requests.length === round + 1), 'each member has one notification more');
     seconds.push((subscriptions.reduce((last, one) => Math.max(last, one.requests[round].at), 0) - start) / 1000);
     const { body } = subscriptions[0].open(subscriptions[0].requests[round]);
     if (body !== `ann: round ${round}`) throw new Error(`the notification says: ${body}`);
   }
-  bo.close();
   report(`until all ${users.length} members are notified`, seconds, 's');
   report(`p99 of a chat meanwhile, relative to ${idle.toFixed(2)} ms without push`, ratios, 'times');
 } finally {

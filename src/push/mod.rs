@@ -19,6 +19,7 @@ mod recent;
 mod registrations;
 mod seen;
 pub mod settings;
+mod threads;
 
 pub use admin::{PushStatus, ServiceStatus, Tested};
 pub use announcements::{Alert, Announcement, Audience, Platforms, TagFilter, TagItem};
@@ -167,11 +168,12 @@ impl Push {
         let _ = tokio::time::timeout(FLUSH, self.tasks.wait()).await;
     }
 
-    /// Starts a task that ends with [`Self::run`] at the latest.
+    /// Starts a task on the threads for push. It ends with [`Self::run`] at the latest.
     fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) -> tokio::task::JoinHandle<()> {
         let stopped = self.stopped.clone();
-        self.tasks.spawn(async move {
+        let task = async move {
             stopped.run_until_cancelled(task).await;
-        })
+        };
+        self.tasks.spawn_on(task, &threads::senders())
     }
 }
