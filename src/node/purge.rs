@@ -81,6 +81,11 @@ impl Purge {
                 .and_then(|report| report.ok_or_else(|| "it is shutting down".into()));
             reports.push(answer.unwrap_or_else(|why| (node.to_string(), Err(why))));
         }
+        if self.storage.shared_id().is_some() && reports[0].1.is_ok() {
+            // Names and other facts that were erased just now can only be deleted after this time.
+            tokio::time::sleep(Duration::from_micros(SHARED) + Duration::from_secs(1)).await;
+            reports[0] = self.report().await;
+        }
         let known = self.services.hub.status().await.map(|status| status.backlog).unwrap_or_default();
         let absent = known.into_iter().filter(|(node, _)| !linked.contains(node));
         reports.extend(absent.map(|(node, _)| {

@@ -1,0 +1,108 @@
+/** Files, the server API and erasure, with two nodes that share a PostgreSQL database. `TEST_LONG=1` adds a purge, which takes a minute. */
+
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test } from 'node:test';
+import { promisify } from 'node:util';
+import { text } from '../../sdk/js/test/support/clients.js';
+import { history } from './support/backend.js';
+import { marksBelow, marksIn, start, succeeds } from './support/features.js';
+import { MIB, apiUpload, assertContent, at, download } from './support/files.js';
+import { absent } from './support/push.js';
+import { eventually } from './support/users.js';
+import { POSTGRES, postgres } from './support/webhooks.js';
+
+/** Runs a client of PostgreSQL. `POSTGRES` can be a directory with links to the server's programs. */
+const run = async (program, ...words) => (await promisify(execFile)(join(dirname(realpathSync(join(POSTGRES, 'initdb'))), program), words, { maxBuffer: 1 << 28 })).stdout;
+
+test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
+  let database;
+  const { nodes: [east, west], service, users } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
+  const [one, other] = [east.backend, west.backend];
+  const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
+  const sql = (command) => run('psql', '-XAtc', command, database);
+  async function dumped() {
+    const dump = (await run('pg_dump', database)).replace(/\\\\x([0-9a-f]+)/g, (_, hex) => Buffer.from(hex, 'hex').toString('latin1'));
+    return marksIn(Buffer.from(dump, 'latin1'));
+  }
+  /** Waits until a call at the other node has this field. */
+  const sees = (path, fields, name, value) => eventually(async () => JSON.stringify((await other.call(path, fields))[name]) === JSON.stringify(value));
+
+  await t.test('a file survives the node that has taken it', async () => {
+    const bytes = randomBytes(2 * MIB + 1);
+    const [file, own] = [await ann.upload(new Blob([bytes])), await apiUpload(east, { name: 'own' }, 'of the back end')];
+    await east.stop();
+    await assertContent(at(west, file.url), bytes);
+    await other.call('file/delete', { url: own.url });
+    await east.start();
+    assert.equal((await download(own.url)).status, 410);
+    await eventually(() => ann.state === 'connected');
+  });
+
+  await t.test('what one node changes has its effect on the other', async () => {
+    await one.call('sensitiveword/add', { word: 'darn', replaceWord: '***' });
+    await one.call('user/whitelist/add', { userId: 'cy', whiteUserId: 'ann' });
+    await one.call('user/tag/set', { userId: 'di', tags: ['vip'] });
+    await sees('user/tags/get', { userIds: 'di' }, 'result', { di: ['vip'] });
+    await eventually(async () => (await other.call('sensitiveword/list', { type: 2 })).words.length === 1);
+    await assert.rejects(bo.send(text('hi', 'cy')), { code: 'blocked' });
+    await bo.send(text('darn', 'ann'));
+    await eventually(() => ann.texts().includes('***'));
+    const subscription = await absent(east, service, 'di');
+    await sees('user/query', {}, 'total', 3);
+    await eventually(async () => /webpush/.test(await succeeds(west, 'why', '--user', 'di', '--app', 'test')));
+    await other.call('push', { platform: ['web'], audience: { tag: ['vip'] }, notification: { alert: 'for some' } });
+    assert.equal((await subscription.next()).body, 'for some');
+    await one.call('message/broadcast', { fromUserId: 'shop', objectName: 'RC:TxtMsg', content: { content: 'for all' } });
+    assert.equal((await subscription.next()).body, 'for all');
+    await eventually(() => bo.texts().includes('for all'));
+  });
+
+  await t.test('a message is streamed, changed, queried and cleared through both', async () => {
+    const stream = { fromUserId: 'bot', conversationType: 1, targetId: 'bo' };
+    const { messageUID } = await one.call('message/stream/open', { ...stream, objectName: 'RC:TxtMsg', content: { content: 'a' } });
+    await other.call('message/stream/append', { ...stream, messageUID, seq: 1, text: 'b' });
+    await one.call('message/stream/finish', { ...stream, messageUID, seq: 1 });
+    await eventually(() => bo.texts().includes('ab'));
+    await other.call('message/private/modify', { ...stream, msgUID: messageUID, content: { content: 'edited' } });
+    await one.send('bot', 'bo', 'expanded', { expansion: 1, extraContent: { key: 'value' } });
+    const period = { userId: 'bo', targetId: 'bot', startTime: 0, endTime: Date.now() + 60_000 };
+    const found = await eventually(async () => (await other.call('v3/message/private/query', period).then(({ data }) => data[1]?.expansion && data)));
+    assert.deepEqual(found.map(({ content }) => JSON.parse(content).content), ['edited', 'expanded']);
+    const date = new Date(found[1].msgTime + 8 * 3_600_000).toISOString().slice(0, 13).replace(/\D/g, '');
+    assert.equal((await download((await other.call('message/history', { date })).url)).bytes.toString('latin1', 0, 2), 'PK');
+    await one.call('conversation/message/history/clean', { conversationType: 1, fromUserId: 'bo', targetId: 'bot' });
+    await eventually(async () => (await history(bo, 1, 'bot')).length === 0);
+  });
+
+  await t.test('an erasure removes the messages from the database', async () => {
+    await ann.edit(await ann.send(text('MARK-private', 'bo', { push: { text: 'MARK-push' } })), { content: 'MARK-edit' });
+    const { url } = await ann.upload(new Blob(['MARK-file']), { name: 'MARK-filename' });
+    await one.call('user/refresh', { userId: 'ann', name: 'MARK-name' });
+    await one.call('user/tag/set', { userId: 'ann', tags: ['MARK-tag'] });
+    await bo.recall(await bo.send(text('MARK-recalled', 'eve')));
+    await bo.send(text('MARK-kept', 'ann'));
+    await sees('user/tags/get', { userIds: 'ann' }, 'result', { ann: ['MARK-tag'] });
+    assert.match(await succeeds(west, 'user', 'export', '--user', 'ann', '--app', 'test'), /MARK-name[^]*MARK-filename[^]*MARK-private/);
+    await succeeds(west, 'user', 'erase', '--user', 'ann', '--app', 'test', '--yes');
+    await eventually(async () => (await download(url)).status === 410);
+    await eventually(async () => (await dumped()).every((mark) => ['kept', 'name', 'filename', 'tag'].includes(mark)));
+    assert.ok((await dumped()).includes('kept'));
+  });
+
+  await t.test('a purge leaves nothing of that user in a dump, nor in the tables after VACUUM FULL', { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' }, async () => {
+    await succeeds(east, 'purge');
+    assert.deepEqual(await dumped(), ['kept']);
+    for (const command of ['vacuum full', 'checkpoint']) await sql(command);
+    // PostgreSQL compresses rows, which can put a byte into a mark.
+    const inTables = marksBelow(join((await sql('show data_directory')).trim(), 'base'));
+    assert.deepEqual(inTables.filter((mark) => /private|push|edit|file|name|tag|recalled/.test(mark)), []);
+    assert.deepEqual([inTables.includes('kept'), marksBelow(east.data), marksBelow(west.data)], [true, [], []]);
+    await one.send('bot', 'bo', 'both go on');
+    await eventually(() => bo.texts().includes('both go on'));
+    assert.deepEqual([await history(bo, 1, 'ann'), east.process.exitCode, west.process.exitCode], [['***', 'MARK-kept'], null, null]);
+  });
+});
