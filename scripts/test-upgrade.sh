@@ -9,3 +9,5 @@ cd "$(dirname "$0")/.."
 TEST_UPGRADE_FROM=$(scripts/build-commit.sh "${1:?Usage: scripts/test-upgrade.sh COMMIT}")
 export TEST_UPGRADE_FROM
 cargo test --workspace --test mesh_faults -- --ignored --nocapture --test-threads 1 upgrade::
+# That run has built the program.
+(cd tests/services && npm ci --silent && node --test upgrade-features.test.js)

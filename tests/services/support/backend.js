@@ -27,6 +27,8 @@ export class Backend {
   async try(path, fields = {}, method = 'POST') {
     const signature = createHash('sha1').update(`${this.secret}71700000000`).digest('hex');
     const headers = { 'App-Key': this.key, Nonce: '7', Timestamp: '1700000000', Signature: signature };
+    // The first release reads JSON only with this header.
+    if (method === 'POST' && !(fields instanceof URLSearchParams)) headers['Content-Type'] = 'application/json';
     const url = `${this.node.url}/${path}.json`;
     const response = method === 'GET'
       ? await fetch(`${url}?${new URLSearchParams(fields)}`, { headers })
