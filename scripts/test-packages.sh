@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Installs Hongyan outside the checkout in each supported way, and exchanges a message.
 #
-#     scripts/test-packages.sh [tarball] [debian] [crates] [git]
+#     scripts/test-packages.sh [tarball] [debian] [guide] [crates] [git]
 #
-# Default: all four. `crates` and `git` compile the last commit. PACKAGE_BINARY names a built program for the other two.
-# `debian` needs root. It installs into overlays of the system's directories, so the machine does not change.
+# Default: all. `crates` and `git` compile the last commit. PACKAGE_BINARY names a built program for the others.
+# `guide` follows docs/install.md, and needs nginx. It and `debian` need root. They install into overlays of the system's directories,
+# so the machine does not change.
 set -euo pipefail
 binary=${PACKAGE_BINARY:+$(realpath "$PACKAGE_BINARY")}
 cd "$(dirname "$0")/.."
@@ -33,8 +34,9 @@ test_tarball() {
 }
 
 # Runs in a mount namespace of its own.
-install_debian() {
-    local directory command
+overlay_system() {
+    local directory
+    mkdir -p "$work/overlay"
     mount -t tmpfs tmpfs "$work/overlay"
     for directory in etc usr var; do
         mkdir -p "$work/overlay/$directory"/{upper,work}
@@ -42,6 +44,11 @@ install_debian() {
     done
     # Hides the machine's systemd from the package's scripts.
     mount -t tmpfs tmpfs /run
+}
+
+install_debian() {
+    local command
+    overlay_system
     dpkg --install "$work"/packages/*.deb >/dev/null
     read -ra command < <(sed -n 's/^ExecStart=//p' /usr/lib/systemd/system/hongyan.service)
     exchange setpriv --reuid hongyan --regid hongyan --clear-groups "${command[@]}"
@@ -56,15 +63,39 @@ install_debian() {
     test -d /var/lib/hongyan/db
 }
 
-test_debian() {
-    if ! unshare --mount true 2>/dev/null; then
+# Has only a loopback network. Its processes end with it.
+follow_guide() {
+    overlay_system
+    ip link set lo up
+    echo '127.0.0.1 localhost chat.example.com' >/etc/hosts
+    cd "$work/packages"
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=guide -addext subjectAltName=DNS:chat.example.com \
+        -keyout privkey.pem -out fullchain.pem 2>/dev/null
+    env -i PATH="/usr/sbin:$PATH" CURL_CA_BUNDLE="$PWD/fullchain.pem" NODE_EXTRA_CA_CERTS="$PWD/fullchain.pem" \
+        node --experimental-websocket --no-warnings "$root/scripts/package/follow-guide.js" || { cat ./*.log >&2; return 1; }
+}
+
+# isolated FUNCTION [OPTIONS OF UNSHARE]
+isolated() {
+    if ! unshare --mount "${@:2}" true 2>/dev/null; then
         result="skipped, because it needs root"
     elif [ -e /etc/hongyan ] || [ -e /var/lib/hongyan ]; then
         result="skipped, because Hongyan is installed on this machine"
     else
         build_packages
-        mkdir "$work/overlay"
-        root=$root work=$work unshare --mount bash -euc "$(declare -f exchange install_debian); install_debian"
+        root=$root work=$work unshare --mount "${@:2}" bash -euc "$(declare -f exchange overlay_system "$1"); $1"
+    fi
+}
+
+test_debian() {
+    isolated install_debian
+}
+
+test_guide() {
+    if [ -x /usr/sbin/nginx ]; then
+        isolated follow_guide --net --pid --fork --kill-child --mount-proc
+    else
+        result="skipped, because nginx is not installed"
     fi
 }
 
@@ -88,9 +119,9 @@ test_git() {
     exchange "$work/from-git/bin/hongyan" --data "$work/from-git/data"
 }
 
-[ $# -gt 0 ] || set -- tarball debian crates git
+[ $# -gt 0 ] || set -- tarball debian guide crates git
 for kind in "$@"; do
-    declare -F "test_$kind" >/dev/null || { echo "$kind: must be tarball, debian, crates or git" >&2; exit 2; }
+    declare -F "test_$kind" >/dev/null || { echo "$kind: must be tarball, debian, guide, crates or git" >&2; exit 2; }
     result=passed
     "test_$kind"
     echo "$kind: $result"

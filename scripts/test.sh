@@ -135,9 +135,9 @@ browser_tests() {
 package_tests() {
     cargo package --workspace --no-verify --allow-dirty --quiet
     if command -v dpkg-deb >/dev/null; then
-        PACKAGE_BINARY=$binary PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian
+        PACKAGE_BINARY=$binary PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide
     else
-        echo "tarball, debian: skipped, because dpkg-deb is not installed"
+        echo "tarball, debian, guide: skipped, because dpkg-deb is not installed"
     fi
 }
 
