@@ -11,6 +11,8 @@ import { callMany, cpuTime, openSession, report, sendFrame, startNode } from './
 
 const PAIRS = 16;
 const WINDOW = 16;
+/** The apps take this many turns in a round, so that both pay for the background work of the store. */
+const SLICES = 12;
 const options = { words: '50000', seconds: '1.2', rounds: '5' };
 const { values } = parseArgs({ options: Object.fromEntries(Object.entries(options).map(([name, value]) => [name, { type: 'string', default: value }])) });
 
@@ -37,9 +39,9 @@ const languages = {
 };
 const node = await startNode();
 
-/** @param {Awaited<ReturnType<typeof openSession>>[]} senders @param {string[]} samples @returns {Promise<number>} µs per message */
+/** @param {Awaited<ReturnType<typeof openSession>>[]} senders @param {string[]} samples @returns {Promise<number[]>} µs of CPU, and messages */
 async function measure(senders, samples) {
-  const [end, cpu] = [performance.now() + Number(values.seconds) * 1000, cpuTime(node)];
+  const [end, cpu] = [performance.now() + (Number(values.seconds) * 1000) / SLICES, cpuTime(node)];
   let sent = 0;
   await Promise.all(senders.map((sender, pair) => new Promise((resolve) => {
     let open = 0;
@@ -51,7 +53,7 @@ async function measure(senders, samples) {
     sender.onFrame = (frame) => frame.t === 'ok' && --open === 0 && fill();
     fill();
   })));
-  return (cpuTime(node) - cpu) / sent;
+  return [cpuTime(node) - cpu, sent];
 }
 
 const sessions = [];
@@ -67,13 +69,20 @@ try {
       sessions.push(ofApp.at(-1), await openSession(node, app, `receiver${pair}`));
     }
   }
-  await measure(senders.b, languages.Latin);
+  // Meanwhile, the node merges its indexes of the words.
+  for (let slice = 0; slice < 2 * SLICES; slice++) await measure(senders.b, languages.Latin);
   for (const [language, samples] of Object.entries(languages)) {
     const rounds = [];
     for (let round = 0; round < Number(values.rounds); round++) {
-      const cpu = {};
-      for (const app of round % 2 ? ['a', 'b'] : ['b', 'a']) cpu[app] = await measure(senders[app], samples);
-      rounds.push(cpu);
+      const [cpu, sent] = [{ a: 0, b: 0 }, { a: 0, b: 0 }];
+      for (let slice = 0; slice < SLICES; slice++) {
+        for (const app of slice % 2 ? ['a', 'b'] : ['b', 'a']) {
+          const [time, count] = await measure(senders[app], samples);
+          cpu[app] += time;
+          sent[app] += count;
+        }
+      }
+      rounds.push({ a: cpu.a / sent.a, b: cpu.b / sent.b });
     }
     report(`${language}: server CPU per message without words, µs`, rounds.map(({ b }) => b), 1);
     report(`${language}: with words, relative to without`, rounds.map(({ a, b }) => a / b));
