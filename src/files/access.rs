@@ -71,7 +71,8 @@ impl Files {
             let time = |key: &FactKey| view.store.fact(key).map(|fact| fact.and_then(|fact| fact.time()));
             let until =
                 if permissions::is_deactivated(view, &key)? { Some(Timestamp::MAX) } else { time(&ban)? };
-            Ok((until, time(&revocation)?))
+            let is_signed_out = view.store.fact(&crate::signin::sign_out_key(&key, issued))?.is_some();
+            Ok((until, if is_signed_out { Some(Timestamp::MAX) } else { time(&revocation)? }))
         });
         match times.await? {
             (Some(until), _) if until > self.hub.now() => {
