@@ -134,15 +134,22 @@ async function createStream(address) {
   if (!output.includes('"created"')) throw new Error(`cannot create a stream: ${output}`);
 }
 
-/** Starts mosquitto without persistence, and without limits that would drop messages. @param {Processes} processes @returns {Promise<Broker>} */
-export async function startMosquitto(processes) {
-  // mosquitto cannot choose a free port.
-  const listener = createServer().listen(0, '127.0.0.1');
-  await once(listener, 'listening');
-  const { port } = /** @type {import('node:net').AddressInfo} */ (listener.address());
-  await once(listener.close(), 'close');
+/**
+ * Starts mosquitto without persistence, and without limits that would drop messages.
+ *
+ * @param {Processes} processes
+ * @param {boolean} websocket
+ * @returns {Promise<Broker>}
+ */
+export async function startMosquitto(processes, websocket) {
+  // mosquitto cannot choose free ports, and does not start without a plain listener.
+  const listeners = [0, 1].map(() => createServer().listen(0, '127.0.0.1'));
+  await Promise.all(listeners.map((listener) => once(listener, 'listening')));
+  const ports = listeners.map((listener) => /** @type {import('node:net').AddressInfo} */ (listener.address()).port);
+  await Promise.all(listeners.map((listener) => once(listener.close(), 'close')));
   const file = processes.write('mosquitto.conf', [
-    `listener ${port} 127.0.0.1`,
+    `listener ${ports[0]} 127.0.0.1`,
+    ...(websocket ? [`listener ${ports[1]} 127.0.0.1`, 'protocol websockets', 'socket_domain ipv4'] : []),
     // A change of the user would cancel `--pdeathsig`.
     `user ${userInfo().username}`,
     'allow_anonymous true',
@@ -151,7 +158,7 @@ export async function startMosquitto(processes) {
     'max_queued_messages 0',
   ]);
   await processes.start([find('mosquitto') ?? 'mosquitto', '-c', file])(/version \S+ running/);
-  return { protocol: 'mqtt', addresses: [`127.0.0.1:${port}`] };
+  return { protocol: 'mqtt', websocket, addresses: [`127.0.0.1:${ports[websocket ? 1 : 0]}`] };
 }
 
 /** @param {Processes} processes @returns {Promise<Broker>} */

@@ -33,7 +33,7 @@ Runs the same loads against Hongyan and other servers, in turns. Writes results.
   --size BYTES      text of a message [default: 200]
   --members N       of the group [default: ${SIZES.members}]
   --sessions N      idle sessions [default: ${SIZES.sessions}]
-  --nats-tcp        connect to NATS with plain TCP instead of WebSocket
+  --tcp             connect to NATS and mosquitto with plain TCP instead of WebSocket
   --no-pin          do not put the servers on core 0 and the load generator on core 1
   --data DIRECTORY  the disk for the servers' data [default: target/compare]
   --out DIRECTORY   for the results [default: target/compare]
@@ -45,7 +45,7 @@ function readOptions() {
   const { values } = parseArgs({
     options: {
       rows: text, servers: text, baseline: text, program: text, set: { ...text, multiple: true }, rounds: text, seconds: text, warmup: text, pairs: text,
-      size: text, members: text, sessions: text, 'nats-tcp': flag, 'no-pin': flag, data: text, out: text, from: text, help: { ...flag, short: 'h' },
+      size: text, members: text, sessions: text, tcp: flag, 'no-pin': flag, data: text, out: text, from: text, help: { ...flag, short: 'h' },
     },
   });
   /** @type {(name: keyof typeof values, preset: number, min: number, max: number) => number} */
@@ -75,7 +75,7 @@ function readOptions() {
     warmup: number('warmup', 0.3, 0, 3600),
     set: values.set ?? [],
     pin: !values['no-pin'],
-    natsTcp: values['nats-tcp'] ?? false,
+    tcp: values.tcp ?? false,
   };
   const names = list('rows', rows(settings).map(({ name }) => name));
   const servers = list('servers', Object.keys(SERVERS)).filter((server) => server !== 'baseline' || values.baseline);

@@ -9,7 +9,7 @@ import { rows } from './plan.js';
 
 /**
  * @typedef {object} Results the content of `results.json`
- * @property {{pairs: number, members: number, sessions: number, size: number, rounds: number, seconds: number, pin: boolean, natsTcp: boolean}} settings
+ * @property {{pairs: number, members: number, sessions: number, size: number, rounds: number, seconds: number, pin: boolean, tcp: boolean}} settings
  * @property {string} machine
  * @property {Record<string, string>} versions
  * @property {Record<string, Round[]>} rounds by the name of the row

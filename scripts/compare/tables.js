@@ -31,8 +31,8 @@ function lines(all, kind, cells) {
 }
 
 /** @param {Results} results @returns {string} how and where they were measured */
-export function describe({ settings: { pairs, size, rounds, seconds, pin, natsTcp }, machine, versions }) {
-  const others = Object.entries(versions).map(([name, version]) => `${name} ${version}${name === 'nats-server' ? ` over ${natsTcp ? 'TCP' : 'WebSocket'}` : ''}`);
+export function describe({ settings: { pairs, size, rounds, seconds, pin, tcp }, machine, versions }) {
+  const others = Object.entries(versions).map(([name, version]) => `${name} ${version}${name !== 'socket.io' ? ` over ${tcp ? 'TCP' : 'WebSocket'}` : ''}`);
   return `${pairs} pairs, ${size} bytes, ${rounds} × ${seconds} s, servers ${pin ? 'on one core' : 'not pinned'}. ${[machine, ...others].join('; ')}.`;
 }
 

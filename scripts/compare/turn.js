@@ -19,7 +19,7 @@ import { Processes, startMosquitto, startNats, startSocketIo } from './brokers.j
  * @property {number} warmup in seconds
  * @property {number} size of a text in bytes
  * @property {boolean} pin
- * @property {boolean} natsTcp
+ * @property {boolean} tcp
  */
 
 /** Node.js compiles its code while it runs, so its warm-up is longer by this factor. */
@@ -66,10 +66,10 @@ export async function runTurn(row, server, settings, signal) {
 
 /** @param {Row} row @param {ServerName} server @param {Settings} settings @param {Processes} processes */
 function startBroker(row, server, settings, processes) {
-  if (server === 'mosquitto') return startMosquitto(processes);
+  if (server === 'mosquitto') return startMosquitto(processes, !settings.tcp);
   if (server === 'socket.io') return startSocketIo(processes);
   if (server !== 'nats' && server !== 'jetstream') return undefined;
-  return startNats(processes, { nodes: Number(row.load.nodes ?? 1), jetstream: server === 'jetstream', websocket: !settings.natsTcp });
+  return startNats(processes, { nodes: Number(row.load.nodes ?? 1), jetstream: server === 'jetstream', websocket: !settings.tcp });
 }
 
 /** The CPU seconds of cores 0 and 1, without those of this process and its ended children. See proc(5). */

@@ -49,11 +49,12 @@ test('a single message of two programs is measured beside an fsync', (t) => {
 test('NATS delivers alone, with JetStream, as a cluster and to a group', { skip: missing('nats-server') }, (t) => {
   delivers(t, { 'one-8': ['nats', 'jetstream'], 'two-8': ['nats'], group: ['nats'] });
   // These messages are larger than a read.
-  delivers(t, { 'one-8': ['nats'] }, '--nats-tcp', '--size', '100000');
+  delivers(t, { 'one-8': ['nats'] }, '--tcp', '--size', '100000');
 });
 
 test('mosquitto delivers', { skip: missing('mosquitto') }, (t) => {
   delivers(t, { 'one-8': ['mosquitto'] });
+  delivers(t, { 'one-8': ['mosquitto'] }, '--tcp', '--size', '100000');
 });
 
 test('Socket.IO delivers with long polling', { skip: missing('socket.io') }, (t) => {

@@ -80,10 +80,25 @@ pub(super) struct WebSocketSession<P> {
 ///
 /// # Errors
 /// If the server refuses.
-pub(super) async fn upgrade(mut stream: TcpStream, host: &str, path: &str) -> anyhow::Result<TcpStream> {
+pub(super) async fn upgrade(stream: TcpStream, host: &str, path: &str) -> anyhow::Result<TcpStream> {
+    upgrade_to(stream, host, path, None).await
+}
+
+/// Like [`upgrade`], with an optional subprotocol.
+///
+/// # Errors
+/// If the server refuses.
+pub(super) async fn upgrade_to(
+    mut stream: TcpStream,
+    host: &str,
+    path: &str,
+    subprotocol: Option<&str>,
+) -> anyhow::Result<TcpStream> {
+    let subprotocol =
+        subprotocol.map_or_else(String::new, |name| format!("Sec-WebSocket-Protocol: {name}\r\n"));
     let request = format!(
         "GET {path} HTTP/1.1\r\nHost: {host}\r\nUpgrade: websocket\r\nConnection: Upgrade\r\n\
-         Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n\r\n"
+         Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\nSec-WebSocket-Version: 13\r\n{subprotocol}\r\n"
     );
     stream.write_all(request.as_bytes()).await?;
     let mut head = Vec::with_capacity(256);

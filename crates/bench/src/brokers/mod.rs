@@ -134,7 +134,8 @@ async fn session(
     }
     let (mut stream, mut frames) = (websocket::connect(address, index).await?, Frames::Absent);
     if broker.websocket {
-        (stream, frames) = (websocket::upgrade(stream, &host, "/").await?, Frames::Binary);
+        let subprotocol = (broker.protocol == Kind::Mqtt).then_some("mqtt");
+        (stream, frames) = (websocket::upgrade_to(stream, &host, "/", subprotocol).await?, Frames::Binary);
     }
     let mut session = WebSocketSession::new(stream, &shared, client).with_frames(frames);
     session.until(Client::is_live).await?;
