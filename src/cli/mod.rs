@@ -12,7 +12,6 @@ mod demo;
 mod drain;
 mod forget;
 mod health;
-mod http;
 mod import;
 mod invite;
 mod local_node;
@@ -28,6 +27,7 @@ mod webhooks;
 
 use crate::config::{self, Problems, Setting, Sources, apps_file::AppsFileError};
 use clap::{Args, Parser, Subcommand};
+use hongyan_http::local as http;
 use hongyan_support::{UsageError, files, output, subprocess};
 use std::{path::PathBuf, process::ExitCode};
 

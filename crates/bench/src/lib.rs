@@ -17,7 +17,6 @@ mod drain;
 mod echo;
 mod fanout;
 mod framing;
-mod http;
 mod idle;
 mod large_group;
 mod links;
@@ -46,6 +45,7 @@ pub use echo::serve as serve_echo;
 
 use anyhow::{Context as _, bail};
 use cluster::Cluster;
+use hongyan_http::local as http;
 use hongyan_support::{
     UsageError, files, output,
     subprocess::{self, TempDir},

@@ -7,6 +7,7 @@
 
 mod address;
 mod connect;
+pub mod local;
 
 pub use address::{Forbidden, check_addresses, check_url, is_public};
 pub use http;

@@ -1,7 +1,7 @@
-//! Blocking HTTP requests to the local node.
+//! Blocking HTTP requests to a node on this machine, for commands and the load generator.
 
 use bytes::Bytes;
-use hongyan_http::http::{Request, header, request};
+use http::{Request, header, request};
 use sha1::{Digest as _, Sha1};
 use std::{
     io,
@@ -15,15 +15,15 @@ const MAX_RESPONSE: usize = 1 << 20;
 
 /// A response.
 #[derive(Debug)]
-pub(super) struct Response {
+pub struct Response {
     /// HTTP status.
-    pub(super) status: u16,
+    pub status: u16,
     /// The body.
-    pub(super) body: String,
+    pub body: String,
 }
 
 /// The address to connect to a local server that listens on `listen`: loopback instead of 0.0.0.0 or [::].
-pub(super) fn connect_address(listen: SocketAddr) -> SocketAddr {
+pub fn connect_address(listen: SocketAddr) -> SocketAddr {
     let ip = match listen.ip() {
         IpAddr::V4(ip) if ip.is_unspecified() => Ipv4Addr::LOCALHOST.into(),
         IpAddr::V6(ip) if ip.is_unspecified() => Ipv6Addr::LOCALHOST.into(),
@@ -36,7 +36,7 @@ pub(super) fn connect_address(listen: SocketAddr) -> SocketAddr {
 ///
 /// # Errors
 /// If there is no valid response within five seconds.
-pub(super) fn get(address: SocketAddr, path: &str) -> io::Result<Response> {
+pub fn get(address: SocketAddr, path: &str) -> io::Result<Response> {
     send_within(Some(TIMEOUT), Request::get(format!("http://{address}{path}")), Bytes::new())
 }
 
@@ -44,7 +44,7 @@ pub(super) fn get(address: SocketAddr, path: &str) -> io::Result<Response> {
 ///
 /// # Errors
 /// See [`get`].
-pub(super) fn post(
+pub fn post(
     address: SocketAddr,
     path: &str,
     headers: &[(&str, &str)],
@@ -54,7 +54,7 @@ pub(super) fn post(
 }
 
 /// Like [`post`], but waits longer for the response. `None`: as long as the connection exists.
-pub(super) fn post_within(
+pub fn post_within(
     timeout: Option<Duration>,
     address: SocketAddr,
     path: &str,
@@ -78,7 +78,7 @@ pub(super) fn post_within(
 ///
 /// # Errors
 /// See [`get`].
-pub(super) fn call(
+pub fn call(
     address: SocketAddr,
     (key, secret): (&str, &str),
     path: &str,
@@ -102,14 +102,14 @@ fn signature(secret: &str, nonce: &str, timestamp: &str) -> String {
 
 fn send_within(timeout: Option<Duration>, request: request::Builder, body: Bytes) -> io::Result<Response> {
     let request = request.header(header::CONNECTION, "close").body(body).map_err(io::Error::other)?;
-    let response = hongyan_http::send_blocking(request, timeout.unwrap_or(Duration::MAX), MAX_RESPONSE)
+    let response = crate::send_blocking(request, timeout.unwrap_or(Duration::MAX), MAX_RESPONSE)
         .map_err(io::Error::other)?;
     let body = String::from_utf8_lossy(response.body()).into_owned();
     Ok(Response { status: response.status().as_u16(), body })
 }
 
 /// Encodes a value of an `application/x-www-form-urlencoded` body.
-pub(super) fn percent_encode(text: &str) -> String {
+pub fn percent_encode(text: &str) -> String {
     text.bytes()
         .map(|byte| match byte {
             b'a'..=b'z' | b'A'..=b'Z' | b'0'..=b'9' | b'-' | b'_' | b'.' => char::from(byte).to_string(),
