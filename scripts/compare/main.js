@@ -27,7 +27,7 @@ Runs the same loads against Hongyan and other servers, in turns. Writes results.
   --program PATH    Hongyan, which also generates the load [default: $TEST_HONGYAN, or a new release build]
   --set KEY=VALUE   a setting of Hongyan, but not of the baseline; can be repeated
   --rounds N        idle sessions are measured only in the first round [default: 3]
-  --seconds S       duration of a measurement [default: 2]
+  --seconds S       duration of a measurement [default: 1.5]
   --warmup S        load before it [default: 0.3]
   --pairs N         senders, each with a receiver [default: ${SIZES.pairs}]
   --size BYTES      text of a message [default: 200]
@@ -71,7 +71,7 @@ function readOptions() {
     sessions: number('sessions', SIZES.sessions, 1, 1_000_000),
     size: number('size', 200, 64, 100_000),
     rounds: number('rounds', 3, 1, 50),
-    seconds: number('seconds', 2, 0.1, 3600),
+    seconds: number('seconds', 1.5, 0.1, 3600),
     warmup: number('warmup', 0.3, 0, 3600),
     set: values.set ?? [],
     pin: !values['no-pin'],

@@ -96,7 +96,7 @@ export function rows({ pairs, members, sessions }) {
       aims: [{ label: 'rate to NATS core', figure: rate, to: 'nats', atLeast: 2 }],
     },
     {
-      name: 'idle', title: `${sessions.toLocaleString('en')} idle sessions`, kind: 'memory', load: { idle: sessions }, servers: ['nats', 'mosquitto'],
+      name: 'idle', title: `${sessions.toLocaleString('en')} idle sessions`, kind: 'memory', load: { idle: sessions }, servers: ['mosquitto'],
       aims: [{ label: 'KiB per session', figure: memory, atMost: 5 }],
     },
     {
