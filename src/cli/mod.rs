@@ -89,7 +89,7 @@ enum Command {
     /// Repair a damaged store by dropping unreadable records. Stop the node first
     Repair(repair::Arguments),
     /// Measure the performance on this machine
-    Bench(bench::Arguments),
+    Bench(Box<bench::Arguments>),
     /// Print the completion script for a shell
     Completions(completions::Arguments),
     /// Run the echo server that `bench` uses for comparison

@@ -155,7 +155,7 @@ impl HttpServer {
         }
         match self.tls.as_ref().map(Tls::acceptor) {
             None => {
-                self.serve_http(ReadAhead::new(socket), |stream| &stream.socket, address, connection).await
+                self.serve_http(ReadAhead::new(socket), |stream| &stream.socket, address, connection).await;
             }
             Some(acceptor) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(socket)).await {
                 Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2) => {

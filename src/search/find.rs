@@ -185,7 +185,7 @@ impl<'a> Candidates<'a> {
             let newest = filter.before.0.time().millis();
             match part.candidates(&filter.query) {
                 Ok(found) => {
-                    self.known.extend(found.into_iter().filter(|of| of.time <= newest && of.seq <= end))
+                    self.known.extend(found.into_iter().filter(|of| of.time <= newest && of.seq <= end));
                 }
                 Err(error) => {
                     tracing::warn!(%error, "cannot read a part of the search index. The node builds it again");

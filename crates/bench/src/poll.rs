@@ -163,7 +163,7 @@ pub(super) async fn open_engine_io<P: Protocol>(
     let handshake = response.strip_prefix(b"0").context("the server has not opened a session")?;
     let mut path = String::new();
     scan::frames(handshake, |fields| {
-        path = format!("{ENGINE_IO}&sid={}", String::from_utf8_lossy(fields.sid))
+        path = format!("{ENGINE_IO}&sid={}", String::from_utf8_lossy(fields.sid));
     })?;
     let mut message = Vec::new();
     client.send(shared.now(), &mut message);
