@@ -136,7 +136,8 @@ test('a retry is not sent after the message was recalled', async () => {
   assert.equal(max.requests.length, 0);
 });
 
-describe('failures', { concurrency: true }, () => {
+// One after the other: a service that hangs delays each batch of messages by up to a second.
+describe('failures', () => {
   test('a retry waits for Retry-After, and shows the newest message', async () => {
     const ida = await absent(node, service, 'ida');
     ida.answers = [[429, { 'retry-after': '3' }], [500]];
@@ -153,7 +154,7 @@ describe('failures', { concurrency: true }, () => {
     const [jo, kim] = [await absent(node, slow, 'jo'), await absent(node, service, 'kim')];
     jo.answers = Array(500).fill('hang');
     await Promise.all(Array.from({ length: 150 }, (_, n) => say(node, `sender-${n}`, 'jo', 'hello')));
-    await until(() => jo.requests.length > 0);
+    await until(async () => jo.requests.length > 0 && (await status(node)).push.waiting > 100);
     await say(node, 'ann', 'kim', 'hello');
     await kim.next();
     assert.ok((await status(node)).push.waiting > 100);
