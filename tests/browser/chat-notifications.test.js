@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { createECDH, randomBytes } from 'node:crypto';
 import { describe } from 'node:test';
 import { holds, useChatPage } from './support/chat-page.js';
+import { deliverPush } from './support/deliver-push.js';
 import { it } from './support/it.js';
 import { DESK, Person } from './support/person.js';
 import { until } from './support/wait.js';
@@ -40,9 +41,9 @@ describe('notifications of the chat page', () => {
     const registration = new Promise((done) => devtools.on('ServiceWorker.workerRegistrationUpdated', ({ registrations: [one] }) => one && done(one)));
     await devtools.send('ServiceWorker.enable');
     const data = JSON.stringify({ title: 'Bo', body: 'hi', kind: 1, target: 'bo', user: 'ann', url: `${origin}/` });
-    await devtools.send('ServiceWorker.deliverPushMessage', { origin, registrationId: (await registration).registrationId, data });
     const [worker] = context.serviceWorkers();
-    await until('the notification is shown', () => worker.evaluate('registration.getNotifications().then(([one]) => one?.title === "Bo")'));
+    await deliverPush(devtools, worker, { origin, registrationId: (await registration).registrationId, data });
+    assert.deepEqual(await worker.evaluate('registration.getNotifications().then((all) => all.map(({ title }) => title))'), ['Bo']);
     // Only a real click may focus a tab or extend an event.
     await worker.evaluate(`registration.getNotifications().then(([notification]) => {
       dispatchEvent(Object.assign(new NotificationEvent('notificationclick', { notification }), { waitUntil: (work) => work.catch(() => {}) }));

@@ -11,6 +11,7 @@ import { createServer } from 'node:http';
 import { after, before } from 'node:test';
 import { PushService, call, expectOutcome, say, startNodes, until } from '../services/support/push.js';
 import { launch } from './support/browser.js';
+import { deliverPush } from './support/deliver-push.js';
 import { it } from './support/it.js';
 
 let browser, cluster, node, service, site, origin;
@@ -103,7 +104,7 @@ it('a hidden page gets one notification per conversation, and a click opens it',
   for (const [text, expected] of [['<b>one</b>', 'ann: <b>one</b>'], ['two', 'ann (2): two']]) {
     await say(node, 'ann', 'bo', text, { pushData: 'extra' });
     const data = JSON.stringify(await bo.next());
-    await devtools.send('ServiceWorker.deliverPushMessage', { origin, registrationId: registrations[0].registrationId, data });
+    await deliverPush(devtools, context.serviceWorkers()[0], { origin, registrationId: registrations[0].registrationId, data });
     await until(async () => (await shown(page)) === expected, expected);
   }
   // Without a real click, the browser refuses to focus or open a window.

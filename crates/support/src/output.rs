@@ -13,7 +13,7 @@ pub fn line(text: &str) -> io::Result<()> {
 /// Writes a text without a newline. Returns `false` if the pipe is closed.
 ///
 /// # Errors
-/// See [`line`].
+/// See [`line()`].
 pub fn write(text: &str) -> io::Result<bool> {
     let mut out = io::stdout().lock();
     match out.write_all(text.as_bytes()).and_then(|()| out.flush()) {
