@@ -1,6 +1,6 @@
 //! How the public sees this node: the URL at which clients reach it, and their addresses behind a reverse proxy.
 //!
-//! The HTTP server adds a [`Caller`] to every request, and removes the sub-path before the routes see it.
+//! The HTTP server adds a [`Caller`] to every request that goes to a router, and removes the sub-path before the routes see it.
 //!
 //! Invariant: headers of proxies count only if the connection comes from an address in `proxy.trusted`.
 
@@ -106,6 +106,12 @@ impl Frontage {
     /// The caller of a request that has arrived from `peer`.
     #[must_use]
     pub fn caller(&self, peer: IpAddr, headers: &HeaderMap) -> Caller {
+        Caller { address: self.address(peer, headers), base: self.base(peer, headers) }
+    }
+
+    /// See [`Caller::address`].
+    #[must_use]
+    pub fn address(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
         let is_proxy = self.trusts(peer);
         let mut address = peer;
         if is_proxy {
@@ -126,7 +132,13 @@ impl Frontage {
                 );
             });
         }
-        Caller { address, base: self.configured.clone().unwrap_or_else(|| self.requested(headers, is_proxy)) }
+        address
+    }
+
+    /// See [`Caller::base`].
+    #[must_use]
+    pub fn base(&self, peer: IpAddr, headers: &HeaderMap) -> BaseUrl {
+        self.configured.clone().unwrap_or_else(|| self.requested(headers, self.trusts(peer)))
     }
 
     /// The URL that the client has used.

@@ -91,8 +91,10 @@ pub(super) fn limited(edge: &Edge, upgrade: WebSocketUpgrade) -> WebSocketUpgrad
         .max_frame_size(frame)
 }
 
-const JSON: (HeaderName, HeaderValue) = (header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
-const NO_STORE: (HeaderName, HeaderValue) = (header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+pub(super) const JSON: (HeaderName, HeaderValue) =
+    (header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
+pub(super) const NO_STORE: (HeaderName, HeaderValue) =
+    (header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
 
 /// The nodes to which clients can connect.
 async fn all_nodes(State(edge): State<Arc<Edge>>) -> Response {
@@ -127,24 +129,49 @@ pub(super) fn allows(edge: &Edge, origin: &HeaderValue, headers: &HeaderMap, bas
 }
 
 pub(super) async fn cors(State(edge): State<Arc<Edge>>, request: Request, next: Next) -> Response {
-    let origin = request
-        .headers()
-        .get(header::ORIGIN)
-        .filter(|origin| allows(&edge, origin, request.headers(), &Caller::of(request.extensions()).base))
-        .cloned();
-    let preflight = request.method() == Method::OPTIONS;
-    let mut response =
-        if preflight { StatusCode::NO_CONTENT.into_response() } else { next.run(request).await };
-    if let Some(origin) = origin {
-        let headers = response.headers_mut();
-        headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
-        headers.append(header::VARY, HeaderValue::from_static("origin"));
-        if preflight {
-            headers
-                .insert(header::ACCESS_CONTROL_ALLOW_METHODS, HeaderValue::from_static("GET, POST, DELETE"));
-            headers.insert(header::ACCESS_CONTROL_ALLOW_HEADERS, HeaderValue::from_static("content-type"));
-            headers.insert(header::ACCESS_CONTROL_MAX_AGE, HeaderValue::from_static("86400"));
+    let origin = allowed_origin(&edge, request.headers(), || Caller::of(request.extensions()).base);
+    if request.method() == Method::OPTIONS {
+        preflight(origin)
+    } else {
+        share(origin, next.run(request).await)
+    }
+}
+
+impl Edge {
+    /// Answers a request whose path [`is_poll`](super::is_poll) accepts. `base` returns the URL of this node for its headers.
+    pub async fn poll(
+        self: &Arc<Self>,
+        request: Request,
+        connection: &Connection,
+        base: impl FnOnce(&HeaderMap) -> BaseUrl,
+    ) -> Response {
+        let origin = allowed_origin(self, request.headers(), || base(request.headers()));
+        if request.method() == Method::OPTIONS {
+            return preflight(origin);
         }
+        share(origin, json::polling::serve(self, request, connection).await)
+    }
+}
+
+/// The origin of the page that has sent a request, if it may use this node.
+fn allowed_origin(edge: &Edge, headers: &HeaderMap, base: impl FnOnce() -> BaseUrl) -> Option<HeaderValue> {
+    headers.get(header::ORIGIN).filter(|origin| allows(edge, origin, headers, &base())).cloned()
+}
+
+/// Lets pages of `origin` read a response.
+fn share(origin: Option<HeaderValue>, mut response: Response) -> Response {
+    if let Some(origin) = origin {
+        response.headers_mut().insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+        response.headers_mut().append(header::VARY, HeaderValue::from_static("origin"));
     }
     response
+}
+
+fn preflight(origin: Option<HeaderValue>) -> Response {
+    let allowed = origin.is_some().then_some([
+        (header::ACCESS_CONTROL_ALLOW_METHODS, "GET, POST, DELETE"),
+        (header::ACCESS_CONTROL_ALLOW_HEADERS, "content-type"),
+        (header::ACCESS_CONTROL_MAX_AGE, "86400"),
+    ]);
+    share(origin, (StatusCode::NO_CONTENT, allowed, ()).into_response())
 }

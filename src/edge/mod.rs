@@ -44,6 +44,7 @@ pub mod session;
 mod websocket;
 mod words;
 
+pub use codec::json::polling::is_poll;
 pub use http::PeerAddress;
 
 use crate::{

@@ -300,7 +300,10 @@ pub async fn begin(
 /// # Errors
 /// If there is no such session, or the request is invalid.
 pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
-    match forward(edge, &request).await {
+    if node_of(request.sid()) == Some(edge.node()) {
+        return request_here(edge, request).await;
+    }
+    match Box::pin(forward(edge, &request)).await {
         Some(response) => response,
         None => request_here(edge, request).await,
     }
@@ -312,7 +315,8 @@ pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollRespo
 /// If there is no such session, or the request is invalid.
 pub async fn request_here(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
     if let Some(session) = edge.rong.polls.get(request.sid()) {
-        return session.request(request).await;
+        // Boxed, so that the futures of other requests stay small.
+        return Box::pin(session.request(request)).await;
     }
     let poll = edge.polls.get(request.sid())?;
     let session = &poll.session;

@@ -12,7 +12,7 @@ use super::{
 use crate::{
     config::Config,
     connections::{Connection, Connections, LimitReached, is_progress},
-    edge::PeerAddress,
+    edge::{Edge, PeerAddress, is_poll},
     metrics::Metrics,
     public::{self, Caller, Frontage},
 };
@@ -32,8 +32,8 @@ use hyper_util::rt::{TokioIo, TokioTimer};
 use std::{
     convert::Infallible,
     io,
-    net::SocketAddr,
-    pin::Pin,
+    net::{IpAddr, SocketAddr},
+    pin::{Pin, pin},
     sync::Arc,
     task::{Context, Poll, ready},
     time::Duration,
@@ -57,17 +57,18 @@ const ACCEPT_RETRY: Duration = Duration::from_millis(50);
 const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The routes for clients and those of the server API.
-#[derive(Clone)]
 pub(super) struct Routes {
     pub edge: Router,
     pub api: Router,
     pub files: Router,
+    /// Answers the requests of polling sessions.
+    pub polls: Arc<Edge>,
 }
 
 impl Routes {
-    async fn respond(self, request: Request) -> Result<Response, Infallible> {
+    async fn respond(&self, request: Request) -> Result<Response, Infallible> {
         if crate::files::handles(&request) {
-            return self.files.oneshot(request).await;
+            return self.files.clone().oneshot(request).await;
         }
         // The server API only has POST requests whose paths end with `.json` or `.xml`. It also handles unknown paths of this
         // kind and other methods, because its errors have their own format. `/docs/openapi.json` is a file.
@@ -78,7 +79,8 @@ impl Routes {
             || path == "/docs"
             || path.starts_with("/docs/")
             || (!has_extension && matches!(*request.method(), Method::GET | Method::HEAD));
-        if is_edge { self.edge.oneshot(request).await } else { self.api.oneshot(request).await }
+        let router = if is_edge { &self.edge } else { &self.api };
+        router.clone().oneshot(request).await
     }
 }
 
@@ -185,12 +187,12 @@ impl HttpServer {
         let service = service_fn(move |request: hyper::Request<Incoming>| {
             let (server, connection) = (server.clone(), connection.clone());
             async move {
-                let caller = server.frontage.caller(address.ip(), request.headers());
-                if let Err(limit) = connection.forward(caller.address) {
+                let client = server.frontage.address(address.ip(), request.headers());
+                if let Err(limit) = connection.forward(client) {
                     connection.completed();
                     return Ok::<_, Infallible>(too_many(limit));
                 }
-                Ok(server.respond(request.map(axum::body::Body::new), address, caller, &connection).await)
+                Ok(server.respond(request.map(timed), address, client, &connection).await)
             }
         });
         let served = http1::Builder::new()
@@ -204,34 +206,65 @@ impl HttpServer {
         }
     }
 
-    /// Passes a request of either version of HTTP to the routes.
+    /// Answers a request of either version of HTTP. `address` is that of the connection.
     async fn respond(
         &self,
         request: Request,
         address: SocketAddr,
-        caller: Caller,
+        client: IpAddr,
         connection: &Arc<Connection>,
     ) -> Response {
-        let mut request = request.map(|body| axum::body::Body::new(TimedBody::new(body, BODY_TIMEOUT)));
+        let response = pin!(async {
+            if is_poll(request.uri().path()) {
+                return self.poll(request, address, connection).await;
+            }
+            // Boxed, so that the future of a poll stays small.
+            Box::pin(self.route(request, address, client, connection)).await
+        });
+        let response = connection.while_receiving(self.request_timeout, response).await;
+        connection.completed();
+        response.unwrap_or_else(|| StatusCode::REQUEST_TIMEOUT.into_response())
+    }
+
+    fn poll(
+        &self,
+        request: Request,
+        address: SocketAddr,
+        connection: &Connection,
+    ) -> impl Future<Output = Response> {
+        self.routes.polls.poll(request, connection, move |headers| self.frontage.base(address.ip(), headers))
+    }
+
+    /// Removes the sub-path, and passes a request to its routes.
+    async fn route(
+        &self,
+        mut request: Request,
+        address: SocketAddr,
+        client: IpAddr,
+        connection: &Arc<Connection>,
+    ) -> Response {
+        let caller = Caller { address: client, base: self.frontage.base(address.ip(), request.headers()) };
         if let Some(rest) = public::below_sub_path(request.uri(), &caller.base) {
             let Some(uri) = rest.parse::<Uri>().ok().filter(|_| rest.starts_with('/')) else {
-                connection.completed();
                 // The page has relative links, which need the slash.
                 return Redirect::temporary(&format!("{}/{rest}", caller.base.path())).into_response();
             };
             *request.uri_mut() = uri;
+            if is_poll(request.uri().path()) {
+                return self.poll(request, address, connection).await;
+            }
         }
         request.extensions_mut().insert(PeerAddress(address));
         request.extensions_mut().insert(caller);
         request.extensions_mut().insert(connection.clone());
-        let response = self.routes.clone().respond(request);
-        let response = connection.while_receiving(self.request_timeout, response).await;
-        connection.completed();
-        match response {
-            Some(Ok(response)) => response,
-            None => StatusCode::REQUEST_TIMEOUT.into_response(),
-        }
+        let Ok(response) = self.routes.respond(request).await;
+        response
     }
+}
+
+/// Adds the timeout to the body of a request.
+fn timed(body: impl Body<Data = Bytes, Error: Into<BoxError>> + Unpin + Send + 'static) -> axum::body::Body {
+    axum::body::Body::new(TimedBody::new(body, BODY_TIMEOUT))
 }
 
 /// Refuses a request on a connection that may carry those of other clients, too.

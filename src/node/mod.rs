@@ -213,6 +213,7 @@ impl Node {
             Routes {
                 edge: edge.router().merge(api::reference::routes()).merge(services.routes()),
                 api,
+                polls: edge.clone(),
                 files: services.files.router(edge.origin_rule()),
             },
             tls.clone(),

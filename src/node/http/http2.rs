@@ -4,7 +4,7 @@
 //! TCP, so the node itself closes connections that make no progress. WebSockets over HTTP/2 (RFC 8441) are not offered, so browsers open an
 //! HTTP/1.1 connection for them.
 
-use super::{BoxError, HttpServer, MAX_HEADER, socket::LARGE_TRANSFER, too_many};
+use super::{BoxError, HttpServer, MAX_HEADER, socket::LARGE_TRANSFER, timed, too_many};
 use crate::connections::{Connection, is_progress};
 use axum::{
     body::{Body, Bytes},
@@ -138,14 +138,14 @@ impl HttpServer {
         if let Some(Ok(host)) = authority {
             request.headers_mut().insert(header::HOST, host);
         }
-        let caller = self.frontage.caller(address.ip(), request.headers());
-        let connection = match parent.stream(caller.address) {
+        let client = self.frontage.address(address.ip(), request.headers());
+        let connection = match parent.stream(client) {
             Ok(connection) => Arc::new(connection),
             Err(limit) => return too_many(limit),
         };
         let counter = connection.clone();
-        let request = request.map(|body| Body::new(CountedBody { body, connection: counter }));
-        let response = self.respond(request, address, caller, &connection).await;
+        let request = request.map(|body| timed(CountedBody { body, connection: counter }));
+        let response = self.respond(request, address, client, &connection).await;
         response.map(|body| Body::new(Chunks { body, rest: Bytes::new(), _connection: connection }))
     }
 }
