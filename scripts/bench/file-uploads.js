@@ -25,20 +25,19 @@ const FILE = 4 * MIB;
 const interval = mbit > 0 ? (CHUNK.length * 8 * uploads) / (mbit * 1000) : 0;
 const agent = new Agent({ keepAlive: true });
 
-/** Uploads files one after the other while `load.isOn`, and returns their ids. */
+/** Uploads files one after the other while `load.isOn`. */
 async function upload(node, token, load) {
-  const ids = [];
   await sleep(Math.random() * 1000);
   let due = performance.now();
   while (load.isOn) {
     const { id, parts, msg } = await request(node, token, 'POST', '/v1/uploads', { size: FILE });
-    ids.push(id ?? assert.fail(msg));
+    assert.ok(id, msg);
     for (const { url, size } of parts) {
       const put = httpRequest(node.url + url, { method: 'PUT', agent, headers: { 'content-length': size } });
       const status = new Promise((resolve) => put.on('response', (response) => resolve(response.resume().statusCode)).on('error', resolve));
       for (let sent = 0; sent < size; sent += CHUNK.length) {
         if (interval > 0) await sleep(Math.max(0, (due += interval) - performance.now()));
-        if (!load.isOn) return put.destroy() && ids;
+        if (!load.isOn) return void put.destroy();
         if (!put.write(CHUNK) && interval === 0) await Promise.race([once(put, 'drain'), status]);
         load.bytes += CHUNK.length;
       }
@@ -47,7 +46,6 @@ async function upload(node, token, load) {
     }
     assert.equal((await request(node, token, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
   }
-  return ids;
 }
 
 /** @returns {Promise<number>} the p99 of the time until a message is delivered, ms */
@@ -70,7 +68,8 @@ await withCleanup(async (t) => {
     busy.push(await chat(node));
     rates.push(((load.bytes - before) * 8) / (performance.now() - began) / 1000);
     load.isOn = false;
-    await Promise.all((await running).flatMap((ids, i) => ids.map((id) => request(node, tokens[i], 'DELETE', `/v1/files/${id}`))));
+    // The files stay until the end. Deleting them would delay the fsyncs of the next round.
+    await running;
   }
   console.log(`p99 without uploads: ${spread(quiet)} ms`);
   console.log(`p99 with ${uploads} uploads at ${spread(rates, 0)} Mbit/s: ${spread(busy)} ms`);

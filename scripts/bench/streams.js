@@ -27,6 +27,7 @@ try {
   for (let round = 0; round < rounds; round++) {
     const heads = writers.map((_, n) => sendFrame(`reader${n}`, ''));
     const [start, cpu, total] = [performance.now(), cpuTime(node), streams * rate * seconds];
+    const own = process.cpuUsage();
     delays = [];
     for (let sent = 0; sent < total; await sleep(1)) {
       for (; sent < Math.min(total, ((performance.now() - start) * streams * rate) / 1000); sent++) {
@@ -37,7 +38,8 @@ try {
     }
     for (let waited = 0; delays.length < total && waited < 100; waited++) await sleep(50);
     if (delays.length !== total) throw new Error(`${delays.length} of ${total} pieces have arrived`);
-    results.push({ p50: percentile(delays, 0.5), p99: percentile(delays, 0.99), cpu: (cpuTime(node) - cpu) / total });
+    const { user, system } = process.cpuUsage(own);
+    results.push({ own: (user + system) / total, p50: percentile(delays, 0.5), p99: percentile(delays, 0.99), cpu: (cpuTime(node) - cpu) / total });
     writers.forEach((writer, n) => writer.send([{ ...heads[n], again: true }]));
     await sleep(500);
   }
@@ -45,6 +47,7 @@ try {
   report('p50, ms', results.map(({ p50 }) => p50), 1);
   report('p99, ms', results.map(({ p99 }) => p99), 1);
   report('server CPU per piece, µs', results.map(({ cpu }) => cpu), 1);
+  report('CPU of this script per piece, µs', results.map(({ own }) => own), 1);
 } finally {
   await node.remove();
 }
