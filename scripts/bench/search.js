@@ -140,7 +140,11 @@ try {
     const pair = {};
     for (const enabled of round % 2 ? [true, false] : [false, true]) {
       await restart(enabled, true);
-      const run = (/** @type {number} */ ms, end = performance.now() + ms) => load(() => (performance.now() < end ? sendFrame(`user${random(RECEIVERS)}`, texts[random(texts.length)]) : undefined));
+      // The time begins when the senders are connected.
+      const run = (/** @type {number} */ ms, end = 0) => load(() => {
+        end ||= performance.now() + ms;
+        return performance.now() < end ? sendFrame(`user${random(RECEIVERS)}`, texts[random(texts.length)]) : undefined;
+      });
       await run(seconds * 300);
       pair[enabled] = await run(seconds * 1000);
     }
