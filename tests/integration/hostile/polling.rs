@@ -61,6 +61,31 @@ async fn responses_repeat_the_nonce_and_polls_can_use_post() {
 }
 
 #[tokio::test]
+async fn wrong_methods_paths_queries_and_sizes_leave_the_session_open() {
+    let node =
+        TestNode::with_config(|config| (config.limits.content, config.limits.frame) = (1_024, 8_192)).await;
+    let (mut ann, mut bo) = start(&node).await;
+    let sid = ann.connection.sid().to_owned();
+    let ack = |bytes: usize| format!("{:bytes$}", r#"{"t":"ack","n":0}"#);
+    for (method, rest, body, status, allow) in [
+        ("PUT", "", String::new(), 405, Some("GET,HEAD,POST,DELETE")),
+        ("DELETE", "/next", String::new(), 405, Some("POST")),
+        ("GET", "/other?seq=1", String::new(), 404, None),
+        ("GET", "?seq=one", String::new(), 400, None),
+        ("GET", "", String::new(), 400, None),
+        ("POST", "?nonce=-1", ack(20), 400, None),
+        ("POST", "", ack(8_193), 413, None),
+        ("POST", "", ack(8_192), 200, None),
+    ] {
+        let response =
+            http(node.address, &format!("{method} /v1/poll/{sid}{rest}"), &[], body).await.unwrap();
+        assert_eq!((response.status, response.header("allow")), (status, allow), "{method} {rest}");
+    }
+    ann.say("bo", "still here").await;
+    assert_eq!(bo.hears().await, "still here");
+}
+
+#[tokio::test]
 async fn a_broken_poll_loses_no_frame() {
     let node = TestNode::start().await;
     let (ann, mut bo) = start(&node).await;
