@@ -146,6 +146,9 @@ impl Member {
                 }
             }
             b"cursor" => self.entries = frame.n.unwrap_or(self.entries),
+            b"gap" => bail!(
+                "a member is more than {WINDOW} messages behind, so the server has sent it a gap. Use a smaller --window"
+            ),
             b"err" | b"kick" => bail!(
                 "the server has refused a request: {}: {}",
                 String::from_utf8_lossy(frame.code),
