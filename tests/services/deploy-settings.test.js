@@ -7,6 +7,7 @@ import { chmodSync, mkdirSync, readFileSync, renameSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { client, text } from '../../sdk/js/test/support/clients.js';
 import { callApi } from '../../sdk/js/test/support/real-node.js';
 import { Machine, binary, freePort, root, until } from './support/machine.js';
@@ -220,6 +221,13 @@ test('a new cluster reports no problems at once, and stops without waiting', asy
   assert.deepEqual(JSON.parse(await machines[0].output('status', '--json')).nodes.map((peer) => peer.node), ['n1', 'n2']);
   await machines[2].output('check');
   await machines[2].token('ann');
+  // The cluster has to be idle. New nodes write facts of their own, and rightly wait if no other node has confirmed them.
+  const statuses = () => Promise.all(machines.map(async ({ admin }) => (await fetch(`http://127.0.0.1:${admin}/status`)).json()));
+  await until(async () => {
+    const [{ items }] = await statuses();
+    await sleep(500);
+    return (await statuses()).every((status) => status.items === items && status.backlog.every((lacks) => lacks.items === 0));
+  }, 'all nodes have confirmed all items');
   for (const machine of machines) await machine.stop();
   for (const { log } of machines) assert.doesNotMatch(log, /drain timed out/);
 });
