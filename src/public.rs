@@ -103,13 +103,7 @@ impl Frontage {
         self.trusted.iter().any(|network| network.contains(&address.to_canonical()))
     }
 
-    /// The caller of a request that has arrived from `peer`.
-    #[must_use]
-    pub fn caller(&self, peer: IpAddr, headers: &HeaderMap) -> Caller {
-        Caller { address: self.address(peer, headers), base: self.base(peer, headers) }
-    }
-
-    /// See [`Caller::address`].
+    /// The address of the client, for a request that has arrived from `peer`.
     #[must_use]
     pub fn address(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
         let is_proxy = self.trusts(peer);
@@ -135,7 +129,7 @@ impl Frontage {
         address
     }
 
-    /// See [`Caller::base`].
+    /// The public URL of this node, for a request that has arrived from `peer`.
     #[must_use]
     pub fn base(&self, peer: IpAddr, headers: &HeaderMap) -> BaseUrl {
         self.configured.clone().unwrap_or_else(|| self.requested(headers, self.trusts(peer)))

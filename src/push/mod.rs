@@ -168,7 +168,7 @@ impl Push {
         let _ = tokio::time::timeout(FLUSH, self.tasks.wait()).await;
     }
 
-    /// Starts a task on the threads for push. It ends with [`Self::run`] at the latest.
+    /// Spawns a task on the push threads. The task is cancelled when [`Self::run`] ends.
     fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) -> tokio::task::JoinHandle<()> {
         let stopped = self.stopped.clone();
         let task = async move {

@@ -103,7 +103,7 @@ impl Pace {
         self.signals.running.load(Ordering::Relaxed) == 0
     }
 
-    /// Pauses after a piece of work, as long as chat is busy. Blocks.
+    /// Sleeps in proportion to the duration of the last step. Returns early when the node is no longer busy.
     pub fn rest(&mut self) {
         let end = Instant::now() + self.began.elapsed().mul_f64(self.pause);
         while self.is_busy() && !self.is_stopped() && self.signals.hurry.load(Ordering::Relaxed) == 0 {

@@ -47,7 +47,10 @@ proptest! {
             (config.proxy.trusted, config.proxy.header) = (vec!["10.0.0.0/8".into()], header.into());
             let mut headers = HeaderMap::new();
             headers.insert(header, HeaderValue::from_bytes([sent.as_str(), ", ", appended].concat().as_bytes()).unwrap());
-            prop_assert_eq!(Frontage::new(&config, config.listen).caller(proxy, &headers).address, client);
+            let frontage = Frontage::new(&config, config.listen);
+            prop_assert_eq!(frontage.address(proxy, &headers), client);
+            let base = frontage.base(proxy, &headers);
+            prop_assert_eq!(BaseUrl::parse(base.as_str()), Some(base));
         }
     }
 }

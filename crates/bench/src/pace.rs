@@ -14,7 +14,7 @@ pub(super) struct Pace {
     next: u64,
     /// Nanoseconds from the start of the load to the first message.
     offset: u64,
-    /// Whether `every` and latencies count from the time at which a message is really sent.
+    /// If true, intervals and latencies are measured from the actual send time instead of the scheduled one.
     pauses: bool,
 }
 

@@ -129,7 +129,7 @@ impl Default for Providers {
 }
 
 impl Providers {
-    /// The endpoints and keys of a provider, as they were at most `age` ago.
+    /// Returns the endpoints and keys of a provider. Fetches them again if the cached result is older than `age`.
     async fn metadata(&self, oidc: Registration<'_>, age: Duration) -> Result<CoreProviderMetadata, Error> {
         let asked = Instant::now();
         let discovery = self.discoveries.lock().entry(oidc.issuer.to_owned()).or_default().clone();

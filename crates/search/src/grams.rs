@@ -7,7 +7,7 @@ use tantivy::tokenizer::{Token, TokenStream, Tokenizer};
 /// The name of the tokenizer in the schema.
 pub(crate) const NAME: &str = "grams";
 
-/// The terms that a text has if it contains this word: the pairs, or the only character.
+/// Splits a word into overlapping pairs of characters. A single character is returned as it is.
 pub(crate) fn of_word(word: &str) -> Vec<&str> {
     let bounds: Vec<_> = word.char_indices().map(|(at, _)| at).chain([word.len()]).collect();
     if bounds.len() == 2 {

@@ -168,7 +168,7 @@ impl Index {
     /// Replaces adjacent parts with one.
     ///
     /// # Errors
-    /// If it cannot be written, or if a part cannot be read. That part is discarded.
+    /// If the merged part cannot be written, or one of `parts` cannot be read. An unreadable part is discarded.
     pub fn merge(&self, parts: &[Arc<Part>]) -> Result<()> {
         let (Some(first), Some(end)) = (parts.first(), parts.last()) else { return Ok(()) };
         let last = parts.iter().rev().find_map(|part| part.span().last);

@@ -1,4 +1,4 @@
-//! The index for searching messages. It names candidates by their position in the log, and knows nothing about users.
+//! The search index. It returns the log positions of messages that may match. The caller checks who may see them.
 //!
 //! An [`Index`] consists of [`Part`]s. Each covers a range of the log, never changes, and is one file with one segment of tantivy. What no
 //! part covers is a *gap*. A part that is missing or damaged is a gap, too, so no write has to be durable.
