@@ -146,7 +146,7 @@ impl Edge {
 
     /// The id of this node.
     fn node(&self) -> NodeId {
-        NodeId::of(&self.config.node)
+        self.hub.node()
     }
 
     /// Whether this node accepts no new sessions, because it is shutting down.

@@ -61,6 +61,27 @@ async fn responses_repeat_the_nonce_and_polls_can_use_post() {
 }
 
 #[tokio::test]
+async fn an_exchange_sends_frames_and_polls() {
+    let node = TestNode::start().await;
+    let (ann, _bo) = start(&node).await;
+    let (sid, seq) = (ann.connection.sid(), ann.connection.seq());
+    let exchange = async |query: String, body: &str| {
+        let path = format!("POST /v1/poll/{sid}/exchange?wait=10&{query}");
+        in_time("an exchange", http(node.address, &path, &[], body.to_owned())).await.unwrap()
+    };
+    let first = exchange(format!("seq={seq}&nonce=5"), r#"{"t":"ping","r":1}"#).await.json();
+    assert_eq!((&first["seq"], &first["nonce"]), (&json!(seq + 1), &json!(5)));
+    assert_eq!((&first["frames"][0]["t"], &first["frames"][0]["r"]), (&json!("pong"), &json!(1)));
+    // As if the response were lost.
+    assert_eq!(exchange(format!("seq={seq}&nonce=5"), r#"{"t":"ping","r":2}"#).await.json(), first);
+    assert_eq!(exchange("nonce=6".into(), r#"{"t":"ping","r":3}"#).await.status, 400);
+    assert_eq!(exchange(format!("seq={}", seq + 1), "{").await.status, 400);
+    let second = get(&node, sid, &format!("wait=10&seq={}", seq + 1)).await.json();
+    let answered: Vec<_> = second["frames"].as_array().unwrap().iter().map(|frame| &frame["r"]).collect();
+    assert_eq!(answered, [&json!(2)]);
+}
+
+#[tokio::test]
 async fn wrong_methods_paths_queries_and_sizes_leave_the_session_open() {
     let node =
         TestNode::with_config(|config| (config.limits.content, config.limits.frame) = (1_024, 8_192)).await;
@@ -70,6 +91,8 @@ async fn wrong_methods_paths_queries_and_sizes_leave_the_session_open() {
     for (method, rest, body, status, allow) in [
         ("PUT", "", String::new(), 405, Some("GET,HEAD,POST,DELETE")),
         ("DELETE", "/next", String::new(), 405, Some("POST")),
+        ("GET", "/exchange?seq=1", String::new(), 405, Some("POST")),
+        ("POST", "/exchange?seq=1", ack(8_193), 413, None),
         ("GET", "/other?seq=1", String::new(), 404, None),
         ("GET", "?seq=one", String::new(), 400, None),
         ("GET", "", String::new(), 400, None),

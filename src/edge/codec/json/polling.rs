@@ -1,6 +1,6 @@
 //! The HTTP requests of polling clients (`docs/protocol.md`, section 1).
 //!
-//! Each message needs about three requests, so those of an open session bypass the router and its layers.
+//! Each message needs several requests, so those of an open session bypass the router and its layers.
 
 use super::{Json, encode, object::Object};
 use crate::connections::Connection;
@@ -12,12 +12,13 @@ use crate::edge::{
 };
 use axum::{
     Router,
-    body::{Body, Bytes},
+    body::{Body, Bytes, HttpBody as _},
     extract::{Query, Request, State},
     http::{HeaderName, HeaderValue, Method, StatusCode, Uri, header},
     response::{IntoResponse, Response},
     routing::post,
 };
+use futures_util::future::try_join;
 use http_body_util::BodyExt as _;
 use serde::Deserialize;
 use std::sync::Arc;
@@ -27,11 +28,26 @@ pub fn routes() -> Router<Arc<Edge>> {
     Router::new().route("/v1/poll", post(begin))
 }
 
-/// The secret in the path of a session's request, and whether `/next` follows it.
-fn split(path: &str) -> Option<(&str, bool)> {
+/// What follows the secret in the path of a session's request.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Suffix {
+    None,
+    /// A poll for clients behind a cache that keeps responses to `GET`.
+    Next,
+    /// A poll that also carries frames of the client.
+    Exchange,
+}
+
+/// The secret in the path of a session's request, and what follows it.
+fn split(path: &str) -> Option<(&str, Suffix)> {
     let rest = path.strip_prefix("/v1/poll/")?;
-    let (sid, is_next) = rest.strip_suffix("/next").map_or((rest, false), |sid| (sid, true));
-    (!sid.is_empty() && !sid.contains('/')).then_some((sid, is_next))
+    let (sid, suffix) = match rest.split_once('/') {
+        None => (rest, Suffix::None),
+        Some((sid, "next")) => (sid, Suffix::Next),
+        Some((sid, "exchange")) => (sid, Suffix::Exchange),
+        Some(_) => return None,
+    };
+    (!sid.is_empty()).then_some((sid, suffix))
 }
 
 /// Whether this is the path of an open session.
@@ -46,16 +62,16 @@ pub(in crate::edge) async fn serve(edge: &Arc<Edge>, request: Request, connectio
     let (method, uri) = (head.method, head.uri);
     // They refer to hyper's read buffer, which can then be used again.
     drop(head.headers);
-    let Some((sid, is_next)) = split(uri.path()) else { return StatusCode::NOT_FOUND.into_response() };
-    let response = match (method, is_next) {
-        // `POST` is for clients behind a cache that keeps responses to `GET`.
-        (Method::GET | Method::HEAD, false) | (Method::POST, true) => {
-            receive(edge, sid, &uri, connection).await
+    let Some((sid, suffix)) = split(uri.path()) else { return StatusCode::NOT_FOUND.into_response() };
+    let response = match (method, suffix) {
+        (Method::GET | Method::HEAD, Suffix::None) | (Method::POST, Suffix::Next) => {
+            receive(edge, sid, &uri, None, connection).await
         }
-        (Method::POST, false) => send(edge, sid, &uri, body).await,
-        (Method::DELETE, false) => end(edge, sid).await,
+        (Method::POST, Suffix::Exchange) => receive(edge, sid, &uri, Some(body), connection).await,
+        (Method::POST, Suffix::None) => send(edge, sid, &uri, body).await,
+        (Method::DELETE, Suffix::None) => end(edge, sid).await,
         _ => {
-            let allowed = if is_next { "POST" } else { "GET,HEAD,POST,DELETE" };
+            let allowed = if suffix == Suffix::None { "GET,HEAD,POST,DELETE" } else { "POST" };
             Ok((StatusCode::METHOD_NOT_ALLOWED, [(header::ALLOW, allowed)]).into_response())
         }
     };
@@ -96,10 +112,12 @@ struct SendQuery {
     nonce: Option<u64>,
 }
 
+/// Answers a poll. `body` contains the frames that it carries.
 async fn receive(
     edge: &Arc<Edge>,
     sid: &str,
     uri: &Uri,
+    body: Option<Body>,
     connection: &Connection,
 ) -> Result<Response, ClientError> {
     let query = match Query::<ReceiveQuery>::try_from_uri(uri) {
@@ -109,39 +127,54 @@ async fn receive(
     let seq = query.seq.ok_or_else(|| ClientError::field("seq", "is missing"))?;
     edge.hub.metrics().polls.inc();
     let request = PollRequest::Receive { sid: sid.into(), seq, wait: query.wait.unwrap_or(WAIT) };
-    let PollResponse { seq, message } = polling::request(edge, request).await?;
+    let PollResponse { seq, message } = match body {
+        None => polling::request(edge, request).await?,
+        Some(body) => {
+            let message = match read(edge, sid, body).await {
+                Ok(message) => message,
+                Err(refusal) => return Ok(refusal.into_response()),
+            };
+            let send = polling::request(edge, PollRequest::Send { sid: sid.into(), message });
+            // Both at once, so that a session on another node needs only one round trip.
+            Box::pin(try_join(send, polling::request(edge, request))).await?.1
+        }
+    };
     if message.len() > LARGE {
         connection.expect_large();
     }
     Ok(respond(None, Some(seq), query.nonce, &message))
 }
 
-async fn send(edge: &Arc<Edge>, sid: &str, uri: &Uri, mut body: Body) -> Result<Response, ClientError> {
+async fn send(edge: &Arc<Edge>, sid: &str, uri: &Uri, body: Body) -> Result<Response, ClientError> {
     let query = match Query::<SendQuery>::try_from_uri(uri) {
         Ok(Query(query)) => query,
         Err(rejection) => return Ok(rejection.into_response()),
     };
+    let message = match read(edge, sid, body).await {
+        Ok(message) => message,
+        Err(refusal) => return Ok(refusal.into_response()),
+    };
+    polling::request(edge, PollRequest::Send { sid: sid.into(), message }).await?;
+    Ok(respond(None, None, query.nonce, b""))
+}
+
+/// Reads the body of a request. Each part of it is a sign of life.
+async fn read(edge: &Edge, sid: &str, mut body: Body) -> Result<Vec<u8>, (StatusCode, String)> {
     let mut message = Vec::new();
     while let Some(frame) = body.frame().await {
-        let frame = match frame {
-            Ok(frame) => frame,
-            Err(error) => {
-                return Ok(
-                    (StatusCode::BAD_REQUEST, format!("the body is incomplete: {error}\n")).into_response()
-                );
-            }
-        };
+        let frame =
+            frame.map_err(|error| (StatusCode::BAD_REQUEST, format!("the body is incomplete: {error}\n")))?;
         let Some(part) = frame.data_ref() else { continue };
         let limit = edge.config.limits.frame;
         if message.len() + part.len() > limit {
-            let why = format!("the body has more than {limit} bytes\n");
-            return Ok((StatusCode::PAYLOAD_TOO_LARGE, why).into_response());
+            return Err((StatusCode::PAYLOAD_TOO_LARGE, format!("the body has more than {limit} bytes\n")));
         }
         message.extend_from_slice(part);
-        edge.polls.mark_active(sid);
+        if !body.is_end_stream() {
+            edge.polls.mark_active(sid);
+        }
     }
-    polling::request(edge, PollRequest::Send { sid: sid.into(), message }).await?;
-    Ok(respond(None, None, query.nonce, b""))
+    Ok(message)
 }
 
 async fn end(edge: &Arc<Edge>, sid: &str) -> Result<Response, ClientError> {
