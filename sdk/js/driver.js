@@ -261,6 +261,7 @@ export class Driver {
       opened: () => this.#run({ type: 'opened', conn }),
       frames: (frames) => this.#run({ type: 'frames', conn, frames }),
       progress: () => this.#run({ type: 'progress', conn }),
+      acknowledge: () => this.#run({ type: 'acknowledge', conn }),
       closed: (code, error) => this.#run({ type: 'closed', conn, code, error }),
     };
     const transport = name === 'ws' ? new WsTransport(url, listener, this.#options) : new PollTransport(url, listener, this.#options);

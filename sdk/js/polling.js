@@ -6,6 +6,9 @@
  * Proxies can cache, delay, cut or invent responses. Each request of a session therefore has a nonce, which the server repeats. Polls use `GET`,
  * and change between `GET` and `POST` after an invalid response.
  *
+ * Acks and messages that are ready when a poll begins travel in it (an exchange), which saves a request. After a failed exchange,
+ * the session uses separate requests.
+ *
  * Bodies are sent as text/plain, so pages of other origins need no preflight requests.
  */
 
@@ -33,6 +36,12 @@ const MIN_WAIT = 300;
 /** First pause between two polls that do not wait, ms. Doubles while nothing arrives, up to `maxPollPause`. */
 const FIRST_PAUSE = 20;
 
+/** How long the server may delay an exchange that contains a message, ms. Later frames wait for its response, so that they keep their order. */
+const EXCHANGE_WAIT = 1000;
+
+/** Microtasks that the page gets to react to a response before the next poll begins. Timers are too slow in hidden tabs. */
+const REACTION = 12;
+
 /**
  * @typedef {import('./transports.js').Listener} Listener
  * @typedef {import('./transports.js').Transport} Transport
@@ -55,6 +64,8 @@ export class PollTransport {
   /** @type {string[]} */
   #queue = [];
   #posting = false;
+  #exchanges = true;
+  #held = false; // the queue waits for the next poll to begin, or for the response to an exchange
   #nonce = Math.floor(Math.random() * 2 ** 40);
   #redirected = false; // `hello` was redirected, so later requests can be, too
   #pause = FIRST_PAUSE;
@@ -78,7 +89,7 @@ export class PollTransport {
   /** @param {string} text */
   send(text) {
     this.#queue.push(text);
-    if (!this.#posting) void this.#post();
+    if (!this.#posting && !this.#held) void this.#post();
   }
 
   close(bye = false) {
@@ -149,6 +160,27 @@ export class PollTransport {
     return true;
   }
 
+  /**
+   * Takes the queue for the next poll if it is small and contains only frames that the server processes quickly.
+   *
+   * @returns {{body: string, count: number} | null} `count`: how many messages of the queue wait for the response
+   */
+  #carry() {
+    const size = this.#queue.reduce((sum, text) => sum + text.length, 0);
+    if (size === 0 || size > LARGE_BODY) return null;
+    const frames = this.#queue.flatMap((text) => JSON.parse(text));
+    if (!frames.every(({ t }) => t === 'ack' || t === 'send')) return null;
+    // Acks get no answer, and other frames may overtake them.
+    if (frames.every(({ t }) => t === 'ack')) this.#queue.length = 0;
+    return { body: JSON.stringify(frames), count: this.#queue.length };
+  }
+
+  /** Sends the queue in requests of its own. */
+  #release() {
+    this.#held = false;
+    if (!this.#posting && this.#queue.length > 0) void this.#post();
+  }
+
   // ── Receiving ───────────────────────────────────────────────────────────────
 
   async #poll() {
@@ -156,14 +188,25 @@ export class PollTransport {
     for (let failures = 0; this.#listener; ) {
       const hasSlot = await this.#slots.take();
       if (!this.#listener) break;
+      const carried = this.#held && hasSlot ? this.#carry() : null;
+      if (!carried?.count) this.#release();
       // During a long upload, only polls show that the connection works.
       const uploading = this.#queue[0]?.length > LARGE_BODY;
-      const wait = hasSlot ? Math.min(longest, uploading ? SHORT_WAIT : Infinity) : 0;
+      const wait = hasSlot ? Math.min(longest, uploading ? SHORT_WAIT : Infinity, carried?.count ? EXCHANGE_WAIT : Infinity) : 0;
       const started = performance.now();
-      const path = `/${this.#sid}${usePost ? '/next' : ''}?wait=${Math.ceil(wait / 1000)}&seq=${this.#seq}&`;
-      const reply = await this.#request(usePost ? 'POST' : 'GET', path, wait);
+      const suffix = carried ? '/exchange' : usePost ? '/next' : '';
+      const path = `/${this.#sid}${suffix}?wait=${Math.ceil(wait / 1000)}&seq=${this.#seq}&`;
+      const reply = await this.#request(suffix ? 'POST' : 'GET', path, wait, carried?.body);
       const took = performance.now() - started;
       reply.problem ||= this.#checkPoll(reply.json, wait > 0 && took < MIN_WAIT);
+      if (carried && reply.problem) {
+        this.#exchanges = false;
+        if (carried.count === 0) this.#queue.push(carried.body);
+        this.#release();
+        if (took <= SHORT_WAIT) continue; // an older node or a proxy has refused it
+      } else if (carried) {
+        this.#queue.splice(0, carried.count);
+      }
       if (reply.problem) {
         if (took > SHORT_WAIT) longest = Math.max(SHORT_WAIT, longest / 2); // a proxy may limit the duration of requests
         else if (reply.status !== 0) usePost = !usePost;
@@ -174,13 +217,22 @@ export class PollTransport {
       this.#seq = reply.json.seq;
       if (reply.json.frames.length > 0) {
         this.#pause = FIRST_PAUSE;
-        this.#listener?.frames(reply.json.frames);
+        await this.#deliver(reply.json.frames, hasSlot);
         continue;
       }
       if (this.#queue[0]?.length > LARGE_BODY) this.#listener?.progress?.();
       if (!hasSlot) await this.#rest();
     }
     this.#slots.release();
+  }
+
+  /** Passes on the frames of a poll, and collects what the next one can carry. @param {any[]} frames @param {boolean} hasSlot */
+  async #deliver(frames, hasSlot) {
+    this.#held = this.#exchanges && hasSlot && !this.#posting;
+    this.#listener?.frames(frames);
+    if (!this.#held) return;
+    this.#listener?.acknowledge?.();
+    for (let i = 0; i < REACTION; i += 1) await null;
   }
 
   /** Returns what is wrong with the response to a poll. @param {any} json @param {boolean} early */

@@ -164,6 +164,7 @@ export class Session {
       case 'progress':
         this.#connection.progress(now);
         return this.#event('progress', {});
+      case 'acknowledge': return this.#inbox.ackAt === Infinity ? undefined : this.#connection.transmit(now, [this.#inbox.ack()]);
       case 'closed': return this.#connection.closed(now, input.conn, input.code, input.error);
       case 'restored': return this.#restore(now, input);
       case 'adopt': return this.#adopt(now, input.sends);

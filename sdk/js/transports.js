@@ -2,8 +2,8 @@
  * The transports: WebSocket and long polling (polling.js). Both carry the same frames.
  *
  * A transport calls `opened` once, `frames` and `progress` any number of times and `closed` once, and nothing after
- * `close()`. `progress` means that a large message is under way, in either direction. `send` takes one transport message: a frame
- * or an array of frames as JSON text.
+ * `close()`. `progress` means that a large message is under way, in either direction. `acknowledge` means that an ack would cost no request
+ * now. `send` takes one transport message: a frame or an array of frames as JSON text.
  */
 
 import { utf8Length } from './message.js';
@@ -11,7 +11,7 @@ import { PollTransport } from './polling.js';
 
 export { PollTransport };
 
-/** @typedef {{opened: () => void, frames: (frames: any[]) => void, progress?: () => void, closed: (code?: number, error?: string) => void}} Listener */
+/** @typedef {{opened: () => void, frames: (frames: any[]) => void, progress?: () => void, acknowledge?: () => void, closed: (code?: number, error?: string) => void}} Listener */
 /** @typedef {{send(text: string): void, close(bye?: boolean): void}} Transport `bye`: end the session on the server, too */
 
 const BYE = '{"t":"bye"}';

@@ -123,6 +123,8 @@ describe('with three nodes', { skip: !binary }, () => {
       seq = next.seq;
     }
     assert.ok(frames.some((frame) => frame.t === 'ok' && frame.r === 5), JSON.stringify(frames));
+    const exchanged = await (await post('ap', `/v1/poll/${begun.sid}/exchange?seq=${seq}&wait=10`, { t: 'ping', r: 6 })).json();
+    assert.deepEqual([exchanged.seq, exchanged.frames.map(({ t, r }) => [t, r])], [seq + 1, [['pong', 6]]]);
     assert.equal((await fetch(`${node('ap').url}/v1/poll/${begun.sid}`, { method: 'DELETE' })).status, 204);
     const gone = await fetch(`${node('us').url}/v1/poll/${begun.sid}?seq=${seq}&wait=1`);
     assert.equal(gone.status, 404);

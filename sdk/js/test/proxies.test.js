@@ -95,6 +95,24 @@ describe('a proxy', { concurrency: true }, () => {
     assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
   });
 
+  for (const [name, refuse] of Object.entries({
+    'refuses exchanges, like an older node,': () => new Response('', { status: 405 }),
+    'drops exchanges': () => Promise.reject(new TypeError('connection reset')),
+    'drops the responses to exchanges': ({ forward }) => forward().then(() => Promise.reject(new TypeError('connection reset'))),
+    'invents the responses to exchanges': ANSWERS['no frames, at once'],
+  })) {
+    test(`that ${name} gets only one, and nothing is lost or repeated`, async (t) => {
+      const isExchange = (url) => url.pathname.endsWith('/exchange');
+      const scene = await behind(t, (request) => (isExchange(request.url) ? refuse(request) : null));
+      for (const content of ['a', 'b', 'c']) await scene.ann.send(text(content));
+      await receives(scene, 'one', 'two');
+      const sent = await scene.ann.history(1, 'bo');
+      assert.deepEqual(sent.messages.map(({ content }) => content.content), ['a', 'b', 'c', 'one', 'two']);
+      assert.equal(scene.requests.filter(isExchange).length, 1);
+      assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
+    });
+  }
+
   test('that refuses large requests fails only the large message', async (t) => {
     const { ann } = await behind(t, ({ body }) => (body?.length > 10_000 ? new Response('<html>', { status: 413 }) : null));
     const results = await Promise.allSettled(['a', 'x'.repeat(20_000), 'b'].map((content) => ann.send(text(content))));

@@ -27,6 +27,43 @@ describe('with a real node', { skip: !binary }, () => {
     return one;
   };
 
+  test('polls carry acks and the next message, so a message needs one request on each side', async () => {
+    const requests = { eve: [], fay: [] };
+    const counting = (name) => ({
+      transports: ['poll'],
+      node: 'home',
+      delivered: false,
+      fetch: (url, options) => (requests[name].push(new URL(url).pathname), fetch(url, options)),
+    });
+    const [eve, fay] = [await connected('eve', counting('eve')), await connected('fay', counting('fay'))];
+    const contents = Array.from({ length: 20 }, (_, i) => String(i));
+    await eve.send(text('first', 'fay'));
+    [requests.eve, requests.fay] = [[], []];
+    for (const content of contents) await eve.send(text(content, 'fay'));
+    await until(() => fay.texts().length === 21);
+    assert.deepEqual(fay.texts(), ['first', ...contents]);
+    // The first message can be ready before the response to its predecessor's request. The last poll is waiting.
+    assert.ok(requests.eve.length <= 23, requests.eve.join());
+    assert.ok(requests.fay.length <= 21 && requests.fay.every((path) => path.endsWith('/exchange')), requests.fay.join());
+  });
+
+  test('a request does not overtake the message in a poll', async () => {
+    let delay = 0;
+    const slow = async (url, options) => {
+      if (url.includes('/exchange')) await new Promise((resolve) => setTimeout(resolve, (delay = 100)));
+      return fetch(url, options);
+    };
+    const gus = await connected('gus', { transports: ['poll'], node: 'home', fetch: slow });
+    for (let i = 0; delay === 0; i += 1) {
+      assert.ok(i < 20, 'no poll has carried a message');
+      await gus.send(text('before', 'hal'));
+      const sending = gus.send(text(String(i), 'hal'));
+      await new Promise((resolve) => setTimeout(resolve, 20));
+      if (delay > 0) assert.equal((await gus.history(1, 'hal')).messages.at(-1).content.content, String(i));
+      await sending;
+    }
+  });
+
   for (const transport of ['ws', 'poll']) {
     const transports = [transport];
     const [annName, boName] = [`ann-${transport}`, `bo-${transport}`];

@@ -128,6 +128,7 @@ export class FakeServer {
       poll.session.end();
       return reply(200, { frames: [] });
     }
+    if (next === 'exchange') poll.session.receive(frames);
     const seq = Number(url.searchParams.get('seq'));
     if (poll.waiting) this.answerPoll(poll, true);
     if (seq === poll.seq - 1 && poll.last) return reply(200, poll.last); // the previous response was lost
