@@ -36,6 +36,8 @@ pub(super) trait Protocol {
     fn receive(&mut self, message: &[u8], now: u64) -> anyhow::Result<()>;
     /// Writes the next transport message to `out`. Returns `false` if there is none.
     fn send(&mut self, now: u64, out: &mut Vec<u8>) -> bool;
+    /// Makes the next [`Protocol::send`] acknowledge what was received, because that costs nothing now.
+    fn acknowledge(&mut self) {}
     /// When to call [`Protocol::send`], even if nothing is received.
     fn deadline(&self) -> u64;
     /// Whether the session can send and receive messages.
@@ -318,6 +320,10 @@ impl Protocol for Client {
             *last = b']'; // replaces the last comma
         }
         true
+    }
+
+    fn acknowledge(&mut self) {
+        self.ack_due = self.ack_due.map(|_| 0);
     }
 
     fn deadline(&self) -> u64 {

@@ -1,5 +1,5 @@
 //! The polling transport. Each session uses one connection for `GET` and one for `POST`. Engine.IO, the transport of
-//! Socket.IO, works in the same way.
+//! Socket.IO, works in the same way. Like the SDK, a session of Hongyan puts frames that are ready into its next poll.
 //!
 //! It only supports the features of HTTP/1.1 that the server uses.
 
@@ -11,7 +11,12 @@ use super::{
     websocket,
 };
 use anyhow::{Context as _, anyhow, bail};
-use std::{cell::RefCell, future::poll_fn, rc::Rc, task::Poll};
+use std::{
+    cell::{Cell, RefCell},
+    future::poll_fn,
+    rc::Rc,
+    task::Poll,
+};
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},
     net::TcpStream,
@@ -20,6 +25,10 @@ use tokio::{
 
 /// Longest duration of a poll in seconds.
 const WAIT: u64 = 25;
+/// The same for a poll that carries a message.
+const EXCHANGE_WAIT: u64 = 1;
+/// Largest body of a poll in bytes.
+const EXCHANGE_BYTES: usize = 4_096;
 /// The path of Engine.IO 4, without a session.
 const ENGINE_IO: &str = "/socket.io/?EIO=4&transport=polling";
 
@@ -42,6 +51,12 @@ impl Connection {
     /// # Errors
     /// If the connection fails, or the status is not 200.
     async fn request(&mut self, method: &str, path: &str, body: &[u8]) -> anyhow::Result<&[u8]> {
+        let (status, body) = self.fetch(method, path, body).await?;
+        check_status(method, status, body)
+    }
+
+    /// Sends a request. Returns the status and the body of the response.
+    async fn fetch(&mut self, method: &str, path: &str, body: &[u8]) -> anyhow::Result<(u16, &[u8])> {
         self.request.clear();
         let header = format!(
             "{method} {path} HTTP/1.1\r\nHost: {}\r\nContent-Type: application/json\r\nContent-Length: {}\r\n\r\n",
@@ -61,11 +76,7 @@ impl Connection {
         while self.buffer.len() < start + len {
             self.read().await?;
         }
-        let body = &self.buffer[start..start + len];
-        if status != 200 {
-            bail!("{method} returned {status}: {}", String::from_utf8_lossy(body));
-        }
-        Ok(body)
+        Ok((status, &self.buffer[start..start + len]))
     }
 
     async fn read(&mut self) -> anyhow::Result<()> {
@@ -79,6 +90,13 @@ impl Connection {
         }
         Ok(())
     }
+}
+
+fn check_status<'a>(method: &str, status: u16, body: &'a [u8]) -> anyhow::Result<&'a [u8]> {
+    if status != 200 {
+        bail!("{method} returned {status}: {}", String::from_utf8_lossy(body));
+    }
+    Ok(body)
 }
 
 /// Status, offset and length of the body. `None` if the header is incomplete.
@@ -114,6 +132,12 @@ struct Common<P> {
     /// Notified after each response, because the client may have something to send.
     received: Notify,
     path: String,
+    /// Whether polls can carry frames. Older nodes refuse that.
+    exchanges: Cell<bool>,
+    /// Whether a request with messages is in flight. Later ones wait for its response.
+    is_sending: Cell<bool>,
+    /// Frames that a poll could not carry.
+    left: RefCell<Vec<u8>>,
 }
 
 /// A polling session.
@@ -142,9 +166,7 @@ pub(super) async fn open(
     let mut sid = String::new();
     let read_sid = |bytes: &[u8]| sid = String::from_utf8_lossy(bytes).into_owned();
     let seq = handle_response(response, &mut client, &shared, read_sid)?;
-    let (client, received) = (RefCell::new(client), Notify::new());
-    let path = format!("/v1/poll/{sid}");
-    let common = Common { dialect: Dialect::Hongyan, shared, client, received, path };
+    let common = Common::new(Dialect::Hongyan, shared, client, format!("/v1/poll/{sid}"));
     Session { common, get, post, seq }.until_live().await
 }
 
@@ -168,8 +190,7 @@ pub(super) async fn open_engine_io<P: Protocol>(
     let mut message = Vec::new();
     client.send(shared.now(), &mut message);
     post.request("POST", &path, &message).await?;
-    let (client, received) = (RefCell::new(client), Notify::new());
-    let common = Common { dialect: Dialect::EngineIo, shared, client, received, path };
+    let common = Common::new(Dialect::EngineIo, shared, client, path);
     Session { common, get, post, seq: 0 }.until_live().await
 }
 
@@ -218,10 +239,14 @@ impl<P: Protocol> Session<P> {
         let Self { common, mut get, mut post, mut seq } = self;
         let receive = async {
             loop {
-                seq = common.poll(&mut get, seq).await?;
+                seq = match common.exchange(&mut get, seq).await? {
+                    Some(seq) => seq,
+                    None => common.poll(&mut get, seq).await?,
+                };
             }
         };
         tokio::select! {
+            biased; // so that a poll gets the frames that a response has caused
             ended = receive => ended,
             ended = common.send(&mut post) => ended,
         }
@@ -229,6 +254,59 @@ impl<P: Protocol> Session<P> {
 }
 
 impl<P: Protocol> Common<P> {
+    fn new(dialect: Dialect, shared: Rc<Shared>, client: P, path: String) -> Self {
+        Self {
+            dialect,
+            shared,
+            client: RefCell::new(client),
+            received: Notify::new(),
+            path,
+            exchanges: Cell::new(dialect == Dialect::Hongyan),
+            is_sending: Cell::new(false),
+            left: RefCell::default(),
+        }
+    }
+
+    /// Polls once with the frames that are ready. Returns the number of the response, or `None` if a plain poll is needed.
+    async fn exchange(&self, get: &mut Connection, seq: u64) -> anyhow::Result<Option<u64>> {
+        if !self.exchanges.get() || self.is_sending.get() || !self.left.borrow().is_empty() {
+            return Ok(None);
+        }
+        let mut message = Vec::new();
+        self.client.borrow_mut().acknowledge();
+        if !self.client.borrow_mut().send(self.shared.now(), &mut message) {
+            return Ok(None);
+        }
+        let mut next = None;
+        if message.len() <= EXCHANGE_BYTES {
+            let mut has_message = false;
+            scan::frames(&message, |frame| has_message |= frame.t == b"send")?;
+            self.is_sending.set(has_message);
+            let wait = if has_message { EXCHANGE_WAIT } else { WAIT };
+            let path = format!("{}/exchange?wait={wait}&seq={seq}", self.path);
+            match get.fetch("POST", &path, &message).await? {
+                (404 | 405, _) => self.exchanges.set(false),
+                (status, body) => {
+                    let response = check_status("POST", status, body)?;
+                    next = Some(handle_response(
+                        response,
+                        &mut *self.client.borrow_mut(),
+                        &self.shared,
+                        |_| {},
+                    )?);
+                }
+            }
+            if has_message {
+                self.is_sending.set(false);
+            }
+        }
+        if next.is_none() {
+            self.left.replace(message);
+        }
+        self.received.notify_one();
+        Ok(next)
+    }
+
     /// Polls once. Returns the number of the response.
     async fn poll(&self, get: &mut Connection, seq: u64) -> anyhow::Result<u64> {
         let seq = match self.dialect {
@@ -249,11 +327,16 @@ impl<P: Protocol> Common<P> {
 
     /// Sends the client's messages until the session ends.
     async fn send(&self, post: &mut Connection) -> anyhow::Result<()> {
-        let mut message = Vec::new();
         loop {
-            message.clear();
-            if self.client.borrow_mut().send(self.shared.now(), &mut message) {
+            if self.is_sending.get() {
+                self.received.notified().await;
+                continue;
+            }
+            let mut message = self.left.take();
+            if !message.is_empty() || self.client.borrow_mut().send(self.shared.now(), &mut message) {
+                self.is_sending.set(true);
                 post.request("POST", &self.path, &message).await?;
+                self.is_sending.set(false);
                 continue;
             }
             let deadline = self.shared.instant(self.client.borrow().deadline());
