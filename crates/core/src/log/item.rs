@@ -110,10 +110,49 @@ pub struct Concerned {
 pub type RecallKey = (MessageId, ConversationId, UserId);
 
 impl Concerned {
+    /// What all messages of `from` to a conversation have in common. [`Self::message`] is zero.
+    #[must_use]
+    pub fn messages(from: &UserKey, kind: Kind, to: &str) -> Self {
+        Self {
+            user: UserId::of(from),
+            other: kind.is_between_two().then(|| UserId::in_app(from.app(), to)),
+            conversation: ConversationId::of(kind, from.app(), from.id(), to),
+            message: MessageId::default(),
+        }
+    }
+
     /// The key of the message that an item is or recalls.
     #[must_use]
     pub const fn recall_key(&self) -> RecallKey {
         (self.message, self.conversation, self.user)
+    }
+}
+
+/// A new item without its id.
+#[derive(Debug)]
+pub struct Draft {
+    body: Body,
+    concerned: Concerned,
+}
+
+impl Draft {
+    /// A message whose ids are already known.
+    pub(crate) fn message(message: Message, ids: Concerned) -> Self {
+        let body = Body::Message(message);
+        debug_assert_eq!(ids, concerned(&body));
+        Self { body, concerned: ids }
+    }
+
+    /// The payload.
+    #[must_use]
+    pub const fn body(&self) -> &Body {
+        &self.body
+    }
+}
+
+impl From<Body> for Draft {
+    fn from(body: Body) -> Self {
+        Self { concerned: concerned(&body), body }
     }
 }
 
@@ -145,12 +184,13 @@ impl Item {
     ///
     /// # Errors
     /// If it exceeds [`MAX_ITEM`].
-    pub fn new(id: ItemId, body: Body) -> Result<Arc<Self>, BadItem> {
+    pub fn new(id: ItemId, draft: impl Into<Draft>) -> Result<Arc<Self>, BadItem> {
+        let Draft { body, concerned } = draft.into();
         let bytes = encode(id, &body)?;
         if bytes.len() > MAX_ITEM {
             return Err(BadItem::TooLarge(bytes.len()));
         }
-        Ok(Arc::new(Self { id, concerned: concerned(&body), body, bytes, amended: None }))
+        Ok(Arc::new(Self { id, concerned, body, bytes, amended: None }))
     }
 
     /// Decodes what [`Self::bytes`] returned, perhaps on another node. If only the id is valid, the body is [`Body::Unreadable`]:
@@ -349,17 +389,12 @@ fn concerned(body: &Body) -> Concerned {
         |from: &UserKey, kind: Kind, to: &str| kind.is_between_two().then(|| UserId::in_app(from.app(), to));
     match body {
         Body::Message(message) => Concerned {
-            user: UserId::of(&message.from),
-            other: between(&message.from, message.kind, &message.to),
-            conversation: message.conversation_id(),
             message: MessageId::of(&message.from, message.cid),
+            ..Concerned::messages(&message.from, message.kind, &message.to)
         },
-        Body::Recall(recall) => Concerned {
-            user: UserId::of(&recall.from),
-            other: between(&recall.from, recall.kind, &recall.to),
-            conversation: ConversationId::of(recall.kind, recall.from.app(), recall.from.id(), &recall.to),
-            message: recall.id,
-        },
+        Body::Recall(recall) => {
+            Concerned { message: recall.id, ..Concerned::messages(&recall.from, recall.kind, &recall.to) }
+        }
         Body::Read(mark) => Concerned {
             user: UserId::of(&mark.user),
             other: mark

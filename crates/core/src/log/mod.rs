@@ -13,6 +13,6 @@ pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
     Priority, Table,
 };
-pub use item::{BadItem, Body, Concerned, Item, MAX_ITEM, ReadMark, Recall, RecallKey, RecallMarks};
+pub use item::{BadItem, Body, Concerned, Draft, Item, MAX_ITEM, ReadMark, Recall, RecallKey, RecallMarks};
 pub use membership::{Changes, Membership};
 pub use vector::{BadVector, ItemId, MAX_ENTRIES, Series, Vector};

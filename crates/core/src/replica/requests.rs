@@ -15,7 +15,7 @@ use super::{
 };
 use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
-    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Membership, ReadMark, Recall},
+    log::{Body, Draft, Fact, FactKey, GroupKey, GroupSetting, Membership, ReadMark, Recall},
     model::{Kind, UserId, UserKey},
     store::Result as StoreResult,
 };
@@ -350,14 +350,20 @@ impl Replica {
     }
 
     /// Writes an item, and answers once it is stored.
-    pub(super) fn accept(&mut self, turn: &mut Turn, caller: Caller, body: Body, answer: Answer) -> Attempt {
+    pub(super) fn accept(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        draft: impl Into<Draft>,
+        answer: Answer,
+    ) -> Attempt {
         let full = self.writer.pending_bytes() > self.options.pending
             || self.acknowledgements.replicating() > MAX_REPLICATING;
         // Before the node is ready, it may continue an epoch of which its disk has lost items.
         if full || self.refused.is_some() || !self.is_ready() {
             return Attempt::Busy;
         }
-        match self.writer.accept(body) {
+        match self.writer.accept(draft) {
             Some(item) if self.options.fault == Some(super::Fault::AnswerEarly) => {
                 drop(item);
                 turn.push(Effect::Reply(caller, Ok(answer)));

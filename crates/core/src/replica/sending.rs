@@ -5,7 +5,7 @@ use super::{
     requests::Attempt,
 };
 use crate::{
-    log::{Body, Recall},
+    log::{Body, Concerned, Draft, Recall},
     model::{ConversationId, Flags, INTERRUPTED, Kind, Message, MessageId, UserId, UserKey, check_id},
 };
 use std::sync::Arc;
@@ -77,8 +77,8 @@ impl Replica {
                 return Ok(Attempt::Answered);
             }
         }
-        let is_cached = self.sessions.caller(caller).is_some_and(|user| user.is_allowed(out.kind, &out.to));
-        let checks = out.check_allowed && !is_cached;
+        let cached = self.sessions.caller(caller).and_then(|user| user.allowed(out.kind, &out.to));
+        let checks = out.check_allowed && cached.is_none();
         let state = state.filter(|_| checks);
         if let Some(why) = self.refusal(caller, user, out.kind, &out.to, state.as_ref()) {
             return Err(why);
@@ -86,18 +86,20 @@ impl Replica {
         if checks && state.is_none() {
             return look();
         }
+        let ids = cached.unwrap_or_else(|| Concerned::messages(user, out.kind, &out.to));
         let message = self.message(turn, user, out);
         let is_discarded = out.kind == Kind::Chatroom
             && matches!(caller, Caller::Session(..))
             && (state.is_some_and(|state| state.stopped)
-                || !is_status && !self.rooms.accepts(turn.now, message.conversation_id(), user, &out.class));
+                || !is_status && !self.rooms.accepts(turn.now, ids.conversation, user, &out.class));
         let answer = match is_discarded {
             true => Answer::Discarded { id, at: message.at },
             false => Answer::Sent { id, at: message.at, duplicate: false },
         };
         if !is_discarded {
             if !is_status {
-                return Ok(self.accept(turn, caller, Body::Message(message), answer));
+                let draft = Draft::message(message, Concerned { message: id, ..ids });
+                return Ok(self.accept(turn, caller, draft, answer));
             }
             let message = Arc::new(message);
             for peer in self.replication.linked() {

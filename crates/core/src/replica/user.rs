@@ -4,7 +4,7 @@ use super::{Fault, SessionId};
 use crate::{
     access::{Access, Reader},
     hash::{Map, map},
-    log::{Body, Item, ReadMark, Vector},
+    log::{Body, Concerned, Item, ReadMark, Vector},
     model::{ConversationId, Kind, MessageId, Timestamp, UserId, UserKey},
     read::{Memberships, RECENTLY_LEFT},
 };
@@ -28,8 +28,8 @@ pub(super) struct User {
     others_left: Option<Timestamp>,
     /// Former groups that were added to `groups` since the oldest ones were removed.
     left: usize,
-    /// Receivers and groups to which the user can send messages.
-    allowed: VecDeque<(Kind, Arc<str>)>,
+    /// Receivers and groups to which the user can send messages, with the ids of such messages.
+    allowed: VecDeque<(Kind, Arc<str>, Concerned)>,
     /// Counts the changes of blocks and mutes that concern the user.
     pub changes: u64,
     /// The count of [`Self::follow_receivers`].
@@ -115,13 +115,19 @@ impl User {
 
     /// Whether it is cached that the user can send messages to `to`.
     pub fn is_allowed(&self, kind: Kind, to: &str) -> bool {
-        self.allowed.iter().any(|(of, allowed)| *of == kind && **allowed == *to)
+        self.allowed(kind, to).is_some()
+    }
+
+    /// The ids of the user's messages to `to`, if it is cached that the user can send them.
+    pub fn allowed(&self, kind: Kind, to: &str) -> Option<Concerned> {
+        self.allowed.iter().find(|(of, allowed, _)| *of == kind && **allowed == *to).map(|(.., ids)| *ids)
     }
 
     /// The store has confirmed that the user can send messages to `to`.
     pub fn allow(&mut self, kind: Kind, to: Arc<str>) {
         if !self.is_allowed(kind, &to) {
-            self.allowed.push_front((kind, to));
+            let ids = Concerned::messages(&self.key, kind, &to);
+            self.allowed.push_front((kind, to, ids));
             self.allowed.truncate(MAX_ALLOWED);
         }
     }
@@ -129,7 +135,7 @@ impl User {
     /// A block or mute has changed.
     pub fn check_again(&mut self, kind: Kind, to: Option<&str>) {
         self.changes += 1;
-        self.allowed.retain(|(of, allowed)| *of != kind || to.is_some_and(|to| **allowed != *to));
+        self.allowed.retain(|(of, allowed, _)| *of != kind || to.is_some_and(|to| **allowed != *to));
     }
 
     /// Drops the permissions for private messages if a receiver has changed for all senders. `count` is the number of such changes.

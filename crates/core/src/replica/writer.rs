@@ -12,7 +12,7 @@
 use super::{Effect, Fault, Problem, Source, Turn};
 use crate::{
     hash::{Map, map},
-    log::{Body, Item, ItemId, Series, Vector},
+    log::{Body, Draft, Item, ItemId, Series, Vector},
     model::{MessageId, NodeId, Timestamp},
     store::{Appended, Batch, State},
 };
@@ -162,13 +162,14 @@ impl Writer {
     }
 
     /// Accepts a new item of this node. `None` if it is too large to be stored.
-    pub fn accept(&mut self, body: Body) -> Option<Arc<Item>> {
-        let facts = body.is_fact() && self.fault != Some(Fault::CommonNumbers);
+    pub fn accept(&mut self, draft: impl Into<Draft>) -> Option<Arc<Item>> {
+        let draft = draft.into();
+        let facts = draft.body().is_fact() && self.fault != Some(Fault::CommonNumbers);
         let series = Series { node: self.node, epoch: self.epoch, facts };
         // After a start, continues from the current time: devices may have items that the disk has lost.
         let floor = if self.fault == Some(Fault::ContinueNumbers) { 0 } else { self.started.0 };
         let number = (self.accepted.get(series) + 1).max(floor);
-        let item = Item::new(ItemId { series, number }, body).ok()?;
+        let item = Item::new(ItemId { series, number }, draft).ok()?;
         self.has_written = true;
         self.accepted.add(item.id);
         self.bytes += item.bytes().len();
