@@ -14,7 +14,7 @@ use std::{
 /// A chunk of at least this many bytes gets no more frames.
 const CHUNK: usize = 64 * 1_024;
 
-/// Capacity of a new chunk, in bytes.
+/// Smallest capacity of a new chunk, in bytes.
 const FIRST: usize = 1_024;
 
 /// See the module documentation.
@@ -30,6 +30,8 @@ pub struct Outbox {
     total: Arc<AtomicUsize>,
     /// What `total` contains of this outbox.
     counted: usize,
+    /// See [`Self::expect`].
+    expected: usize,
 }
 
 #[derive(Debug)]
@@ -71,11 +73,20 @@ impl Outbox {
         self.taken
     }
 
+    /// Makes room for frames of this size, so that their chunk need not grow step by step.
+    pub fn expect(&mut self, bytes: usize) {
+        match self.chunks.back_mut() {
+            Some(last) => last.bytes.reserve(bytes.min(CHUNK.saturating_sub(last.bytes.len()))),
+            None => self.expected = bytes,
+        }
+    }
+
     /// Adds a frame, which `encode` appends to the buffer.
     pub fn push(&mut self, delimiters: Delimiters, encode: impl FnOnce(&mut Vec<u8>)) {
         let is_open = self.chunks.back().is_some_and(|last| last.bytes.len() < CHUNK);
         if !is_open {
-            self.chunks.push_back(Chunk { bytes: Vec::with_capacity(FIRST), entries: 0 });
+            let capacity = std::mem::take(&mut self.expected).clamp(FIRST, CHUNK);
+            self.chunks.push_back(Chunk { bytes: Vec::with_capacity(capacity), entries: 0 });
         }
         let Some(chunk) = self.chunks.back_mut() else { return };
         let before = chunk.bytes.len();
@@ -156,6 +167,16 @@ mod tests {
         assert_eq!(outbox.bytes(), 11);
         assert_eq!(outbox.take(JSON).unwrap(), b"[{\"a\":1},{}]");
         assert!(outbox.is_empty() && outbox.bytes() == 0 && outbox.chunks.capacity() == 0);
+    }
+
+    #[test]
+    fn expected_frames_fit_without_growing_up_to_the_size_of_a_chunk() {
+        let mut outbox = Outbox::default();
+        for (expected, capacity) in [(5_000, 5_000), (0, FIRST), (100 * CHUNK, CHUNK)] {
+            outbox.expect(expected);
+            outbox.push(JSON, |out| out.extend_from_slice(b"{}"));
+            assert_eq!(outbox.take(JSON).unwrap().capacity(), capacity);
+        }
     }
 
     #[test]

@@ -430,8 +430,15 @@ impl Port for Session {
         if self.tap.is_some() { rong::GROUP_LIMITS } else { GroupLimits::default() }
     }
 
+    fn reserve(&self, bytes: usize) {
+        self.state.lock().outbox.expect(bytes);
+    }
+
     fn flush(&self) {
-        self.waker.wake();
+        // There is nothing to send after a receipt that the client has not asked for.
+        if self.tap.is_some() || self.has_news() {
+            self.waker.wake();
+        }
     }
 
     fn welcome(&self, welcome: &Welcome) {

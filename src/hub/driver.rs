@@ -16,7 +16,7 @@ use crate::{
     log::{Item, Vector},
     metrics::Metrics,
     read::{self, Entry, GroupLimits, Position, View},
-    replica::{Answer, Caller, Effect, Input, Problem, Query, Replica, SessionId, Turn},
+    replica::{Answer, Caller, Effect, Input, MAX_RUN, Problem, Query, Replica, SessionId, Turn},
     store::{Store, StoreError},
 };
 use hongyan_core::hash::{Map, map};
@@ -33,13 +33,19 @@ use tokio::{sync::mpsc, task::JoinSet};
 
 /// Number of sessions that get the same item at a time.
 const PORTION: usize = 64;
-/// Maximum number of deferred items, for all sessions together. Beyond it, sessions get items at once. This keeps the driver busy, so it accepts
-/// fewer new messages.
-const MAX_DEFERRED: usize = 20_000;
+/// Maximum number of deferred items, for all sessions together. Beyond it, the sessions that have waited longest get theirs at once. This
+/// keeps the driver busy, so it accepts fewer new messages.
+const MAX_DEFERRED: usize = 100_000;
 /// The same for their size in bytes. An item counts once for each session.
 const MAX_DEFERRED_BYTES: usize = 64 << 20;
+/// A frame is about this many bytes larger than its item.
+const FRAME_OVERHEAD: usize = 128;
 /// Maximum number of jobs in one turn.
 const BATCH: usize = 512;
+/// How often the driver lets other tasks add jobs to a turn at most. The runtime polls up to 61 tasks each time.
+const GATHER: usize = 4;
+/// The list of effects is used for the next turn up to this capacity.
+const KEPT_EFFECTS: usize = 16_384;
 /// Maximum time between two turns: without links, with links, and while the queue of a link is full.
 const TICK: Duration = Duration::from_millis(500);
 const TICK_LINKED: Duration = Duration::from_millis(50);
@@ -162,7 +168,7 @@ impl Driver {
     }
 
     pub async fn run(mut self, mut jobs: mpsc::Receiver<Job>) -> DriverEnd {
-        let mut batch = Vec::with_capacity(BATCH);
+        let (mut batch, mut effects) = (Vec::with_capacity(BATCH), Vec::new());
         // The first turn does not wait, because the state machine may have something to write.
         let (mut stopping, mut open, mut full) = (false, true, true);
         let mut timer = std::pin::pin!(tokio::time::sleep(TICK));
@@ -186,16 +192,10 @@ impl Driver {
                 Some(_) = self.pause.join_next() => {}
                 () = &mut timer => {}
             }
-            if (1..BATCH).contains(&batch.len()) {
-                // The runtime resumes this task right after the one that has sent a job. Without this, each request would have a turn of
-                // its own, and commits would be smaller.
-                tokio::task::yield_now().await;
-                let room = BATCH - batch.len();
-                batch.extend(std::iter::from_fn(|| jobs.try_recv().ok()).take(room));
-            }
+            gather(&mut jobs, &mut batch).await;
             let (now, steady) = self.clock.read();
             let mut turn = Turn::new(now);
-            turn.steady = steady;
+            (turn.steady, turn.effects) = (steady, effects);
             match self.appender.result() {
                 Some(Ok(new)) => {
                     if self.replica.store_error().is_some() {
@@ -227,10 +227,11 @@ impl Driver {
             self.replica.handle(&mut turn, Input::Tick);
             self.replica.finish(&mut turn);
             self.publish();
-            let mut last = None;
-            for effect in turn.effects {
-                self.carry_out(effect, &mut last);
+            let mut shared = VecDeque::new();
+            for effect in turn.effects.drain(..) {
+                self.carry_out(effect, &mut shared);
             }
+            effects = if turn.effects.capacity() > KEPT_EFFECTS { Vec::new() } else { turn.effects };
             self.observers.room_events(turn.room_events);
             self.flush();
             self.calls.finish();
@@ -413,9 +414,8 @@ impl Driver {
         });
     }
 
-    /// Carries out an effect. `last` is the item of the previous one, if it was an entry: members of a group get the same item one
-    /// after the other.
-    fn carry_out(&mut self, effect: Effect, last: &mut Option<Shared>) {
+    /// Carries out an effect. `shared` has the latest items of groups in this turn.
+    fn carry_out(&mut self, effect: Effect, shared: &mut VecDeque<Shared>) {
         match effect {
             Effect::Append(batch) => {
                 self.writing = Some(Instant::now());
@@ -442,22 +442,12 @@ impl Driver {
                 if matches!(entry, Entry::Gap(_)) {
                     self.metrics.gaps_sent.inc();
                 }
-                let Entry::Item(item) = &entry else {
-                    return self.tell(session, |port| port.entry(&entry, &Encoded::default()));
-                };
-                if !last.as_ref().is_some_and(|last| Arc::ptr_eq(&last.item, item)) {
-                    let (item, encoded) = (item.clone(), Encoded::default());
-                    let deliver = Arc::new(move |port: &dyn Port| port.entry(&entry, &encoded));
-                    *last = Some(Shared { item, deliver, sessions: 0 });
-                }
-                if let Some(last) = last {
-                    last.sessions += 1;
-                    self.tell_or_defer(session, last.sessions, last.item.bytes().len(), &last.deliver);
-                    // The waiting cursor does not count this entry. A new one follows in this turn.
-                    if last.sessions > PORTION
-                        && let Some(deferred) = self.deferred.get_mut(&session)
-                    {
-                        deferred.cursor = None;
+                match entry {
+                    Entry::Item(item) if item.concerned().other.is_none() => {
+                        self.share(session, item, shared)
+                    }
+                    Entry::Item(_) | Entry::Gap(_) => {
+                        self.tell(session, |port| port.entry(&entry, &Encoded::default()))
                     }
                 }
             }
@@ -500,6 +490,26 @@ impl Driver {
         }
     }
 
+    /// Delivers an item that many sessions may get. The members of a group get the same few items, one member after the other.
+    fn share(&mut self, session: SessionId, item: Arc<Item>, latest: &mut VecDeque<Shared>) {
+        let index = latest.iter().position(|shared| Arc::ptr_eq(&shared.item, &item)).unwrap_or_else(|| {
+            let (entry, encoded) = (Entry::Item(item.clone()), Encoded::default());
+            let deliver = Arc::new(move |port: &dyn Port| port.entry(&entry, &encoded));
+            latest.truncate(MAX_RUN - 1);
+            latest.push_front(Shared { item, deliver, sessions: 0 });
+            0
+        });
+        let shared = &mut latest[index];
+        shared.sessions += 1;
+        self.tell_or_defer(session, shared.sessions, shared.item.bytes().len(), &shared.deliver);
+        // The waiting cursor does not count this entry. A new one follows in this turn.
+        if shared.sessions > PORTION
+            && let Some(deferred) = self.deferred.get_mut(&session)
+        {
+            deferred.cursor = None;
+        }
+    }
+
     fn report(&self, problem: Problem) {
         match problem {
             Problem::Unreadable(id) => {
@@ -529,7 +539,8 @@ impl Driver {
             self.deferred_size.1 -= bytes;
         }
         let Some(port) = self.ports.get(&session) else { return };
-        if let Some(Deferred { items, cursor, .. }) = deferred {
+        if let Some(Deferred { items, cursor, bytes }) = deferred {
+            port.reserve(bytes + (items.len() + 1) * FRAME_OVERHEAD);
             items.iter().for_each(|deliver| deliver(&**port));
             cursor.inspect(|(n, cursor)| port.cursor(*n, cursor));
         }
@@ -552,9 +563,13 @@ impl Driver {
 
     /// Delivers an item of `bytes` bytes to the `count`-th session that gets it, now or in a later turn.
     fn tell_or_defer(&mut self, session: SessionId, count: usize, bytes: usize, deliver: &Deliver) {
-        let is_full = self.deferred_size.0 >= MAX_DEFERRED || self.deferred_size.1 >= MAX_DEFERRED_BYTES;
-        if count <= PORTION || is_full {
+        if count <= PORTION {
             return self.tell(session, |port| deliver(port));
+        }
+        while (self.deferred_size.0 >= MAX_DEFERRED || self.deferred_size.1 >= MAX_DEFERRED_BYTES)
+            && let Some(oldest) = self.deferred_order.pop_front()
+        {
+            self.tell(oldest, |_| {});
         }
         let deferred = self.deferred.entry(session).or_default();
         if deferred.items.is_empty() {
@@ -564,5 +579,19 @@ impl Driver {
         deferred.bytes += bytes;
         self.deferred_size.0 += 1;
         self.deferred_size.1 += bytes;
+    }
+}
+
+/// Adds the jobs of tasks that are ready to run to a batch. The runtime resumes the driver right after the task that has sent a job. Without
+/// this, each request would have a turn of its own, and commits would be smaller. It does not wait if the runtime is idle.
+async fn gather(jobs: &mut mpsc::Receiver<Job>, batch: &mut Vec<Job>) {
+    let mut before = 0;
+    for _ in 0..GATHER {
+        if batch.len() == before || batch.len() == BATCH {
+            return;
+        }
+        before = batch.len();
+        tokio::task::yield_now().await;
+        batch.extend(std::iter::from_fn(|| jobs.try_recv().ok()).take(BATCH - before));
     }
 }

@@ -53,6 +53,8 @@ pub trait Port: Send + Sync + 'static {
     fn group_limits(&self) -> GroupLimits {
         GroupLimits::default()
     }
+    /// Entries of about this many bytes follow in this turn.
+    fn reserve(&self, _bytes: usize) {}
     /// Lets the session send, after the end of a turn. Until then, an entry and its cursor are kept together.
     fn flush(&self);
     /// The session has begun.

@@ -83,6 +83,10 @@ const LEAVERS: usize = 50;
 /// How often all chatrooms are checked, in microseconds.
 const ROOMS_EVERY: u64 = 60_000_000;
 
+/// Consecutive messages of a group are sent to each member together, up to this number. Reaching a member's session costs more than
+/// adding a message.
+pub const MAX_RUN: usize = crate::small_in_tests(16, 3);
+
 /// Settings of a node.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Options {
@@ -383,31 +387,13 @@ impl Replica {
     fn appended(&mut self, turn: &mut Turn, new: &Appended) {
         self.refused = None;
         self.writer.appended(turn, new);
-        for item in &new.items {
-            if !self.clock.observe(turn.now, item.at()) {
-                self.skewed += 1;
+        let mut run = Vec::new();
+        for items in new.items.chunk_by(|a, b| is_same_group(a, b)).flat_map(|items| items.chunks(MAX_RUN)) {
+            run.extend(items.iter().map(|item| (item, self.acknowledge(turn, item))));
+            self.sessions.push(turn, &run, &self.rooms);
+            for (item, sender) in run.drain(..) {
+                self.stored(turn, item, sender);
             }
-            let sender = match self.acknowledgements.stored(turn, item, &self.replication) {
-                // The session that has made an amendment gets it like all others, with its time.
-                Some(Caller::Session(session, _)) if item.amendment().is_none() => Some(session),
-                _ => None,
-            };
-            self.sessions.push(turn, item, sender, &self.rooms);
-            match &item.body {
-                Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
-                Body::Message(Message { kind: Kind::Chatroom, .. })
-                | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
-                    self.rooms.deliver(turn, item, sender);
-                }
-                Body::Amendment(of) if of.is_for_group() && of.conversation.kind == Kind::Chatroom => {
-                    self.rooms.deliver(turn, item, None);
-                }
-                Body::Message(_) | Body::Recall(_) => self.streams.stored(turn.steady, item),
-                Body::Unreadable if crate::store::index::is_placeholder(item) => {}
-                Body::Unreadable => turn.push(Effect::Report(Problem::Unreadable(item.id))),
-                _ => {}
-            }
-            self.recent.push(item.clone());
         }
         self.sessions.vector.merge(&new.state.vector);
         self.sessions.finish(turn);
@@ -415,6 +401,37 @@ impl Replica {
         self.replication.stored(turn, new, &mut self.writer);
         self.acknowledgements.advance(turn, &self.replication);
         self.serve_waiting(turn);
+    }
+
+    /// Answers the request for a newly stored item. Returns the session that need not get the item, because it has written it.
+    fn acknowledge(&mut self, turn: &mut Turn, item: &Item) -> Option<SessionId> {
+        if !self.clock.observe(turn.now, item.at()) {
+            self.skewed += 1;
+        }
+        match self.acknowledgements.stored(turn, item, &self.replication) {
+            // The session that has made an amendment gets it like all others, with its time.
+            Some(Caller::Session(session, _)) if item.amendment().is_none() => Some(session),
+            _ => None,
+        }
+    }
+
+    /// Applies a newly stored item to facts, chatrooms and streams.
+    fn stored(&mut self, turn: &mut Turn, item: &Arc<Item>, sender: Option<SessionId>) {
+        match &item.body {
+            Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
+            Body::Message(Message { kind: Kind::Chatroom, .. })
+            | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
+                self.rooms.deliver(turn, item, sender);
+            }
+            Body::Amendment(of) if of.is_for_group() && of.conversation.kind == Kind::Chatroom => {
+                self.rooms.deliver(turn, item, None);
+            }
+            Body::Message(_) | Body::Recall(_) => self.streams.stored(turn.steady, item),
+            Body::Unreadable if crate::store::index::is_placeholder(item) => {}
+            Body::Unreadable => turn.push(Effect::Report(Problem::Unreadable(item.id))),
+            _ => {}
+        }
+        self.recent.push(item.clone());
     }
 
     fn found(&mut self, turn: &mut Turn, found: Found) {
@@ -549,4 +566,11 @@ impl Replica {
         let at = self.clock.tick(turn.now).max(replaces.plus(1));
         self.writer.accept(Body::Fact(key, Fact { at, value: None }));
     }
+}
+
+/// Whether both items are messages of one group or discussion.
+fn is_same_group(a: &Item, b: &Item) -> bool {
+    let is_for_group =
+        |item: &Item| item.message().is_some_and(|of| matches!(of.kind, Kind::Group | Kind::Discussion));
+    is_for_group(a) && is_for_group(b) && a.concerned().conversation == b.concerned().conversation
 }

@@ -24,6 +24,9 @@ use std::{
     sync::Arc,
 };
 
+/// An empty queue of unacknowledged entries keeps its memory up to this capacity.
+const KEPT_UNACKED: usize = 16;
+
 /// Where a session gets its entries from.
 #[derive(Debug)]
 enum Stream {
@@ -322,9 +325,11 @@ impl Sessions {
         turn.push(Effect::Live(id));
     }
 
-    /// Sends a newly stored item to the live sessions of its users, except for `sender`, the session that has written it.
-    pub fn push(&mut self, turn: &mut Turn, item: &Arc<Item>, sender: Option<SessionId>, rooms: &Rooms) {
-        self.update(turn, item, rooms);
+    /// Sends newly stored items to the live sessions of their users. Each comes with the session that has written it, which does not
+    /// get it. Several items have to be messages of one group.
+    pub fn push(&mut self, turn: &mut Turn, run: &[(&Arc<Item>, Option<SessionId>)], rooms: &Rooms) {
+        let Some((item, _)) = run.first() else { return };
+        run.iter().for_each(|(item, _)| self.update(turn, item, rooms));
         let about = item.concerned();
         let users: Vec<_> = match &item.body {
             Body::Fact(..) | Body::Membership(_) => Vec::new(),
@@ -338,37 +343,39 @@ impl Sessions {
         };
         for user in users {
             let Some(of) = self.users.get(&user) else { continue };
-            if !of.receives(user, item, self.fault) {
-                continue;
-            }
             for id in &of.sessions {
                 let Some(session) = self.all.get_mut(id) else { continue };
-                if !matches!(session.stream, Stream::Live)
-                    || session.known.covers(item.id)
-                    || !session.amendments && item.amendment().is_some()
-                {
-                    continue;
-                }
-                if !std::mem::replace(&mut session.touched, true) {
-                    self.touched.push(*id);
-                }
-                if Some(*id) == sender {
-                    continue;
-                }
-                if session.is_full(self.window_bytes) {
-                    let mut cursor = self.vector.clone();
-                    cursor.merge(&session.known);
-                    turn.push(Effect::Cursor(*id, session.sent, cursor.clone().into()));
-                    session.touched = false;
-                    let (user, known) = (of.key.clone(), session.known.clone());
-                    session.stream = Stream::Paused(Resume::After { user, known, cursor, after: self.seq });
-                } else {
-                    session.send(turn, *id, Entry::Item(item.clone()));
+                for (before, (item, sender)) in run.iter().enumerate() {
+                    if !matches!(session.stream, Stream::Live)
+                        || !of.receives(user, item, self.fault)
+                        || session.known.covers(item.id)
+                        || !session.amendments && item.amendment().is_some()
+                    {
+                        continue;
+                    }
+                    if !std::mem::replace(&mut session.touched, true) {
+                        self.touched.push(*id);
+                    }
+                    if Some(*id) == *sender {
+                        continue;
+                    }
+                    if session.is_full(self.window_bytes) {
+                        let mut cursor = self.vector.clone();
+                        run[..before].iter().for_each(|(item, _)| cursor.add(item.id));
+                        cursor.merge(&session.known);
+                        turn.push(Effect::Cursor(*id, session.sent, cursor.clone().into()));
+                        session.touched = false;
+                        let (user, known, after) =
+                            (of.key.clone(), session.known.clone(), self.seq + before as Seq);
+                        session.stream = Stream::Paused(Resume::After { user, known, cursor, after });
+                    } else {
+                        session.send(turn, *id, Entry::Item(Arc::clone(item)));
+                    }
                 }
             }
         }
-        self.vector.add(item.id);
-        self.seq += 1;
+        run.iter().for_each(|(item, _)| self.vector.add(item.id));
+        self.seq += run.len() as Seq;
     }
 
     /// Ends all sessions of a user.
@@ -416,7 +423,7 @@ impl Sessions {
                 None => newest.push((sender, item)),
             }
         }
-        if session.unacked.is_empty() {
+        if session.unacked.is_empty() && session.unacked.capacity() > KEPT_UNACKED {
             session.unacked = VecDeque::new();
         }
         let reader = self.users.get(&session.user).map(|user| user.key.clone());
