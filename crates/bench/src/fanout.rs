@@ -30,6 +30,9 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
 const ACK_EVERY: u64 = 64;
 const ACK_WITHIN: u64 = 50_000_000;
 const WINDOW: u32 = 1_024;
+/// Senders pause for [`PAUSE`] nanoseconds while the average member lacks this many messages. One that is a whole window behind gets a gap.
+const MAX_BEHIND: u64 = WINDOW as u64 / 8;
+const PAUSE: u64 = 2_000_000;
 /// The request that enters the room or creates the group. Messages have higher numbers.
 const ENTER: u64 = 0;
 
@@ -71,6 +74,10 @@ impl Group {
     /// Whether every member has received the messages of all others.
     fn is_settled(&self) -> bool {
         self.open.get() == 0 && self.missing() == 0
+    }
+
+    fn is_behind(&self) -> bool {
+        self.missing() > MAX_BEHIND * self.members as u64
     }
 
     fn missing(&self) -> u64 {
@@ -219,7 +226,7 @@ impl Protocol for Member {
         }
         let unacked = self.entries - self.acked;
         let acks = unacked >= ACK_EVERY || unacked > 0 && self.ack_due.is_some_and(|due| due <= now);
-        let count = self.sendable();
+        let count = if self.group.is_behind() { 0 } else { self.sendable() };
         if !acks && count == 0 {
             return false;
         }
@@ -252,7 +259,8 @@ impl Protocol for Member {
         if self.live && !self.asked && (self.group.kind == Kind::Room || self.number == 0) {
             return self.shared.now() + 20_000_000;
         }
-        self.ack_due.unwrap_or(NEVER)
+        let resumes = if self.sendable() > 0 { self.shared.now() + PAUSE } else { NEVER };
+        self.ack_due.unwrap_or(NEVER).min(resumes)
     }
 
     fn is_live(&self) -> bool {
