@@ -67,6 +67,8 @@ fn a_full_disk() {
         // Also if something panics, because the scope waits for the thread.
         let _stop = stop.drop_guard_ref();
         runtime.block_on(async {
+            // Before that, the flood can exceed `limits.pending`, which also makes the node busy.
+            until("the disk is full", async || node.log().contains("the store refuses writes")).await;
             until("messages are refused", async || is_refused(&mut ann).await).await;
             for _ in 0..20 {
                 ann.request(json!({ "t": "history", "kind": 1, "target": "friend" })).await;
