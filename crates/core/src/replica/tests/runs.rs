@@ -42,7 +42,9 @@ fn a_window_that_fills_during_a_batch_loses_and_repeats_nothing() {
         assert_eq!((&numbers[..], &cursors[..]), (&all[..sent], &[(sent, sent)][..]), "window {window}");
 
         east.effects.clear();
-        east.feed(Input::Ack(session, window.into()));
+        for _ in 0..MESSAGES {
+            east.feed(Input::Ack(session, u64::MAX));
+        }
         let mut missed = 0;
         for effect in &east.effects {
             match effect {
