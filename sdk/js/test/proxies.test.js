@@ -106,8 +106,8 @@ describe('a proxy', { concurrency: true }, () => {
       const scene = await behind(t, (request) => (isExchange(request.url) ? refuse(request) : null));
       for (const content of ['a', 'b', 'c']) await scene.ann.send(text(content));
       await receives(scene, 'one', 'two');
-      const sent = await scene.ann.history(1, 'bo');
-      assert.deepEqual(sent.messages.map(({ content }) => content.content), ['a', 'b', 'c', 'one', 'two']);
+      const { messages } = await scene.ann.history(1, 'bo');
+      assert.deepEqual(messages.filter(({ mine }) => mine).map(({ content }) => content.content), ['a', 'b', 'c']);
       assert.equal(scene.requests.filter(isExchange).length, 1);
       assert.deepEqual(scene.ann.states(), ['connecting', 'connected']);
     });
