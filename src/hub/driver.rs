@@ -444,10 +444,10 @@ impl Driver {
                 }
                 match entry {
                     Entry::Item(item) if item.concerned().other.is_none() => {
-                        self.share(session, item, shared)
+                        self.share(session, item, shared);
                     }
                     Entry::Item(_) | Entry::Gap(_) => {
-                        self.tell(session, |port| port.entry(&entry, &Encoded::default()))
+                        self.tell(session, |port| port.entry(&entry, &Encoded::default()));
                     }
                 }
             }
