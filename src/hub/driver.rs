@@ -1,5 +1,7 @@
 //! The task that runs the state machine.
 
+mod delivery;
+
 use super::{
     Call, Encoded, HubOptions, HubStatus, Job, PeerEvent, Port,
     appender::Appender,
@@ -13,12 +15,12 @@ use super::{
 };
 use crate::{
     follow::Readers,
-    log::{Item, Vector},
     metrics::Metrics,
     read::{self, Entry, GroupLimits, Position, View},
-    replica::{Answer, Caller, Effect, Input, MAX_RUN, Problem, Query, Replica, SessionId, Turn},
+    replica::{Answer, Caller, Effect, Input, Problem, Query, Replica, SessionId, Turn},
     store::{Store, StoreError},
 };
+use delivery::{Deferred, Shared};
 use hongyan_core::hash::{Map, map};
 use parking_lot::RwLock;
 use std::{
@@ -31,15 +33,6 @@ use std::{
 };
 use tokio::{sync::mpsc, task::JoinSet};
 
-/// Number of sessions that get the same item at a time.
-const PORTION: usize = 64;
-/// Maximum number of deferred items, for all sessions together. Beyond it, the sessions that have waited longest get theirs at once. This
-/// keeps the driver busy, so it accepts fewer new messages.
-const MAX_DEFERRED: usize = 100_000;
-/// The same for their size in bytes. An item counts once for each session.
-const MAX_DEFERRED_BYTES: usize = 64 << 20;
-/// A frame is about this many bytes larger than its item.
-const FRAME_OVERHEAD: usize = 128;
 /// Maximum number of jobs in one turn.
 const BATCH: usize = 512;
 /// How often the driver lets other tasks add jobs to a turn at most. The runtime polls up to 61 tasks each time.
@@ -62,26 +55,6 @@ pub enum DriverEnd {
     Stopped,
     /// The store failed. Nothing was acknowledged after its last success.
     StoreFailed(StoreError),
-}
-
-/// Passes an item to a session.
-type Deliver = Arc<dyn Fn(&dyn Port) + Send + Sync>;
-
-/// An item that several sessions get.
-struct Shared {
-    item: Arc<Item>,
-    deliver: Deliver,
-    /// Number of sessions so far.
-    sessions: usize,
-}
-
-/// Items that a session gets in a later turn.
-#[derive(Default)]
-struct Deferred {
-    items: Vec<Deliver>,
-    bytes: usize,
-    /// The latest cursor. It covers the items.
-    cursor: Option<(u64, Arc<Vector>)>,
 }
 
 pub(super) struct Driver {
@@ -242,28 +215,6 @@ impl Driver {
                 return DriverEnd::Stopped;
             }
             self.metrics.hub_queue_length.set(jobs.len());
-        }
-    }
-
-    /// Delivers a portion of the deferred items, and wakes all sessions that have something to write.
-    fn flush(&mut self) {
-        if self.pause.is_empty() && !self.deferred_order.is_empty() {
-            let count = PORTION.min(self.deferred_order.len());
-            for session in self.deferred_order.drain(..count).collect::<Vec<_>>() {
-                if self.deferred.contains_key(&session) {
-                    self.tell(session, |_| {});
-                }
-            }
-            // The runtime polls up to 61 other tasks before it resumes a task that has yielded.
-            self.pause.spawn(async {
-                tokio::task::yield_now().await;
-                tokio::task::yield_now().await;
-            });
-        }
-        self.touched.sort_unstable();
-        self.touched.dedup();
-        for session in self.touched.drain(..) {
-            self.ports.get(&session).inspect(|port| port.flush());
         }
     }
 
@@ -490,26 +441,6 @@ impl Driver {
         }
     }
 
-    /// Delivers an item that many sessions may get. The members of a group get the same few items, one member after the other.
-    fn share(&mut self, session: SessionId, item: Arc<Item>, latest: &mut VecDeque<Shared>) {
-        let index = latest.iter().position(|shared| Arc::ptr_eq(&shared.item, &item)).unwrap_or_else(|| {
-            let (entry, encoded) = (Entry::Item(item.clone()), Encoded::default());
-            let deliver = Arc::new(move |port: &dyn Port| port.entry(&entry, &encoded));
-            latest.truncate(MAX_RUN - 1);
-            latest.push_front(Shared { item, deliver, sessions: 0 });
-            0
-        });
-        let shared = &mut latest[index];
-        shared.sessions += 1;
-        self.tell_or_defer(session, shared.sessions, shared.item.bytes().len(), &shared.deliver);
-        // The waiting cursor does not count this entry. A new one follows in this turn.
-        if shared.sessions > PORTION
-            && let Some(deferred) = self.deferred.get_mut(&session)
-        {
-            deferred.cursor = None;
-        }
-    }
-
     fn report(&self, problem: Problem) {
         match problem {
             Problem::Unreadable(id) => {
@@ -529,56 +460,6 @@ impl Driver {
                 "a node has reported too many connected users or chatroom members. The others count as offline here"
             ),
         }
-    }
-
-    /// Calls the session's port, after the delivery of its deferred items.
-    fn tell(&mut self, session: SessionId, say: impl FnOnce(&dyn Port)) {
-        let deferred = if self.deferred.is_empty() { None } else { self.deferred.remove(&session) };
-        if let Some(Deferred { items, bytes, .. }) = &deferred {
-            self.deferred_size.0 -= items.len();
-            self.deferred_size.1 -= bytes;
-        }
-        let Some(port) = self.ports.get(&session) else { return };
-        if let Some(Deferred { items, cursor, bytes }) = deferred {
-            port.reserve(bytes + (items.len() + 1) * FRAME_OVERHEAD);
-            items.iter().for_each(|deliver| deliver(&**port));
-            cursor.inspect(|(n, cursor)| port.cursor(*n, cursor));
-        }
-        say(&**port);
-        self.touched.push(session);
-    }
-
-    /// Delivers something to many sessions. `bytes`: its size, if it can be large.
-    fn tell_all(
-        &mut self,
-        sessions: Vec<SessionId>,
-        bytes: usize,
-        deliver: impl Fn(&dyn Port) + Send + Sync + 'static,
-    ) {
-        let deliver: Deliver = Arc::new(deliver);
-        for (before, session) in sessions.into_iter().enumerate() {
-            self.tell_or_defer(session, before + 1, bytes, &deliver);
-        }
-    }
-
-    /// Delivers an item of `bytes` bytes to the `count`-th session that gets it, now or in a later turn.
-    fn tell_or_defer(&mut self, session: SessionId, count: usize, bytes: usize, deliver: &Deliver) {
-        if count <= PORTION {
-            return self.tell(session, |port| deliver(port));
-        }
-        while (self.deferred_size.0 >= MAX_DEFERRED || self.deferred_size.1 >= MAX_DEFERRED_BYTES)
-            && let Some(oldest) = self.deferred_order.pop_front()
-        {
-            self.tell(oldest, |_| {});
-        }
-        let deferred = self.deferred.entry(session).or_default();
-        if deferred.items.is_empty() {
-            self.deferred_order.push_back(session);
-        }
-        deferred.items.push(deliver.clone());
-        deferred.bytes += bytes;
-        self.deferred_size.0 += 1;
-        self.deferred_size.1 += bytes;
     }
 }
 
