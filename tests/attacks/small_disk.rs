@@ -60,6 +60,7 @@ fn a_full_disk() {
     let mut chat = runtime.block_on(Chat::start(&node));
     runtime.block_on(chat.run(Duration::from_millis(500)));
     let mut ann = runtime.block_on(node.device("ann", "web").connect());
+    runtime.block_on(ann.say("friend", "before"));
     let stop = CancellationToken::new();
     let attack = async || repeat(&node, "mallory", |_| message("eve", 100_000)).await;
     std::thread::scope(|scope| {
@@ -67,9 +68,9 @@ fn a_full_disk() {
         // Also if something panics, because the scope waits for the thread.
         let _stop = stop.drop_guard_ref();
         runtime.block_on(async {
-            // Before that, the flood can exceed `limits.pending`, which also makes the node busy.
-            until("the disk is full", async || node.log().contains("the store refuses writes")).await;
-            until("messages are refused", async || is_refused(&mut ann).await).await;
+            // The flood can exceed `limits.pending` before that, which also makes the node busy.
+            let is_full = || node.log().contains("the store refuses writes");
+            until("messages are refused", async || is_refused(&mut ann).await && is_full()).await;
             for _ in 0..20 {
                 ann.request(json!({ "t": "history", "kind": 1, "target": "friend" })).await;
                 assert_eq!(ann.unread().await, 0);
