@@ -6,8 +6,8 @@
  * Proxies can cache, delay, cut or invent responses. Each request of a session therefore has a nonce, which the server repeats. Polls use `GET`,
  * and change between `GET` and `POST` after an invalid response.
  *
- * Acks and messages that are ready when a poll begins travel in it (an exchange), which saves a request. After a failed exchange,
- * the session uses separate requests.
+ * An exchange is a poll whose body contains queued acks and messages. It saves a request. If an exchange fails, the session uses
+ * separate requests from then on.
  *
  * Bodies are sent as text/plain, so pages of other origins need no preflight requests.
  */
@@ -163,7 +163,7 @@ export class PollTransport {
   /**
    * Takes the queue for the next poll if it is small and contains only frames that the server processes quickly.
    *
-   * @returns {{body: string, count: number} | null} `count`: how many messages of the queue wait for the response
+   * @returns {{body: string, count: number} | null} `count`: the number of transport messages that stay queued until the response arrives
    */
   #carry() {
     const size = this.#queue.reduce((sum, text) => sum + text.length, 0);

@@ -73,7 +73,7 @@ impl Outbox {
         self.taken
     }
 
-    /// Makes room for frames of this size, so that their chunk need not grow step by step.
+    /// Reserves `bytes` for the next frames, at most one chunk. This avoids repeated reallocation.
     pub fn expect(&mut self, bytes: usize) {
         match self.chunks.back_mut() {
             Some(last) => last.bytes.reserve(bytes.min(CHUNK.saturating_sub(last.bytes.len()))),

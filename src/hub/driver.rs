@@ -37,7 +37,7 @@ use tokio::{sync::mpsc, task::JoinSet};
 const BATCH: usize = 512;
 /// How often the driver lets other tasks add jobs to a turn at most. The runtime polls up to 61 tasks each time.
 const GATHER: usize = 4;
-/// The list of effects is used for the next turn up to this capacity.
+/// The next turn reuses the list of effects, unless its capacity exceeds this number.
 const KEPT_EFFECTS: usize = 16_384;
 /// Maximum time between two turns: without links, with links, and while the queue of a link is full.
 const TICK: Duration = Duration::from_millis(500);

@@ -68,7 +68,7 @@ fn a_full_disk() {
         // Also if something panics, because the scope waits for the thread.
         let _stop = stop.drop_guard_ref();
         runtime.block_on(async {
-            // The flood can exceed `limits.pending` before that, which also makes the node busy.
+            // The node also answers `busy` if the flood exceeds `limits.pending`. Only the log shows that the disk is full.
             let is_full = || node.log().contains("the store refuses writes");
             until("messages are refused", async || is_refused(&mut ann).await && is_full()).await;
             for _ in 0..20 {

@@ -1,6 +1,7 @@
 //! Passes the output of the state machine to sessions.
 //!
-//! The first members of a group get an item at once. The others get it in portions, between which the driver processes private chats.
+//! The first `PORTION` sessions of a group get an item at once. Delivery to the others is deferred and done in portions, so that a
+//! large group does not delay private chats.
 
 use super::Driver;
 use crate::{

@@ -83,8 +83,8 @@ const LEAVERS: usize = 50;
 /// How often all chatrooms are checked, in microseconds.
 const ROOMS_EVERY: u64 = 60_000_000;
 
-/// Consecutive messages of a group are sent to each member together, up to this number. Reaching a member's session costs more than
-/// adding a message.
+/// Consecutive messages of a group are sent to each member together, up to this number. This saves a lookup of the session
+/// for each message.
 pub const MAX_RUN: usize = crate::small_in_tests(16, 3);
 
 /// Settings of a node.

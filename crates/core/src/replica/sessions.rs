@@ -24,7 +24,7 @@ use std::{
     sync::Arc,
 };
 
-/// An empty queue of unacknowledged entries keeps its memory up to this capacity.
+/// When a session has acknowledged all entries, its queue is freed if the capacity exceeds this number.
 const KEPT_UNACKED: usize = 16;
 
 /// Where a session gets its entries from.
