@@ -53,6 +53,8 @@ impl Tls {
     /// Loads a changed certificate for new connections: regularly, and when the configuration was reloaded. Never returns.
     pub async fn watch(mut self, mut reloaded: watch::Receiver<Config>) {
         let mut reported = None;
+        // The configuration may have been reloaded while the node was starting.
+        reloaded.mark_changed();
         loop {
             tokio::select! {
                 () = tokio::time::sleep(INTERVAL) => {}

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { chmodSync, utimesSync } from 'node:fs';
 import { test } from 'node:test';
 import { connect } from 'node:tls';
-import { Machine, until } from './support/machine.js';
+import { Machine, accepts, until } from './support/machine.js';
 
 const TLS = 'tls.certificate = "chain"\ntls.key = "key"';
 const BOM = '\ufeff';
@@ -128,4 +128,19 @@ test('SIGHUP loads a certificate from a new path, and token registers names over
   assert.equal((await machine.run('token', '--user', 'ann', '--name', '安 Ann')).err, '');
   assert.equal(await machine.metric('hongyan_api_requests_total{method="user/getToken"}'), 1);
   await machine.output('check');
+});
+
+test('a SIGHUP while the node is starting is not lost', async (t) => {
+  const { machine, own, key } = await withCertificates(t);
+  machine.write('chain', own);
+  machine.write('key', key);
+  const started = machine.start();
+  // The node listens before it opens its store.
+  await until(() => accepts(machine.port), 'the node listens');
+  machine.configure('tls.certificate = "other.pem"\ntls.key = "other.key"', '[[apps]]\nkey = "added"\nsecret = "not-a-secret-but-another-test"');
+  machine.node.kill('SIGHUP');
+  await started;
+  await machine.logged('TLS certificate loaded');
+  assert.deepEqual(await served(machine), ['other']);
+  await until(async () => (await machine.run('token', '--user', 'ann')).err === '', 'the node accepts the new app');
 });
