@@ -84,8 +84,8 @@ pub struct Limits {
     pub bytes_per_second: u32,
     /// Average time that reads of a user can take, in milliseconds per second. Further ones wait. 0..=1,000, 0: no limit.
     pub read_time: u32,
-    /// Average number of frames of any type that a user can send per second. A session that exceeds it for too long is ended.
-    /// 0..=1,000,000, 0: no limit.
+    /// Average number of frames that a user can send per second, except acks of new entries. A session that exceeds it for too long
+    /// is ended. 0..=1,000,000, 0: no limit.
     pub frames_per_second: u32,
     /// Sessions per user. 1..=1,000.
     pub sessions_per_user: usize,

@@ -60,8 +60,17 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
     metrics.received_bytes.add(bytes as u64);
     let mut inputs = Vec::with_capacity(frames.len());
     session.quota.frames.lock().refill(bytes);
-    for frame in frames {
-        let allowed = {
+    for mut frame in frames {
+        let mut is_free = false;
+        if let Ok(ClientFrame::Ack(n)) = &mut frame {
+            // Otherwise, a client could acknowledge entries in advance, and the server would queue entries without limit.
+            *n = session.entries_sent().min(*n);
+            // The senders of the entries decide how many of these acks a client needs, so they do not count towards its limit.
+            is_free = session.acknowledge(*n);
+        }
+        let allowed = if is_free {
+            Ok(())
+        } else {
             let mut rate = session.quota.frames.lock();
             let allowed = rate.frame(cost(&frame));
             if rate.is_exceeded_for_long() {
@@ -75,8 +84,6 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
             Err(InvalidFrame { r, error }) => session.refuse(r, &error),
             Ok(ClientFrame::Ack(n)) => {
                 metrics.acks_received.inc();
-                // Otherwise, a client could acknowledge entries in advance, and the server would queue entries without limit.
-                let n = n.min(session.entries_sent());
                 session.watch.acknowledged(session.edge.push(), n);
                 inputs.push(Input::Ack(session.id, n));
             }

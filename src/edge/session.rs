@@ -27,7 +27,7 @@ use std::{
     net::IpAddr,
     sync::{
         Arc, OnceLock,
-        atomic::{AtomicBool, AtomicU32, Ordering},
+        atomic::{AtomicBool, AtomicU32, AtomicU64, Ordering},
     },
     time::Duration,
 };
@@ -160,6 +160,8 @@ pub struct Session {
     pub(super) order: Mutex<Option<Box<KeptOrder>>>,
     /// The requests that wait for the webhook `before_send`.
     pub(super) held: OnceLock<Arc<super::checks::Held>>,
+    /// The number of entries that the client has acknowledged.
+    acknowledged: AtomicU64,
     /// When something was last received, in seconds since the edge started.
     last_received: AtomicU32,
     /// Since when the transport has taken nothing from a non-empty outbox, in the same unit. 0: the outbox is empty.
@@ -200,6 +202,7 @@ impl Session {
             watches: Mutex::new(0),
             order: Mutex::new(None),
             held: OnceLock::new(),
+            acknowledged: AtomicU64::new(0),
             last_received: AtomicU32::new(edge.seconds()),
             waiting_since: AtomicU32::new(0),
             aborted: AtomicBool::new(false),
@@ -347,6 +350,11 @@ impl Session {
     pub fn entries_sent(&self) -> u64 {
         // With a tap, it is the server that counts them.
         if self.tap.is_some() { u64::MAX } else { self.state.lock().outbox.taken() }
+    }
+
+    /// Records that the client has acknowledged its first `n` entries. Returns whether some of them were not acknowledged before.
+    pub(super) fn acknowledge(&self, n: u64) -> bool {
+        self.acknowledged.fetch_max(n, Ordering::Relaxed) < n
     }
 
     /// Whether there is something to send, or the session has ended.

@@ -151,7 +151,7 @@ impl Adapter {
                 self.tasks.push(topics::query(self.link.clone(), call, self.next_id).map(Some).boxed());
             }
             Incoming::Confirm(id) => {
-                // The acknowledgement that follows counts as the frame.
+                // Like an ack of new entries, the first confirmation of a page does not count as a frame.
                 if !self.confirm(Some(id)) {
                     requests::process_control(&self.link.session, bytes);
                 }

@@ -69,6 +69,41 @@ async fn frames_above_the_rate_limit_are_refused_except_acks() {
 }
 
 #[tokio::test]
+async fn acks_of_new_entries_do_not_count_as_frames() {
+    // Each user can send 4 frames at once.
+    let node = TestNode::with_config(|config| config.limits.frames_per_second = 1).await;
+    for hello in [node.device("bo", "web"), node.device("cy", "web").polling()] {
+        let mut receiver = hello.connect().await;
+        receiver.acks = false;
+        let to = receiver.welcome["user"].as_str().unwrap().to_owned();
+        for n in 0..20 {
+            node.connect(&format!("{to}-friend-{n}")).await.say(&to, "hello").await;
+            assert_eq!(receiver.hears().await, "hello");
+            receiver.ack().await;
+        }
+        let pings = json!([{ "t": "ping", "r": 1 }, { "t": "ping", "r": 2 }, { "t": "ping", "r": 3 }]);
+        receiver.connection.send(&pings).await.unwrap();
+        for r in 1..=3 {
+            let response = receiver.expect("a response", |frame| frame["r"] == r).await;
+            assert_eq!(response["t"], "pong", "{to}: {response}");
+        }
+    }
+}
+
+#[tokio::test]
+async fn acks_without_new_entries_count_as_frames() {
+    let node = TestNode::with_config(|config| config.limits.frames_per_second = 1).await;
+    let mut bo = node.connect("bo").await;
+    node.connect("ann").await.say("bo", "one").await;
+    assert_eq!(bo.hears().await, "one");
+    for thousand in 0..6 {
+        let acks: Vec<_> = (1..=1_000).map(|n| json!({ "t": "ack", "n": thousand * 1_000 + n })).collect();
+        let _ = bo.connection.send(&acks.into()).await;
+    }
+    assert_eq!(bo.frame("kick").await["code"], "too_many");
+}
+
+#[tokio::test]
 async fn a_client_that_ignores_the_rate_limit_is_disconnected() {
     let node = TestNode::with_config(|config| config.limits.frames_per_second = 1).await;
     let mut ann = node.connect("ann").await;
