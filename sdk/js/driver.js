@@ -287,7 +287,8 @@ export class Driver {
   #flush(conn) {
     const connection = this.#connections.get(conn);
     if (!connection) return;
-    for (const text of toTransportMessages(connection.out.splice(0), this.session.limits.frame)) connection.transport.send(text);
+    const limit = this.session.limits.frame;
+    for (const text of toTransportMessages(connection.out.splice(0), limit)) connection.transport.send(text, limit);
   }
 
   /** @param {any} effect */

@@ -1,7 +1,7 @@
 /**
  * Long polling. The first message (`hello`) creates the session. Responses are numbered, so a lost response
- * can be requested again. Messages are sent in order, one request at a time. A request without a valid response is
- * repeated after a delay, which is safe because all requests except `hello` are idempotent.
+ * can be requested again. Messages are sent in order, one request at a time. Those that are queued meanwhile share the next request.
+ * A request without a valid response is repeated after a delay, which is safe because all requests except `hello` are idempotent.
  *
  * Proxies can cache, delay, cut or invent responses. Each request of a session therefore has a nonce, which the server repeats. Polls use `GET`,
  * and change between `GET` and `POST` after an invalid response.
@@ -24,8 +24,11 @@ const MAX_RETRIES = 4;
 /** A request has this much time for each byte of its body, in addition to its timeout, ms (8 kbit/s). */
 const TIME_PER_BYTE = 1;
 
-/** A larger body can take longer than a poll, characters. */
+/** A larger body can take longer than a poll, bytes. */
 const LARGE_BODY = 4096;
+
+/** Queued messages are joined up to this size, bytes. This also keeps a request below the server's limit of 1,024 frames. */
+const JOINED_BODY = 16_384;
 
 /** How long the server may delay a poll while a large body is being sent, and if proxies cut longer polls, ms. */
 const SHORT_WAIT = 2000;
@@ -64,6 +67,7 @@ export class PollTransport {
   /** @type {string[]} */
   #queue = [];
   #posting = false;
+  #joinLimit = JOINED_BODY;
   #exchanges = true;
   #held = false; // the queue waits for the next poll to begin, or for the response to an exchange
   #nonce = Math.floor(Math.random() * 2 ** 40);
@@ -86,8 +90,9 @@ export class PollTransport {
     queueMicrotask(() => this.#listener?.opened());
   }
 
-  /** @param {string} text */
-  send(text) {
+  /** @param {string} text @param {number} [limit] the largest transport message that the server accepts, bytes */
+  send(text, limit = Infinity) {
+    this.#joinLimit = Math.min(this.#joinLimit, limit);
     this.#queue.push(text);
     if (!this.#posting && !this.#held) void this.#post();
   }
@@ -108,10 +113,16 @@ export class PollTransport {
 
   // ── Sending ─────────────────────────────────────────────────────────────────
 
+  /** Whether the first message of the queue is large. */
+  get #uploading() {
+    return utf8Length(this.#queue[0] ?? '') > LARGE_BODY;
+  }
+
   async #post() {
     this.#posting = true;
     if (this.#sid === '') await this.#hello();
     for (let failures = 0; this.#queue.length > 0 && this.#listener; ) {
+      this.#join();
       const reply = await this.#request('POST', `/${this.#sid}?`, 0, this.#queue[0]);
       if (reply.status === 413 && this.#tooLarge()) continue;
       if (reply.problem) {
@@ -125,6 +136,17 @@ export class PollTransport {
       if (reply.json.frames.length > 0) this.#listener?.frames(reply.json.frames);
     }
     this.#posting = false;
+  }
+
+  /** Joins the first messages of the queue. Otherwise, the client could send only one message per round trip. */
+  #join() {
+    let [count, bytes] = [0, '[]'.length];
+    for (const text of this.#queue) {
+      bytes += utf8Length(text) + ','.length;
+      if (bytes > this.#joinLimit) break;
+      count += 1;
+    }
+    if (count > 1) this.#queue.unshift(JSON.stringify(this.#queue.splice(0, count).flatMap((text) => JSON.parse(text))));
   }
 
   /** `hello` is not repeated here: a second one would end the session that the first one has created. */
@@ -148,8 +170,9 @@ export class PollTransport {
    * @returns {boolean} false: it is small, so its size cannot be the reason
    */
   #tooLarge() {
+    if (!this.#uploading) return false;
     const [text] = this.#queue;
-    if (!text || text.length <= LARGE_BODY) return false;
+    this.#joinLimit = Math.min(this.#joinLimit, LARGE_BODY);
     const frames = JSON.parse(text);
     if (Array.isArray(frames)) {
       this.#queue.splice(0, 1, ...frames.map((frame) => JSON.stringify(frame)));
@@ -166,7 +189,7 @@ export class PollTransport {
    * @returns {{body: string, count: number} | null} `count`: the number of transport messages that stay queued until the response arrives
    */
   #carry() {
-    const size = this.#queue.reduce((sum, text) => sum + text.length, 0);
+    const size = this.#queue.reduce((sum, text) => sum + utf8Length(text), 0);
     if (size === 0 || size > LARGE_BODY) return null;
     const frames = this.#queue.flatMap((text) => JSON.parse(text));
     if (!frames.every(({ t }) => t === 'ack' || t === 'send')) return null;
@@ -191,8 +214,7 @@ export class PollTransport {
       const carried = this.#held && hasSlot ? this.#carry() : null;
       if (!carried?.count) this.#release();
       // During a long upload, only polls show that the connection works.
-      const uploading = this.#queue[0]?.length > LARGE_BODY;
-      const wait = hasSlot ? Math.min(longest, uploading ? SHORT_WAIT : Infinity, carried?.count ? EXCHANGE_WAIT : Infinity) : 0;
+      const wait = hasSlot ? Math.min(longest, this.#uploading ? SHORT_WAIT : Infinity, carried?.count ? EXCHANGE_WAIT : Infinity) : 0;
       const started = performance.now();
       const suffix = carried ? '/exchange' : usePost ? '/next' : '';
       const path = `/${this.#sid}${suffix}?wait=${Math.ceil(wait / 1000)}&seq=${this.#seq}&`;
@@ -220,7 +242,7 @@ export class PollTransport {
         await this.#deliver(reply.json.frames, hasSlot);
         continue;
       }
-      if (this.#queue[0]?.length > LARGE_BODY) this.#listener?.progress?.();
+      if (this.#uploading) this.#listener?.progress?.();
       if (!hasSlot) await this.#rest();
     }
     this.#slots.release();

@@ -3,7 +3,7 @@
  *
  * A transport calls `opened` once, `frames` and `progress` any number of times and `closed` once, and nothing after
  * `close()`. `progress` means that a large message is under way, in either direction. `acknowledge` means that an ack would cost no request
- * now. `send` takes one transport message: a frame or an array of frames as JSON text.
+ * now. `send` takes one transport message: a frame or an array of frames as JSON text. The transport may join it with others, up to `limit` bytes.
  */
 
 import { utf8Length } from './message.js';
@@ -12,7 +12,7 @@ import { PollTransport } from './polling.js';
 export { PollTransport };
 
 /** @typedef {{opened: () => void, frames: (frames: any[]) => void, progress?: () => void, acknowledge?: () => void, closed: (code?: number, error?: string) => void}} Listener */
-/** @typedef {{send(text: string): void, close(bye?: boolean): void}} Transport `bye`: end the session on the server, too */
+/** @typedef {{send(text: string, limit?: number): void, close(bye?: boolean): void}} Transport `bye`: end the session on the server, too */
 
 const BYE = '{"t":"bye"}';
 

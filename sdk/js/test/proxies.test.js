@@ -13,8 +13,9 @@ const sleep = (ms) => new Promise((resolve) => setTimeout(resolve, ms));
  * @param {(request: {url: URL, method: string, body?: string, isPoll: boolean, forward: () => Promise<Response>}) => any} proxy
  *   returns the response, or nothing to forward the request
  */
-async function behind(t, proxy, times = { ...QUICK, requestRetryDelay: 20 }) {
+async function behind(t, proxy, times = { ...QUICK, requestRetryDelay: 20 }, limits = {}) {
   const server = await FakeServer.start();
+  Object.assign(server.service.limits, limits);
   const requests = [];
   const through = async (address, options) => {
     const url = new URL(address);
@@ -117,5 +118,52 @@ describe('a proxy', { concurrency: true }, () => {
     const { ann } = await behind(t, ({ body }) => (body?.length > 10_000 ? new Response('<html>', { status: 413 }) : null));
     const results = await Promise.allSettled(['a', 'x'.repeat(20_000), 'b'].map((content) => ann.send(text(content))));
     assert.deepEqual(results.map(({ value, reason }) => value?.content.content ?? reason.code), ['a', 'too_large', 'b']);
+  });
+});
+
+describe('messages that are sent during a request', { concurrency: true }, () => {
+  /** Sends each text in a task of its own, while the request with the first one is held up. Returns the sizes of the requests with messages. */
+  async function sendBehindOne(t, texts, { refusesAbove = Infinity, frame = 262_144 } = {}) {
+    const bodies = [];
+    let open;
+    const gate = new Promise((resolve) => (open = resolve));
+    const { ann } = await behind(t, async ({ body }) => {
+      if (!body?.includes('"send"')) return null;
+      bodies.push(body);
+      await gate;
+      return Buffer.byteLength(body) > refusesAbove ? new Response('<html>', { status: 413 }) : null;
+    }, undefined, { frame });
+    const sends = [];
+    for (const content of ['first', ...texts]) {
+      sends.push(ann.send(text(content)));
+      await sleep(1);
+      await until(() => bodies.length > 0);
+    }
+    open();
+    await Promise.all(sends);
+    const { messages } = await ann.history(1, 'bo', { limit: 100 });
+    assert.deepEqual(messages.map(({ content }) => content.content), ['first', ...texts]);
+    assert.deepEqual(ann.states(), ['connecting', 'connected']);
+    return bodies.map((body) => Buffer.byteLength(body));
+  }
+
+  const numbered = (count, filler = '') => Array.from({ length: count }, (_, i) => `${i}${filler}`);
+
+  test('share the next request', async (t) => {
+    assert.equal((await sendBehindOne(t, numbered(50))).length, 2);
+  });
+
+  for (const [frame, limit] of [[262_144, 16_384], [4096, 4096]]) {
+    test(`are joined up to ${limit} bytes if the server accepts ${frame}`, async (t) => {
+      const sizes = await sendBehindOne(t, numbered(40, '鸿'.repeat(300)), { frame });
+      assert.ok(Math.max(...sizes) <= limit && Math.max(...sizes) > limit / 2, `${sizes}`);
+    });
+  }
+
+  test('are joined to smaller requests after a proxy has refused one', async (t) => {
+    for (const count of [6, 40]) {
+      const sizes = await sendBehindOne(t, numbered(count, '鸿'.repeat(300)), { refusesAbove: 5000 });
+      assert.equal(sizes.filter((size) => size > 5000).length, 1, `${sizes}`);
+    }
   });
 });
