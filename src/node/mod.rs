@@ -71,6 +71,7 @@ pub struct Node {
     tracker: TaskTracker,
     peers: Option<MeshParts>,
     reloaded: watch::Sender<Config>,
+    access: Option<Arc<AccessFile>>,
 }
 
 /// Only nodes with peers have these parts.
@@ -127,11 +128,14 @@ impl Node {
         let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
         let services = Services::new(&config, &hub, &apps, calls)?;
         let reloaded = watch::Sender::new(config.clone());
+        // Commands that run before the admin server has started find the file, and wait for their response.
+        let access = admin.as_ref().and_then(|admin| write_access(&config, admin));
         Ok(Self {
             config,
             reloaded,
             listener,
             admin,
+            access,
             tls,
             metrics,
             apps,
@@ -181,6 +185,7 @@ impl Node {
             reloaded,
             listener,
             admin,
+            access,
             tls,
             metrics,
             apps,
@@ -270,22 +275,16 @@ impl Node {
         if let Some(admin) = admin {
             let mut routes = admin::router(metrics, collector.clone())
                 .merge(admin::without_browsers(services.admin_routes()));
-            match admin.local_addr().and_then(|address| AccessFile::write(&config.data, address)) {
-                Ok(access) => {
-                    let (access, is_cluster) = (Arc::new(access), config.is_cluster());
-                    let base = crate::public::BaseUrl::configured(&config)
-                        .map(|base| base.to_string())
-                        .unwrap_or_default();
-                    let (services, why) = (services.clone(), why.clone());
-                    routes = routes.merge(
-                        operator::Operator { services, why, purge, access: access.clone(), base }.router(),
-                    );
-                    routes =
-                        routes.merge(AppRoutes { apps: all_apps, differences, access, is_cluster }.router());
-                }
-                Err(error) => {
-                    warn!(%error, "cannot write to the data directory, so `hongyan app` cannot reach this node");
-                }
+            if let Some(access) = access {
+                let is_cluster = config.is_cluster();
+                let base = crate::public::BaseUrl::configured(&config)
+                    .map(|base| base.to_string())
+                    .unwrap_or_default();
+                let (services, why) = (services.clone(), why.clone());
+                routes = routes.merge(
+                    operator::Operator { services, why, purge, access: access.clone(), base }.router(),
+                );
+                routes = routes.merge(AppRoutes { apps: all_apps, differences, access, is_cluster }.router());
             }
             if admin.local_addr().is_ok_and(|address| address.ip().is_loopback()) {
                 routes = routes.layer(axum::middleware::from_fn(admin::only_local_names));
@@ -403,6 +402,15 @@ fn runtime_apps(apps: Vec<config::App>) -> anyhow::Result<Apps> {
             anyhow!(list.join("; "))
         })
         .context("invalid apps")
+}
+
+/// Writes the file through which commands reach the node. The node runs without it if that fails.
+fn write_access(config: &Config, admin: &TcpListener) -> Option<Arc<AccessFile>> {
+    let written = admin.local_addr().and_then(|address| AccessFile::write(&config.data, address));
+    if let Err(error) = &written {
+        warn!(%error, "cannot write to the data directory, so `hongyan app` cannot reach this node");
+    }
+    written.ok().map(Arc::new)
 }
 
 /// Runs [`watch_apps`] with the apps of the latest configuration.

@@ -173,3 +173,19 @@ fn a_node_with_a_damaged_store_starts_after_a_repair() {
     let mut server = Server::start(&directory, &[]);
     server.output_after("Chat page");
 }
+
+#[tokio::test]
+async fn commands_find_a_node_as_soon_as_it_reports_its_start() {
+    use hongyan::{admin::access::Access, config::Config, node::Node};
+    let directory = tempfile::tempdir().unwrap();
+    let (data, any_port) = (directory.path().join("data"), "127.0.0.1:0".parse().unwrap());
+    let config =
+        Config { listen: any_port, admin_listen: Some(any_port), data: data.clone(), ..Config::default() };
+    // `serve` reports the start before it calls `run`.
+    let node = Node::bind(config).await.unwrap();
+    let access = Access::read(&data).unwrap().expect("the node has written the file");
+    assert_eq!(Some(access.address), node.admin_address());
+    TcpStream::connect(access.address).unwrap();
+    drop(node);
+    assert!(Access::read(&data).unwrap().is_none());
+}
