@@ -1,6 +1,9 @@
 //! Tests of links and lanes.
 
-use crate::cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked};
+use crate::{
+    cluster::{Cluster, Node, TIMEOUT, exchange_frames, wait_until_linked},
+    ports::free_address,
+};
 use bytes::Bytes;
 use hongyan::{
     mesh::{Event, Lane, LaneStatus, MeshHandle, MeshOptions, PROTOCOL, PeerState, SendError},
@@ -29,7 +32,7 @@ async fn a_node_does_not_report_its_own_address_among_the_seeds() {
     let cluster = Cluster::new(&["a"]);
     // Either end of the connection can be the first to notice.
     for _ in 0..10 {
-        let address = std::net::UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let address = free_address();
         let options = MeshOptions::new("a", address, cluster.certs());
         let node = Node::start(MeshOptions { seeds: vec![address.to_string()], ..options });
         loop {
@@ -239,9 +242,7 @@ async fn simultaneous_connections_result_in_one_link() {
     let cluster = Cluster::new(&["a", "b"]);
     for round in 0..8 {
         // The ports are selected in advance, because each node is the other's seed.
-        let ports: Vec<_> = (0..2).map(|_| std::net::UdpSocket::bind("127.0.0.1:0").unwrap()).collect();
-        let [at_a, at_b] = [0, 1].map(|i| ports[i].local_addr().unwrap());
-        drop(ports);
+        let [at_a, at_b] = [free_address(), free_address()];
         let start = |name, at: std::net::SocketAddr, other: std::net::SocketAddr| {
             let mut options = cluster.options(name, &[]);
             (options.listen, options.seeds) = (at, vec![other.to_string(), at.to_string()]);

@@ -3,17 +3,17 @@
 #[path = "../../crates/bench/src/network.rs"]
 mod network;
 
-use crate::cluster::{Cluster, Node, exchange_frames, wait_until_linked};
+use crate::{
+    cluster::{Cluster, Node, exchange_frames, wait_until_linked},
+    ports::free_address,
+};
 use bytes::Bytes;
 use hongyan::{
     config::CongestionControl,
     mesh::{Event, Lane, MeshOptions, SendError},
 };
 use network::{Conditions, Network};
-use std::{
-    net::UdpSocket,
-    time::{Duration, Instant},
-};
+use std::time::{Duration, Instant};
 
 /// A round trip of 160 ms.
 const LONG: Conditions = Conditions { delay: Duration::from_millis(80), loss: 0.0, bandwidth: 100.0 };
@@ -26,10 +26,8 @@ async fn linked(
     conditions: Conditions,
     control: [CongestionControl; 2],
 ) -> (Network, [Node; 2]) {
-    let sockets = [(); 2].map(|()| UdpSocket::bind("127.0.0.1:0").unwrap());
-    let listen = sockets.each_ref().map(|socket| socket.local_addr().unwrap());
+    let listen = [free_address(), free_address()];
     let network = Network::start(&listen, conditions).unwrap();
-    drop(sockets);
     let mut nodes = [0, 1].map(|number| {
         Node::start(MeshOptions {
             listen: listen[number],

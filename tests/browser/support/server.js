@@ -7,25 +7,15 @@ import { spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { freePort } from '../../../sdk/js/test/support/ports.js';
 import { within } from './wait.js';
 
 /** The program under test. */
 export const binary = resolve(import.meta.dirname, process.env.HONGYAN_BIN ?? '../../../target/debug/hongyan');
 
-/** An unused port. @returns {Promise<number>} */
-export function freePort() {
-  return new Promise((done, fail) => {
-    const probe = createServer();
-    probe.once('error', fail);
-    probe.listen(0, '127.0.0.1', () => {
-      const { port } = /** @type {import('node:net').AddressInfo} */ (probe.address());
-      probe.close(() => done(port));
-    });
-  });
-}
+export { freePort };
 
 export class Server {
   /** @type {import('node:child_process').ChildProcess | undefined} */

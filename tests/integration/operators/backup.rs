@@ -1,13 +1,12 @@
 //! `hongyan backup`, and the return of a node with an old copy of its data.
 
 use super::program::run;
-use crate::common::{TestNode, until};
-use hongyan::mesh::certs::{self, Issue};
-use std::{
-    fs,
-    net::{SocketAddr, UdpSocket},
-    path::Path,
+use crate::{
+    common::{TestNode, until},
+    ports::free_address,
 };
+use hongyan::mesh::certs::{self, Issue};
+use std::{fs, net::SocketAddr, path::Path};
 
 /// Starts one of two nodes.
 async fn start(name: &str, addresses: [SocketAddr; 2], certificates: &Path) -> TestNode {
@@ -26,7 +25,7 @@ async fn start(name: &str, addresses: [SocketAddr; 2], certificates: &Path) -> T
 async fn a_node_restored_from_a_backup_gets_the_rest_from_the_others() {
     let directory = tempfile::tempdir().unwrap();
     certs::init(directory.path(), 10).unwrap();
-    let addresses = [0; 2].map(|_| UdpSocket::bind("127.0.0.1:0").unwrap()).map(|s| s.local_addr().unwrap());
+    let addresses = [free_address(), free_address()];
     let (east, west) =
         tokio::join!(start("east", addresses, directory.path()), start("west", addresses, directory.path()));
     until("both nodes are ready", async || east.hub.is_ready() && west.hub.is_ready()).await;

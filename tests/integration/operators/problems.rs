@@ -3,23 +3,19 @@
 use crate::{
     common::{KEY, SECRET, TIMEOUT, until},
     operators::program::{Output, command, is_running, run, status},
+    ports::free_address,
 };
 use hongyan::mesh::{Events, Mesh, MeshHandle, MeshOptions, PeerState, PeerStatus, WallClock};
 use serde_json::{Value, json};
 use std::{
     fs,
-    net::{SocketAddr, TcpListener, UdpSocket},
+    net::{SocketAddr, TcpListener},
     path::Path,
     process::{Child, Stdio},
     time::Instant,
 };
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
-
-/// An unused address.
-fn free_address() -> SocketAddr {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap()
-}
 
 /// A node with its own certificate authority.
 struct Node {
@@ -38,7 +34,7 @@ impl Node {
             let output = run(&[&["certs"], arguments, &["--dir", &certs]].concat());
             assert_eq!(output.code, 0, "{output:?}");
         }
-        let (admin, mesh) = (free_address(), UdpSocket::bind("127.0.0.1:0").unwrap().local_addr().unwrap());
+        let (admin, mesh) = (free_address(), free_address());
         let seeds = seed.map_or_else(String::new, |seed| format!("mesh.seeds={seed}"));
         let set =
             [format!("node={name}"), format!("mesh.listen={mesh}"), format!("mesh.certs={certs}"), seeds];
@@ -206,7 +202,7 @@ fn a_demo_reports_a_port_in_use_and_deletes_its_files() {
     let directory = tempfile::tempdir().unwrap();
     // The port of the second node is in use.
     let (busy, port) = loop {
-        let first = free_address();
+        let first = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
         let Ok(second) = TcpListener::bind((first.ip(), first.port().saturating_add(1))) else { continue };
         if first.port() < 60_000 {
             break (second, first.port());

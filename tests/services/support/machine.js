@@ -4,23 +4,18 @@ import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { connect, createServer } from 'node:net';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
+import { freePort } from '../../../sdk/js/test/support/ports.js';
 
 export const root = resolve(import.meta.dirname, '../../..');
 export const binary = resolve(process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(root, 'target/debug/hongyan'));
 export const nginx = ['/usr/sbin/nginx', '/usr/bin/nginx', '/usr/local/bin/nginx'].find(existsSync);
 export const until = (condition, what) => untilWithin(condition, what, 30_000);
 
-export async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address();
-  await once(server.close(), 'close');
-  return port;
-}
+export { freePort };
 
 export function accepts(port) {
   return new Promise((done) => {

@@ -5,23 +5,15 @@ import { execFile, spawn, spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from '../../../sdk/js/test/support/clients.js';
+import { freePort } from '../../../sdk/js/test/support/ports.js';
 
 const weed = process.env.TEST_WEED || 'weed';
 
 /** For the option `skip` of a test. */
 export const noS3 = spawnSync(weed, ['version']).status !== 0 && 'SeaweedFS is not installed, see scripts/install-s3.sh';
-
-async function freePorts(count) {
-  const servers = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(servers.map((server) => once(server, 'listening')));
-  const ports = servers.map((server) => server.address().port);
-  await Promise.all(servers.map((server) => new Promise((resolve) => server.close(resolve))));
-  return ports;
-}
 
 export class S3 {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-s3-'));
@@ -31,7 +23,7 @@ export class S3 {
   async start() {
     const identity = { name: 'test', credentials: [{ accessKey: this.key, secretKey: this.secret }], actions: ['Admin', 'Read', 'Write', 'List'] };
     writeFileSync(join(this.directory, 's3.json'), JSON.stringify({ identities: [identity] }));
-    const ports = await freePorts(8);
+    const ports = await Promise.all(Array.from({ length: 8 }, freePort));
     const flags = ['s3', 'master', 'volume', 'filer'].flatMap((part, i) => [`-${part}.port=${ports[2 * i]}`, `-${part}.port.grpc=${ports[2 * i + 1]}`]);
     this.url = `http://127.0.0.1:${ports[0]}`;
     this.process = spawn(weed, [

@@ -2,33 +2,19 @@
 
 import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawn } from 'node:child_process';
-import { createSocket } from 'node:dgram';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { freePort } from '../../../sdk/js/test/support/ports.js';
 import { callApi, environment } from '../../../sdk/js/test/support/real-node.js';
 import { eventually } from './users.js';
 
 export const BINARY = process.env.TEST_HONGYAN;
 export const [KEY, SECRET] = environment.HONGYAN_APPS.split(':');
 
-export async function freePort() {
-  const server = createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  const { port } = server.address();
-  await once(server.close(), 'close');
-  return port;
-}
-
-async function freeUdpPort() {
-  const socket = createSocket('udp4').bind(0, '127.0.0.1');
-  await once(socket, 'listening');
-  const { port } = socket.address();
-  socket.close();
-  return port;
-}
+export { freePort };
 
 export class Receiver {
   /** All requests, and those that were answered with 200. Each has `hook`, `url`, `headers`, `body`, `event` and `text`. */
@@ -164,7 +150,7 @@ export class Nodes {
     certs('init');
     for (const name of ['east', 'west', 'north'].slice(0, count)) {
       certs('issue', '--node', name);
-      this.nodes.push(new HookNode(this, name, [await freePort(), await freePort(), await freeUdpPort()]));
+      this.nodes.push(new HookNode(this, name, [await freePort(), await freePort(), await freePort()]));
     }
     await Promise.all(this.nodes.map((node) => node.start()));
     for (const node of this.nodes) await eventually(async () => (await node.status()).level >= 2);

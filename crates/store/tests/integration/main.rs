@@ -4,6 +4,7 @@ mod backup;
 mod conformance;
 mod damage;
 mod kill;
+mod ports;
 mod postgres;
 mod postgres_cache;
 mod postgres_operations;

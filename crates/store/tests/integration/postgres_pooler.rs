@@ -1,6 +1,7 @@
 //! The shared store behind a real PgBouncer, and with settings that change what a commit or a read means.
 
 use crate::{
+    ports::free_address,
     postgres::{execute, query},
     postgres_operations::{batch, open},
     postgres_server::{Server, command, program},
@@ -15,7 +16,7 @@ use hongyan_core::{
 use hongyan_store::Postgres;
 use std::{
     fs::{self, Permissions},
-    net::{TcpListener, TcpStream},
+    net::TcpStream,
     os::unix::fs::PermissionsExt as _,
     path::PathBuf,
     process::{Child, Stdio},
@@ -37,8 +38,7 @@ impl Pooler {
         let pgbouncer = selected.or_else(|| program("pgbouncer")).or(debian).expect("PgBouncer is installed");
         let directory = tempfile::tempdir().unwrap();
         fs::set_permissions(directory.path(), Permissions::from_mode(0o755)).unwrap();
-        // Free at this moment.
-        let address = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap();
+        let address = free_address();
         let settings = format!(
             "[databases]\n* = host=127.0.0.1 port={} user=hongyan\n[pgbouncer]\nlisten_addr = 127.0.0.1\nlisten_port = {}\n\
              unix_socket_dir =\nauth_type = any\npool_mode = {mode}\ndefault_pool_size = 1\nserver_login_retry = 0\n",

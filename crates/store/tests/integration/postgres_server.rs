@@ -1,8 +1,8 @@
 //! A PostgreSQL server for one test.
 
+use crate::ports::free_address;
 use std::{
     fs,
-    net::TcpListener,
     os::unix::{fs::chown, process::CommandExt},
     path::{Path, PathBuf},
     process::{Child, Command, Stdio},
@@ -57,8 +57,7 @@ impl Server {
         assert!(created.status.success(), "{}", String::from_utf8_lossy(&created.stderr));
         fs::write(data.join("pg_hba.conf"), "host all hongyan all trust\nhost all all all scram-sha-256\n")
             .unwrap();
-        // Free at this moment.
-        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+        let port = free_address().port();
         let process = Self::spawn(&postgres, directory.path(), port);
         let server = Self { directory, process, port };
         server.wait();

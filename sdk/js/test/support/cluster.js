@@ -4,33 +4,14 @@
 
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
-import { createSocket } from 'node:dgram';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from './clients.js';
+import { freePort } from './ports.js';
 import { callApi, environment, login } from './real-node.js';
 
-/** @returns {Promise<number>} a free TCP port */
-export function freePort() {
-  return new Promise((resolve, reject) => {
-    const server = createServer().once('error', reject).listen(0, '127.0.0.1', () => {
-      const { port } = server.address();
-      server.close(() => resolve(port));
-    });
-  });
-}
-
-/** @returns {Promise<number>} a free UDP port */
-function freeUdpPort() {
-  return new Promise((resolve, reject) => {
-    const socket = createSocket('udp4').once('error', reject).bind(0, '127.0.0.1', () => {
-      const { port } = socket.address();
-      socket.close(() => resolve(port));
-    });
-  });
-}
+export { freePort };
 
 export class Cluster {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-cluster-'));
@@ -50,7 +31,7 @@ export class Cluster {
     this.#run('certs', 'init', '--dir', join(this.directory, 'certs'));
     for (const name of this.names) {
       this.#run('certs', 'issue', '--node', name, '--dir', join(this.directory, 'certs'));
-      this.nodes.set(name, new ClusterNode(this, name, await freePort(), await freePort(), await freeUdpPort()));
+      this.nodes.set(name, new ClusterNode(this, name, await freePort(), await freePort(), await freePort()));
     }
     await Promise.all([...this.nodes.values()].map((node) => node.start()));
     await this.settled();

@@ -7,6 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { until } from './clients.js';
+import { freePort } from './ports.js';
 
 const KEY = 'test';
 const SECRET = 'not-a-secret-but-a-test';
@@ -46,7 +47,7 @@ export class RealNode {
   }
 
   async start() {
-    const listen = this.url ? new URL(this.url).host : '127.0.0.1:0';
+    const listen = this.url ? new URL(this.url).host : `127.0.0.1:${await freePort()}`;
     const flags = ['--listen', listen, '--admin-listen', 'off', '--data', join(this.directory, 'data'), '--dev-login=true'];
     this.process = spawn(this.binary, flags, { stdio: ['ignore', 'pipe', 'pipe'], env: this.environment });
     let output = '';
