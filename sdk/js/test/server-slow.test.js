@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { client, text, until } from './support/clients.js';
 import { RealNode } from './support/real-node.js';
 import { SlowLine } from './support/slow-line.js';
@@ -26,6 +27,39 @@ describe('on a slow line', { skip: !binary && 'TEST_HONGYAN is not set', concurr
     await one.connect(await node.token(`${name}-${transport}`));
     return { line, one };
   }
+
+  test('a polling request that is retried with newer messages loses and repeats nothing', async (t) => {
+    const batches = [];
+    let loseResponse;
+    const lost = new Promise((resolve) => (loseResponse = resolve));
+    const lossy = async (url, options) => {
+      const response = await fetch(url, options);
+      if (!options.body?.includes('"send"')) return response;
+      batches.push([JSON.parse(options.body)].flat().filter((frame) => frame.t === 'send').map((frame) => frame.content.content));
+      if (batches.length > 1) return response;
+      await lost;
+      throw new TypeError('connection reset');
+    };
+    const sender = client(node, { transports: ['poll'], node: 'home', fetch: lossy });
+    const receiver = client(node, { node: 'home' });
+    t.after(() => Promise.all([sender.disconnect(), receiver.disconnect()]));
+    await receiver.connect(await node.token('eve'));
+    await sender.connect(await node.token('dan'));
+    const send = (content) => sender.send(text(content, receiver.user));
+    const sends = [send('a')];
+    await until(() => batches.length === 1, 'the node has received the first message', 20_000);
+    for (const content of ['b', 'c']) {
+      sends.push(send(content));
+      await sleep(1);
+    }
+    loseResponse();
+    await Promise.all(sends);
+    await send('end');
+    await until(() => receiver.texts().includes('end'), 'the last message arrives', 20_000);
+    assert.deepEqual(batches.slice(0, 2), [['a'], ['a', 'b', 'c']]);
+    assert.deepEqual(receiver.texts(), ['a', 'b', 'c', 'end']);
+    assert.deepEqual(sender.states(), ['connecting', 'connected']);
+  });
 
   for (const transport of ['ws', 'poll']) {
     test(`a download over ${transport} keeps its connection, and a dead line is noticed`, async (t) => {
