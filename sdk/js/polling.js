@@ -1,13 +1,13 @@
 /**
  * Long polling. The first message (`hello`) creates the session. Responses are numbered, so a lost response
- * can be requested again. Messages are sent in order, one request at a time. Those that are queued meanwhile share the next request.
- * A request without a valid response is repeated after a delay, which is safe because all requests except `hello` are idempotent.
+ * can be requested again. Messages are sent in order, one request at a time. Each request contains a batch of queued messages.
+ * The transport retries a failed request after a delay. This is safe, because all requests except `hello` are idempotent.
  *
  * Proxies can cache, delay, cut or invent responses. Each request of a session therefore has a nonce, which the server repeats. Polls use `GET`,
  * and change between `GET` and `POST` after an invalid response.
  *
- * An exchange is a poll whose body contains queued acks and messages. It saves a request. If an exchange fails, the session uses
- * separate requests from then on.
+ * An exchange is a poll that also sends the queued acks and messages, so they need no request of their own. If an exchange fails,
+ * the transport stops using exchanges for this session.
  *
  * Bodies are sent as text/plain, so pages of other origins need no preflight requests.
  */
@@ -24,10 +24,10 @@ const MAX_RETRIES = 4;
 /** A request has this much time for each byte of its body, in addition to its timeout, ms (8 kbit/s). */
 const TIME_PER_BYTE = 1;
 
-/** A larger body can take longer than a poll, bytes. */
+/** A request body above this size counts as an upload, which can take longer than a poll, bytes. */
 const LARGE_BODY = 4096;
 
-/** Queued messages are joined up to this size, bytes. This also keeps a request below the server's limit of 1,024 frames. */
+/** Maximum size of a batch of queued messages, bytes. This also keeps a batch below the server's limit of 1,024 frames. */
 const JOINED_BODY = 16_384;
 
 /** How long the server may delay a poll while a large body is being sent, and if proxies cut longer polls, ms. */
@@ -113,7 +113,7 @@ export class PollTransport {
 
   // ── Sending ─────────────────────────────────────────────────────────────────
 
-  /** Whether the first message of the queue is large. */
+  /** Whether the first message of the queue exceeds `LARGE_BODY`. */
   get #uploading() {
     return utf8Length(this.#queue[0] ?? '') > LARGE_BODY;
   }
@@ -138,7 +138,7 @@ export class PollTransport {
     this.#posting = false;
   }
 
-  /** Joins the first messages of the queue. Otherwise, the client could send only one message per round trip. */
+  /** Replaces the first messages of the queue with one batch. Without batches, the client could send only one message per round trip. */
   #join() {
     let [count, bytes] = [0, '[]'.length];
     for (const text of this.#queue) {
@@ -186,7 +186,8 @@ export class PollTransport {
   /**
    * Takes the queue for the next poll if it is small and contains only frames that the server processes quickly.
    *
-   * @returns {{body: string, count: number} | null} `count`: the number of transport messages that stay queued until the response arrives
+   * @returns {{body: string, count: number} | null} null: the poll sends nothing. `count`: how many messages the caller removes from
+   *   the queue after a valid response
    */
   #carry() {
     const size = this.#queue.reduce((sum, text) => sum + utf8Length(text), 0);

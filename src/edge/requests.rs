@@ -65,7 +65,7 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
         if let Ok(ClientFrame::Ack(n)) = &mut frame {
             // Otherwise, a client could acknowledge entries in advance, and the server would queue entries without limit.
             *n = session.entries_sent().min(*n);
-            // The senders of the entries decide how many of these acks a client needs, so they do not count towards its limit.
+            // An ack of new entries is exempt from the rate limit, because the client does not control how many entries it receives.
             is_free = session.acknowledge(*n);
         }
         let allowed = if is_free {

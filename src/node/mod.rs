@@ -128,7 +128,7 @@ impl Node {
         let calls = peers.as_ref().map(|parts| PeerCalls::new(parts.mesh.handle())).unwrap_or_default();
         let services = Services::new(&config, &hub, &apps, calls)?;
         let reloaded = watch::Sender::new(config.clone());
-        // Commands that run before the admin server has started find the file, and wait for their response.
+        // Commands use this file to find the node, so it has to exist before the node reports its start.
         let access = admin.as_ref().and_then(|admin| write_access(&config, admin));
         Ok(Self {
             config,
@@ -404,7 +404,7 @@ fn runtime_apps(apps: Vec<config::App>) -> anyhow::Result<Apps> {
         .context("invalid apps")
 }
 
-/// Writes the file through which commands reach the node. The node runs without it if that fails.
+/// Writes `admin.json`, which commands read to reach the node. On failure, logs a warning and returns `None`.
 fn write_access(config: &Config, admin: &TcpListener) -> Option<Arc<AccessFile>> {
     let written = admin.local_addr().and_then(|address| AccessFile::write(&config.data, address));
     if let Err(error) = &written {

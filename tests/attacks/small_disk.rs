@@ -68,7 +68,7 @@ fn a_full_disk() {
         // Also if something panics, because the scope waits for the thread.
         let _stop = stop.drop_guard_ref();
         runtime.block_on(async {
-            // The node also answers `busy` if the flood exceeds `limits.pending`. Only the log shows that the disk is full.
+            // `busy` can mean a full disk or a full queue (`limits.pending`). The log distinguishes the two.
             let is_full = || node.log().contains("the store refuses writes");
             until("messages are refused", async || is_refused(&mut ann).await && is_full()).await;
             for _ in 0..20 {

@@ -1,18 +1,17 @@
-//! Ports for programs that tests start later, or start several times.
+//! Reserves ports for the servers that tests start.
 //!
-//! A port that the system has chosen can go to another socket as soon as it is closed. These ports are below the range from which the
-//! system chooses. A process reserves one by binding the UDP port [`COUNT`] above it until it exits. The JavaScript tests do the same in
-//! `ports.js`.
+//! The kernel can reuse an ephemeral port before the server binds it, so these ports are below the ephemeral range. To reserve port `P`,
+//! a test process holds a UDP socket on port `P + COUNT` until it exits. `sdk/js/test/support/ports.js` uses the same scheme.
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket};
 
 const FIRST: u16 = 21_000;
 const COUNT: u16 = 3_000;
 
-/// A loopback address that is free for TCP and UDP, and that no other test gets while this process runs.
+/// Reserves a loopback port for TCP and UDP, and returns its address. The reservation lasts until the process exits.
 pub fn free_address() -> SocketAddr {
     let at = |port| SocketAddr::from((Ipv4Addr::LOCALHOST, port));
-    // Processes begin at different ports, so that a port is rarely used again soon after its test has ended.
+    // The search starts at an offset derived from the process id, so consecutive tests rarely use the same port.
     let start = (std::process::id() % u32::from(COUNT)) as u16;
     for port in (0..COUNT).map(|offset| FIRST + (start + offset) % COUNT) {
         let Ok(reservation) = UdpSocket::bind(at(port + COUNT)) else { continue };

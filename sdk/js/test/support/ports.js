@@ -1,8 +1,8 @@
 /**
- * Ports for programs that tests start later, or start several times.
+ * Reserves ports for the servers that tests start.
  *
- * A port that the system has chosen can go to another socket as soon as it is closed. These ports are below the range from which the system
- * chooses. A process reserves one by binding the UDP port `COUNT` above it until it exits. The Rust tests do the same in `ports.rs`.
+ * The kernel can reuse an ephemeral port before the server binds it, so these ports are below the ephemeral range. To reserve port `P`,
+ * a test process holds a UDP socket on port `P + COUNT` until it exits. `crates/store/tests/integration/ports.rs` uses the same scheme.
  */
 
 import { randomInt } from 'node:crypto';
@@ -16,7 +16,7 @@ const COUNT = 3000;
 const udp = (port) => createSocket('udp4').bind(port, '127.0.0.1');
 const tcp = (port) => createServer().listen(port, '127.0.0.1');
 
-/** Whether a new socket has got its port. Closes it if not. */
+/** Waits until the socket is bound. If the port is in use, closes the socket and returns false. */
 async function isBound(socket) {
   try {
     await once(socket, 'listening');
@@ -34,7 +34,7 @@ async function isUnused(probe) {
   return true;
 }
 
-/** @returns {Promise<number>} a port that is free for TCP and UDP, and that no other test gets while this process runs */
+/** Reserves a loopback port for TCP and UDP until the process exits. @returns {Promise<number>} */
 export async function freePort() {
   const start = randomInt(COUNT);
   for (let i = 0; i < COUNT; i += 1) {
