@@ -32,6 +32,8 @@ pub struct Outbox {
     counted: usize,
     /// See [`Self::expect`].
     expected: usize,
+    /// See [`Self::release`].
+    ready: bool,
 }
 
 #[derive(Debug)]
@@ -97,6 +99,16 @@ impl Outbox {
         self.count();
     }
 
+    /// Marks the outbox as ready to be sent, until it is empty again. Frames that belong together are added before this call.
+    pub fn release(&mut self) {
+        self.ready = !self.is_empty();
+    }
+
+    /// Whether it contains frames that were released.
+    pub const fn is_ready(&self) -> bool {
+        self.ready
+    }
+
     /// Removes the next transport message.
     pub fn take(&mut self, delimiters: Delimiters) -> Option<Vec<u8>> {
         let Chunk { mut bytes, entries } = self.chunks.pop_front()?;
@@ -105,6 +117,7 @@ impl Outbox {
         self.count();
         if self.chunks.is_empty() {
             self.chunks = VecDeque::new();
+            self.ready = false;
         }
         bytes.extend_from_slice(delimiters.end);
         Some(bytes)
@@ -113,6 +126,7 @@ impl Outbox {
     /// Drops all frames.
     pub fn clear(&mut self) {
         self.chunks = VecDeque::new();
+        self.ready = false;
         self.bytes = 0;
         self.count();
     }
@@ -167,6 +181,26 @@ mod tests {
         assert_eq!(outbox.bytes(), 11);
         assert_eq!(outbox.take(JSON).unwrap(), b"[{\"a\":1},{}]");
         assert!(outbox.is_empty() && outbox.bytes() == 0 && outbox.chunks.capacity() == 0);
+    }
+
+    #[test]
+    fn an_outbox_is_ready_from_its_release_until_it_is_empty() {
+        let mut outbox = Outbox::default();
+        let add_chunk =
+            |outbox: &mut Outbox| outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK)));
+        outbox.release();
+        add_chunk(&mut outbox);
+        assert!(!outbox.is_ready(), "releasing an empty outbox has no effect");
+        outbox.release();
+        add_chunk(&mut outbox);
+        outbox.take(JSON);
+        assert!(outbox.is_ready(), "later frames do not delay released ones");
+        outbox.take(JSON);
+        assert!(!outbox.is_ready());
+        add_chunk(&mut outbox);
+        outbox.release();
+        outbox.clear();
+        assert!(!outbox.is_ready());
     }
 
     #[test]

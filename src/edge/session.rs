@@ -130,6 +130,13 @@ struct State {
     newest: MessageId,
 }
 
+impl State {
+    /// See [`Session::has_news`].
+    const fn has_news(&self) -> bool {
+        self.outbox.is_ready() || self.end.is_some()
+    }
+}
+
 /// See the module documentation.
 pub struct Session {
     /// Its number.
@@ -235,11 +242,14 @@ impl Session {
 
     /// Sends a frame.
     pub fn send(&self, frame: &ServerFrame<'_>) {
-        self.queue(frame);
+        let mut state = self.state.lock();
+        self.push(&mut state, frame);
+        state.outbox.release();
+        drop(state);
         self.waker.wake();
     }
 
-    /// Adds a frame to the outbox. The driver wakes the transport at the end of its turn.
+    /// Adds a frame to the outbox. The driver releases it and wakes the transport at the end of its turn.
     fn queue(&self, frame: &ServerFrame<'_>) {
         self.push(&mut self.state.lock(), frame);
     }
@@ -338,6 +348,9 @@ impl Session {
     /// The next transport message, and whether the session has ended.
     pub fn take(&self) -> (Option<Vec<u8>>, Option<End>) {
         let mut state = self.state.lock();
+        if !state.has_news() {
+            return (None, None);
+        }
         let message = state.outbox.take(self.client.codec.delimiters());
         if message.is_some() {
             let waiting = !state.outbox.is_empty();
@@ -359,8 +372,7 @@ impl Session {
 
     /// Whether there is something to send, or the session has ended.
     pub fn has_news(&self) -> bool {
-        let state = self.state.lock();
-        !state.outbox.is_empty() || state.end.is_some()
+        self.state.lock().has_news()
     }
 
     /// Whether the session has ended and nothing is waiting to be sent.
@@ -443,8 +455,12 @@ impl Port for Session {
     }
 
     fn flush(&self) {
+        let mut state = self.state.lock();
+        state.outbox.release();
         // There is nothing to send after a receipt that the client has not asked for.
-        if self.tap.is_some() || self.has_news() {
+        let wake = self.tap.is_some() || state.has_news();
+        drop(state);
+        if wake {
             self.waker.wake();
         }
     }

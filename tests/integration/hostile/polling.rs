@@ -1,6 +1,7 @@
 //! Long polling: lost responses, wrong numbers, and simultaneous polls.
 
-use crate::common::{Device, Response, TestNode, http, in_time, texts, until};
+use crate::common::{Device, Response, TestNode, http, in_time, text_message, texts, until};
+use futures_util::future::join_all;
 use serde_json::json;
 use std::time::{Duration, Instant};
 
@@ -79,6 +80,36 @@ async fn an_exchange_sends_frames_and_polls() {
     let second = get(&node, sid, &format!("wait=10&seq={}", seq + 1)).await.json();
     let answered: Vec<_> = second["frames"].as_array().unwrap().iter().map(|frame| &frame["r"]).collect();
     assert_eq!(answered, [&json!(2)]);
+}
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn a_poll_gets_a_message_together_with_its_cursor() {
+    let node = TestNode::with_config(|config| config.limits.sends_per_second = 1_000).await;
+    // The delivery to other members leaves time for a poll between Ann's message and her cursor.
+    let others: Vec<_> = (0..50).map(|n| format!("member-{n}")).collect();
+    let mut form = vec![("groupId", "club"), ("groupName", "Club"), ("userId", "ann"), ("userId", "bo")];
+    form.extend(others.iter().map(|id| ("userId", id.as_str())));
+    node.api().post("group/create", &form).await;
+    let (ann, mut bo) = start(&node).await;
+    let _others = join_all(others.iter().map(|id| node.connect(id))).await;
+    let (sid, mut seq) = (ann.connection.sid(), ann.connection.seq());
+    for n in 1..=200 {
+        let mut message = text_message("club", "hello");
+        message["kind"] = json!(3);
+        let poll_without_waiting = async {
+            loop {
+                let response = get(&node, sid, &format!("wait=0&seq={seq}")).await.json();
+                if response["seq"] != seq {
+                    return response;
+                }
+            }
+        };
+        let (_, response) = tokio::join!(bo.request(message), in_time("a message", poll_without_waiting));
+        let frames = response["frames"].as_array().unwrap();
+        assert_eq!(frames.iter().map(|frame| &frame["t"]).collect::<Vec<_>>(), ["msg", "cursor"]);
+        assert_eq!(frames[1]["n"], n);
+        seq += 1;
+    }
 }
 
 #[tokio::test]
