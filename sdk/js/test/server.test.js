@@ -36,15 +36,27 @@ describe('with a real node', { skip: !binary }, () => {
       fetch: (url, options) => (requests[name].push(new URL(url).pathname), fetch(url, options)),
     });
     const [eve, fay] = [await connected('eve', counting('eve')), await connected('fay', counting('fay'))];
-    const contents = Array.from({ length: 20 }, (_, i) => String(i));
-    await eve.send(text('first', 'fay'));
-    [requests.eve, requests.fay] = [[], []];
-    for (const content of contents) await eve.send(text(content, 'fay'));
-    await until(() => fay.texts().length === 21);
-    assert.deepEqual(fay.texts(), ['first', ...contents]);
-    // The first message can be ready before the response to its predecessor's request. The last poll is waiting.
+    await until(() => [eve, fay].every((one) => one.log.some(([name]) => name === 'live')));
+    const isExchange = (path) => path.endsWith('/exchange');
+    const sent = [];
+    const sendNext = () => {
+      sent.push(String(sent.length));
+      return eve.send(text(sent.at(-1), 'fay'));
+    };
+    requests.fay = [];
+    // The sender uses exchanges once an `ok` arrives while no POST is pending.
+    while (!requests.eve.some(isExchange)) {
+      assert.ok(sent.length < 50, 'no poll has carried a message');
+      await sendNext();
+    }
+    requests.eve = [];
+    for (let i = 0; i < 20; i += 1) await sendNext();
+    await until(() => fay.texts().length === sent.length);
+    assert.deepEqual(fay.texts(), sent);
+    // One poll follows the last message. A write that takes longer than a second needs another poll.
     assert.ok(requests.eve.length <= 23, requests.eve.join());
-    assert.ok(requests.fay.length <= 21 && requests.fay.every((path) => path.endsWith('/exchange')), requests.fay.join());
+    // The receiver's first poll has nothing to acknowledge.
+    assert.ok(requests.fay.length <= sent.length + 1 && requests.fay.slice(1).every(isExchange), requests.fay.join());
   });
 
   test('a request does not overtake the message in a poll', async () => {
