@@ -276,9 +276,10 @@ impl Rooms {
     pub fn deliver(&mut self, turn: &mut Turn, item: &Arc<Item>, sender: Option<SessionId>) {
         let room = item.concerned().conversation;
         let Some(of) = self.all.get_mut(&room) else { return };
-        if item.id.series.node != self.node {
-            // Messages of this node were counted when it accepted them.
-            let second = turn.now.0 / 1_000_000;
+        let second = turn.now.0 / 1_000_000;
+        // Messages of this node were counted when it accepted them. Older ones do not count, because a backlog arrives all at once.
+        let is_current = item.message().is_some_and(|message| message.at.0 / 1_000_000 >= second);
+        if item.id.series.node != self.node && is_current {
             of.rate = if of.rate.0 == second { (second, of.rate.1 + 1) } else { (second, 1) };
         }
         let mut sessions = match item.message() {

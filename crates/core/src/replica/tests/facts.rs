@@ -33,7 +33,7 @@ impl Node {
         self.effects.drain(..).filter(|effect| !matches!(effect, Effect::Send(..))).collect()
     }
 
-    fn enter(&mut self, room: &GroupKey) {
+    pub(super) fn enter(&mut self, room: &GroupKey) {
         self.api(Request::EnterRoom { session: SESSION, room: room.clone(), stays: false });
     }
 }

@@ -1,0 +1,42 @@
+//! The rate limit of chatrooms in a cluster.
+
+use super::{Node, WEST, user};
+use crate::{
+    log::{GroupKey, Vector},
+    model::Kind,
+    replica::{Answer, Caller, Effect, Frame, Input, Request, SessionId, Source},
+    store::conformance::Author,
+};
+
+/// Delivers 100 messages of another node that are `age` milliseconds old. Returns the answer to Ann's next message in the room.
+fn answer_after_remote_messages(age: u64) -> Answer {
+    let (mut east, mut west, session) = (Node::new(false), Author::new(2), SessionId(1));
+    east.link(WEST, Vector::new());
+    east.feed(east.open(session));
+    east.enter(&GroupKey::new(Kind::Chatroom, user("bo")));
+    let time = east.now.millis() - age;
+    let items = (0..100).map(|n| west.message("cy", Kind::Chatroom, "bo", time, &n.to_string())).collect();
+    let log = Frame::Log { source: Source::Own, stream: 1, items, skipped: Vector::new() };
+    east.feed(Input::Frame(WEST, log));
+    assert_eq!(east.effects.iter().filter(|effect| matches!(effect, Effect::RoomItem(..))).count(), 100);
+
+    let caller = Caller::Session(session, 1);
+    east.feed(Input::Request(caller, user("ann"), Request::Send(east.message(Kind::Chatroom))));
+    let answer = east.effects.into_iter().find_map(|effect| match effect {
+        Effect::Reply(to, answer) if to == caller => Some(answer),
+        _ => None,
+    });
+    answer.unwrap().unwrap()
+}
+
+#[test]
+fn current_messages_of_other_nodes_count_towards_the_rate() {
+    assert!(matches!(answer_after_remote_messages(0), Answer::Discarded { .. }));
+}
+
+#[test]
+fn a_backlog_from_another_node_does_not_count_towards_the_rate() {
+    for age in [1, 1_000, 60_000] {
+        assert!(matches!(answer_after_remote_messages(age), Answer::Sent { .. }), "{age} ms");
+    }
+}
