@@ -186,8 +186,8 @@ export class PollTransport {
   /**
    * Takes the queue for the next poll if it is small and contains only frames that the server processes quickly.
    *
-   * @returns {{body: string, count: number} | null} null: the poll sends nothing. `count`: how many messages the caller removes from
-   *   the queue after a valid response
+   * @returns {{body: string, count: number} | null} the request body and the number of messages to dequeue after a valid response,
+   *   or null if the poll has nothing to send
    */
   #carry() {
     const size = this.#queue.reduce((sum, text) => sum + utf8Length(text), 0);

@@ -99,7 +99,7 @@ impl Outbox {
         self.count();
     }
 
-    /// Marks the outbox as ready to be sent, until it is empty again. Frames that belong together are added before this call.
+    /// Marks the queued frames as ready to be sent. The outbox stays ready until it is empty.
     pub fn release(&mut self) {
         self.ready = !self.is_empty();
     }

@@ -249,7 +249,7 @@ impl Session {
         self.waker.wake();
     }
 
-    /// Adds a frame to the outbox. The driver releases it and wakes the transport at the end of its turn.
+    /// Adds a frame to the outbox. The transport sends it after the driver has called [`Port::flush`].
     fn queue(&self, frame: &ServerFrame<'_>) {
         self.push(&mut self.state.lock(), frame);
     }

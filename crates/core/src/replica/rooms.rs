@@ -277,7 +277,8 @@ impl Rooms {
         let room = item.concerned().conversation;
         let Some(of) = self.all.get_mut(&room) else { return };
         let second = turn.now.0 / 1_000_000;
-        // Messages of this node were counted when it accepted them. Older ones do not count, because a backlog arrives all at once.
+        // `accepts` counts local messages. A message from another node counts only if it was sent in the current second.
+        // Otherwise, a backlog could use up the rate limit.
         let is_current = item.message().is_some_and(|message| message.at.0 / 1_000_000 >= second);
         if item.id.series.node != self.node && is_current {
             of.rate = if of.rate.0 == second { (second, of.rate.1 + 1) } else { (second, 1) };

@@ -8,7 +8,7 @@ use crate::{
     store::conformance::Author,
 };
 
-/// Delivers 100 messages of another node that are `age` milliseconds old. Returns the answer to Ann's next message in the room.
+/// Replicates 100 room messages from another node, each `age` milliseconds old. Then sends a local message and returns the response.
 fn answer_after_remote_messages(age: u64) -> Answer {
     let (mut east, mut west, session) = (Node::new(false), Author::new(2), SessionId(1));
     east.link(WEST, Vector::new());
