@@ -21,7 +21,6 @@
 //! processed yet.
 
 mod cleanup;
-#[cfg(any(test, feature = "testing"))]
 pub mod conformance;
 mod copy;
 mod erasing;
