@@ -3,9 +3,9 @@
 use crate::{
     files::Files,
     hub::{Hub, NotRegistered},
-    log::{Amend, ERASURES, FactKey, FactValue, PERSONAL_TABLES},
+    log::{Amend, ERASURES, FactKey, FactValue, GroupSetting, Table},
     model::{Conversation, MessageId, UserId, UserKey},
-    read::{self, View, records},
+    read::{self, View, names, records},
     replica::{Refused, Request},
     store::{GroupOf, Result as StoreResult, Seq, StoreError},
 };
@@ -35,7 +35,7 @@ fn personal_facts(view: View<'_>, user: &UserKey) -> StoreResult<Vec<FactKey>> {
     let mut keys =
         [FactKey::Name, FactKey::Portrait, FactKey::Registered].map(|key| key(user.clone())).to_vec();
     keys.extend(read::blocks(view, user)?.into_iter().map(|other| FactKey::Blocked(user.clone(), other)));
-    for (table, _) in PERSONAL_TABLES {
+    for (table, _) in Table::personal() {
         keys.extend(
             records::of::<IgnoredAny>(view, table, user)?
                 .into_iter()
@@ -52,30 +52,56 @@ impl Erasure {
         Arc::new(Self { hub: hub.clone(), files: files.clone(), sweeping: Mutex::new(()) })
     }
 
-    /// Erases a user. When it returns, this node shows nothing that the user has written. It can be repeated after an error.
+    /// Erases users. When it returns, this node shows nothing that they have written. It can be repeated after an error.
     ///
     /// # Errors
     /// If the store fails, or a node of the cluster is too old.
-    pub async fn erase(&self, user: &UserKey) -> Result<(), NotRegistered> {
+    pub async fn erase(&self, users: &[UserKey]) -> Result<(), NotRegistered> {
+        self.hub.call(UserKey::of_cluster(), Request::Level { level: 2, without: Vec::new() }).await?;
+        // A node accepts messages until it has stored the erasure, which ends the sessions. The second erasure covers these messages.
+        self.write_erasures(users).await?;
+        self.hub.settle().await;
+        self.write_erasures(users).await?;
+        for user in users {
+            self.remove_data(user).await?;
+        }
+        Ok(())
+    }
+
+    async fn write_erasures(&self, users: &[UserKey]) -> Result<(), NotRegistered> {
+        let facts = |user: &UserKey| {
+            [
+                (FactKey::TokensBefore(user.clone()), Some(FactValue::Time(self.hub.now()))),
+                (FactKey::erasure(UserId::of(user)), Some(FactValue::Text("true".into()))),
+            ]
+        };
+        self.hub.set(users.iter().flat_map(facts).collect()).await
+    }
+
+    /// Removes what the erasure does not hide by itself.
+    async fn remove_data(&self, user: &UserKey) -> Result<(), NotRegistered> {
         let (hub, key) = (&self.hub, user.clone());
-        hub.call(user.clone(), Request::Level { level: 2, without: Vec::new() }).await?;
         let found = hub.read(move |view| {
             Ok((
+                names::named_by(view, &key)?,
                 personal_facts(view, &key)?,
                 view.store.groups(&key, usize::MAX)?,
                 read::all_summaries(view, &key)?,
             ))
         });
-        let (facts, groups, conversations) = found.await?;
-        let revoked = (FactKey::TokensBefore(user.clone()), Some(FactValue::Time(hub.now())));
-        hub.set(vec![revoked, (FactKey::erasure(UserId::of(user)), Some(FactValue::Text("true".into())))])
-            .await?;
+        let (named, facts, groups, conversations) = found.await?;
+        for groups in named.chunks(BATCH) {
+            // A group without the fact would not exist.
+            let unnamed =
+                |group| (FactKey::Group(GroupSetting::Name, group), Some(FactValue::Text("".into())));
+            hub.set(groups.iter().cloned().map(unnamed).collect()).await?;
+        }
         self.remove(facts).await?;
         let leave = |of: &GroupOf| Request::Member { kind: of.kind, group: of.group.clone(), joined: false };
         let mut requests: Vec<_> = groups.iter().filter(|of| of.changes.is_member()).map(leave).collect();
         let mut conversations: BTreeSet<_> = conversations.into_iter().collect();
         conversations.extend(groups.into_iter().map(|of| Conversation { kind: of.kind, target: of.group }));
-        // Others keep what they have written to the user. A new user with the same id does not see it.
+        // Others keep what they have written to the user. These conversations must not be in the list of a new user with the same id.
         let (id, upto) =
             (MessageId::last_at(hub.new_id().time()), hub.read(|view| Ok((*view.end.vector).clone())).await?);
         for conversation in conversations {

@@ -2,9 +2,9 @@
 
 use crate::{
     files::FileId,
-    log::{Amend, Body, Item, PERSONAL_TABLES},
-    model::{Content, Conversation, UserId, UserKey},
-    read::{self, View, records},
+    log::{Amend, Body, Item, Table},
+    model::{Content, Conversation, UserKey},
+    read::{self, Shown, View, records},
     services::Services,
     store::{Result as StoreResult, Seq, StoreError},
 };
@@ -110,7 +110,7 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     let groups = read::groups(view, user)?.into_iter();
     let groups = groups.map(|(group, name)| json!({"conversationType": group.kind.number(), "targetId": group.target, "name": name}));
     let mut others = Map::new();
-    for (table, name) in PERSONAL_TABLES {
+    for (table, name) in Table::personal() {
         let all: Map<_, _> = records::of::<Value>(view, table, user)?
             .into_iter()
             .map(|of| (of.name.to_string(), of.value))
@@ -132,20 +132,24 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
 }
 
 fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<Value>, Option<Seq>)> {
-    let (id, mut found, mut bytes) = (UserId::of(user), Vec::new(), 0);
+    let (reader, mut found, mut bytes) = (view.reader(user)?, Vec::new(), 0);
     for _ in 0..SCANNED / STEP {
         let page = view.store.log(after, view.end.seq, STEP, BYTES)?;
         if page.is_empty() {
             return Ok((found, None));
         }
+        let mut shown = Shown::new(view);
         for (seq, item) in page {
             after = seq;
             let about = item.concerned();
-            if let Some(value) =
-                (about.user == id || about.other == Some(id)).then(|| exported(&item)).flatten()
-            {
+            // Others still see what the user has written, so that is exported even if the user has deleted it.
+            let is_exported = about.user == reader.id()
+                || about.other == Some(reader.id())
+                    && reader.sees(&item)
+                    && !shown.is_deleted(reader, &item)?;
+            if let Some(value) = is_exported.then(|| exported(&item)).flatten() {
                 found.push(value);
-                bytes += item.bytes().len();
+                bytes += item.weight();
                 if found.len() >= MESSAGES || bytes >= BYTES {
                     return Ok((found, Some(after)));
                 }

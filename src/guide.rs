@@ -127,6 +127,7 @@ fn send(hub: &Hub, to: &Conversation, class: &str, content: &Value) -> Request {
         flags,
         push: None,
         only: Arc::default(),
+        marks: Default::default(),
         check_allowed: false,
         again: false,
         follows: None,

@@ -37,5 +37,5 @@ pub mod webhooks;
 pub mod why;
 pub mod words;
 
-pub use hongyan_core::{access, discussion, log, model, read, replica, store, token};
+pub use hongyan_core::{access, account, discussion, log, model, notification, read, replica, store, token};
 pub use hongyan_support::listen;

@@ -33,8 +33,6 @@ use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use zip::Zip;
 
-/// When the log of an hour was deleted. The owner is the app, and the name is the start of the hour.
-const DELETED: Table = Table(66);
 /// In microseconds.
 const HOUR: u64 = 3_600_000_000;
 /// How long a link is valid.
@@ -92,7 +90,14 @@ impl MessageLogs {
     /// # Errors
     /// If this cannot be stored.
     pub async fn delete(&self, app: &str, start: Timestamp) -> Result<(), Refused> {
-        self.hub.set_record(DELETED, &UserKey::of_app(app), &start.0.to_string(), Some(&self.hub.now())).await
+        self.hub
+            .set_record(
+                Table::DELETED_LOGS,
+                &UserKey::of_app(app),
+                &start.0.to_string(),
+                Some(&self.hub.now()),
+            )
+            .await
     }
 
     /// The route of the links.
@@ -101,8 +106,10 @@ impl MessageLogs {
     }
 
     async fn scan(&self, app: &Arc<str>, start: Timestamp) -> Result<Scan, StoreError> {
-        let deleted =
-            self.hub.record::<Timestamp>(DELETED, &UserKey::of_app(app), &start.0.to_string()).await?;
+        let deleted = self
+            .hub
+            .record::<Timestamp>(Table::DELETED_LOGS, &UserKey::of_app(app), &start.0.to_string())
+            .await?;
         Ok(Scan::new(app.clone(), deleted.map_or(start, |deleted| deleted.max(start))..start.plus(HOUR)))
     }
 

@@ -19,16 +19,16 @@ mod routes;
 pub mod settings;
 mod sign_outs;
 
-pub use sign_outs::{SignOuts, sign_out_key};
+pub use sign_outs::SignOuts;
 
 use crate::{
+    account::{Account, Denied, token_digest as digest},
     apps::SharedApps,
     calls::PeerCalls,
     config::Config,
     hub::Hub,
     log::FactKey,
     model::{NodeId, Timestamp, UserKey},
-    read::permissions,
     token::{self, Claims},
 };
 use failure::{Failure, Reason};
@@ -54,18 +54,13 @@ pub struct SignIn {
 }
 
 /// What the store knows about a user who may sign in.
-struct Account {
+struct Known {
     is_registered: bool,
     /// Whether name and picture were set, even to an empty text.
     has_name: bool,
     has_portrait: bool,
     /// Earlier tokens and invitations are revoked.
     valid_from: Timestamp,
-}
-
-/// Identifies a token or an invitation.
-fn digest(user: &UserKey, issued: Timestamp) -> u128 {
-    hash(&[&issued.0.to_be_bytes(), user.as_str().as_bytes()])
 }
 
 fn hash(parts: &[&[u8]]) -> u128 {
@@ -90,24 +85,27 @@ impl SignIn {
     }
 
     /// Refuses users who are banned or deactivated.
-    async fn account(&self, user: &UserKey) -> Result<Account, Failure> {
+    async fn account(&self, user: &UserKey) -> Result<Known, Failure> {
         let (user, now) = (user.clone(), self.hub.now());
         let read = self.hub.read(move |view| {
-            let fact = |key: fn(UserKey) -> FactKey| view.store.fact(&key(user.clone()));
-            let time = |key| fact(key).map(|fact| fact.and_then(|fact| fact.time()));
-            let is_set = |key| fact(key).map(|fact| fact.is_some_and(|fact| fact.value.is_some()));
-            let account = Account {
+            let is_set = |key: fn(UserKey) -> FactKey| {
+                view.store.fact(&key(user.clone())).map(|fact| fact.is_some_and(|fact| fact.value.is_some()))
+            };
+            let account = Account::read(view, &user)?;
+            let known = Known {
                 is_registered: is_set(FactKey::Registered)?,
                 has_name: is_set(FactKey::Name)?,
                 has_portrait: is_set(FactKey::Portrait)?,
-                valid_from: time(FactKey::TokensBefore)?.unwrap_or_default(),
+                valid_from: account.valid_from.unwrap_or_default(),
             };
-            Ok((account, time(FactKey::Banned)?, permissions::is_deactivated(view, &user)?))
+            Ok((known, account.denies(now)))
         });
         match read.await? {
-            (_, _, true) => Err(Failure::new(Reason::Deactivated, "the user is deactivated")),
-            (_, Some(until), _) if until > now => Err(Failure::new(Reason::Banned, "the user is banned")),
-            (account, ..) => Ok(account),
+            (known, None) => Ok(known),
+            (_, Some(why @ Denied::Deactivated)) => Err(Failure::new(Reason::Deactivated, why.to_string())),
+            (_, Some(why @ (Denied::Banned(_) | Denied::Revoked))) => {
+                Err(Failure::new(Reason::Banned, why.to_string()))
+            }
         }
     }
 

@@ -53,6 +53,7 @@ pub fn message(stream: &Piece, is_interrupted: bool) -> Option<(UserKey, Outgoin
         flags: head.flags,
         push: head.push.clone(),
         only: head.only.clone(),
+        marks: head.marks,
         check_allowed: false,
         again: true,
         follows: None,

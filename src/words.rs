@@ -25,8 +25,6 @@ use std::{
     time::Duration,
 };
 
-/// The words. The owner is the app, and the name is the normalised word.
-const TABLE: Table = Table(60);
 /// After this time without changes, the recent words of a list are added to its main index.
 const QUIET: Duration = Duration::from_secs(1);
 /// Pause after a failed read.
@@ -140,7 +138,7 @@ impl Words {
     async fn write(&self, app: &str, words: BTreeMap<Arc<str>, Option<Word>>) -> Result<(), NotRegistered> {
         let (owner, names) = (UserKey::of_app(app), words.keys().cloned().collect());
         let records = words.into_iter().map(|(name, word)| (owner.clone(), name, word)).collect();
-        self.hub.set_records(TABLE, records).await?;
+        self.hub.set_records(Table::WORDS, records).await?;
         Ok(self.update(&owner, names).await?)
     }
 
@@ -152,7 +150,7 @@ impl Words {
         let _updating = self.updating.lock().await;
         let lists = self.hub.read(|view| {
             let mut words: BTreeMap<Arc<str>, BTreeMap<_, _>> = BTreeMap::new();
-            for record in records::page::<Word>(view, TABLE, None, None, usize::MAX)? {
+            for record in records::page::<Word>(view, Table::WORDS, None, None, usize::MAX)? {
                 words.entry(record.owner.app().into()).or_default().insert(record.name, record.value);
             }
             Ok(words.into_iter().map(|(app, words)| (app, List::new(words))).collect())
@@ -167,7 +165,7 @@ impl Words {
     async fn update(&self, owner: &UserKey, names: BTreeSet<Arc<str>>) -> Result<(), StoreError> {
         let _updating = self.updating.lock().await;
         let keys: Vec<_> =
-            names.iter().map(|name| FactKey::Record(TABLE, owner.clone(), name.clone())).collect();
+            names.iter().map(|name| FactKey::Record(Table::WORDS, owner.clone(), name.clone())).collect();
         let facts = self.hub.read(move |view| view.store.facts_of(&keys)).await?;
         let words = facts.iter().map(|fact| fact.as_ref().and_then(records::value::<Word>));
         let changes: Vec<_> = names.into_iter().zip(words).collect();
@@ -205,7 +203,7 @@ impl Words {
 
     /// Loads the words, and then the changes that any node makes. Never returns.
     pub async fn run(self: Arc<Self>) {
-        let mut changes = self.hub.changes(TABLE);
+        let mut changes = self.hub.changes(Table::WORDS);
         let mut next = Some(Change::Unknown);
         loop {
             let done = match next {

@@ -9,13 +9,7 @@ use super::{
     settings::PageNumber,
     time::datetime,
 };
-use crate::{
-    model::UserKey,
-    read::{
-        self,
-        permissions::{self, DEACTIVATED},
-    },
-};
+use crate::{account::Account, log::Table, model::UserKey, read};
 use serde_json::{Value, json};
 use std::{collections::BTreeSet, sync::Arc};
 
@@ -47,7 +41,7 @@ impl Ids {
                 match UserKey::new(&app, text) {
                     Ok(user)
                         if read::profile(view, &user)?.registered.is_some()
-                            || permissions::is_deactivated(view, &user)? =>
+                            || Account::read(view, &user)?.is_deactivated =>
                     {
                         users.push(Ok(user));
                     }
@@ -71,7 +65,7 @@ impl Context {
     /// Fails if a user is deactivated.
     pub(super) async fn check_active(&self, user: &UserKey) -> Result<(), ApiError> {
         let user = user.clone();
-        if self.hub.read(move |view| permissions::is_deactivated(view, &user)).await? {
+        if self.hub.read(move |view| Account::read(view, &user)).await?.is_deactivated {
             return Err(ApiError::parameter("userId", "is deactivated. Call user/reactivate first"));
         }
         Ok(())
@@ -80,15 +74,14 @@ impl Context {
     async fn set_deactivated(&self, users: &BTreeSet<UserKey>, deactivated: bool) -> Outcome {
         let owner = UserKey::of_app(&self.app.key);
         let record = |user: &UserKey| (owner.clone(), Arc::from(user.id()), deactivated.then_some(true));
-        self.hub.set_records(DEACTIVATED, users.iter().map(record).collect()).await?;
+        self.hub.set_records(Table::DEACTIVATED, users.iter().map(record).collect()).await?;
         Ok(Fields::none().with("operateId", self.hub.new_id().to_string()))
     }
 
     /// Erases users, and revokes their tokens.
     async fn delete_users(&self, users: &BTreeSet<UserKey>) -> Outcome {
-        for user in users {
-            self.retry(|| self.services.erasure.erase(user)).await?;
-        }
+        let users: Vec<_> = users.iter().cloned().collect();
+        self.retry(|| self.services.erasure.erase(&users)).await?;
         Ok(Fields::none())
     }
 }
@@ -142,7 +135,7 @@ call! {
 
 impl Run for Deactivated {
     async fn run(self, context: Context) -> Outcome {
-        let all = context.hub.records::<bool>(DEACTIVATED, &UserKey::of_app(&context.app.key)).await?;
+        let all = context.hub.records::<bool>(Table::DEACTIVATED, &UserKey::of_app(&context.app.key)).await?;
         let page = super::settings::page(&all, self.page.or(Some(Number(1))), self.size);
         let users: Vec<&str> = page.iter().map(|record| &*record.name).collect();
         Ok(Fields::none().with("total", all.len()).with("users", users))

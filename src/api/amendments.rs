@@ -68,6 +68,8 @@ parameters! {
         class: Option<Class> = "objectName",
         /// The new content.
         content: MessageContent = "content",
+        /// 1: from now on, clients can neither edit the message nor change its expansion. A lock cannot be removed. Default: 0.
+        locked: Option<bool> = "locked",
     }
 }
 
@@ -80,6 +82,10 @@ impl Edit {
         }
         if self.class.is_some_and(|class| class.0 != target.class) {
             return Err(ApiError::parameter("objectName", "must be the class of the message"));
+        }
+        if self.locked == Some(true) {
+            context.call(self.from, Request::Lock { conversation, id, content: self.content.0 }).await?;
+            return Ok(Fields::none());
         }
         context.amend(self.from, conversation, id, Amend::Edit(self.content.0)).await
     }

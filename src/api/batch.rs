@@ -10,7 +10,7 @@ use super::{
     reply::Fields,
 };
 use crate::{
-    model::{Content, Flags, Kind, MessageId, Push, PushOptions, UserKey, class_flags},
+    model::{Content, Flags, Kind, Marks, MessageId, Push, PushOptions, UserKey, class_flags},
     replica::{Answer, Outgoing, Refused, Request},
 };
 use serde::{Deserialize, de::IgnoredAny};
@@ -43,6 +43,8 @@ parameters! {
         include_sender: Option<bool> = "isIncludeSender",
         /// Whether the message mentions somebody. The content then contains `mentionedInfo`. Default: 0.
         mentioned: Option<bool> = "isMentioned",
+        /// 1: clients can neither edit the message nor change its expansion, not even those of the sender. Default: 0.
+        locked: Option<bool> = "locked",
         /// A key that makes it safe to repeat the call. If the sender has sent this message to a receiver with the same key within the
         /// last minute, it is not sent again, and the response has its id. A different message with that key is refused. 0: no key.
         key: Option<RepeatKey> = "msgRandom",
@@ -98,6 +100,7 @@ impl Message {
             counted: None,
             include_sender: None,
             mentioned: None,
+            locked: None,
             key: None,
         }
     }
@@ -120,6 +123,7 @@ impl Message {
                 },
             ),
             only: Arc::default(),
+            locked: self.locked.unwrap_or(false),
             check_allowed: false,
             key: self.key.map(|key| key.0),
         }
@@ -172,6 +176,8 @@ pub(super) struct Batch {
     pub push: Option<Box<Push>>,
     /// If it is not empty, only these members of the group receive the message.
     pub only: Arc<[Arc<str>]>,
+    /// See [`Marks::locked`].
+    pub locked: bool,
     /// Whether receivers who have blocked the sender are omitted.
     pub check_allowed: bool,
     /// `msgRandom`.
@@ -191,6 +197,7 @@ impl Batch {
             flags,
             push: None,
             only: Arc::default(),
+            locked: false,
             check_allowed: false,
             key: None,
         }
@@ -258,6 +265,7 @@ impl Batch {
                     .with(Flags::FROM_SERVER, true),
                 push: self.push.clone(),
                 only: self.only.clone(),
+                marks: Marks { locked: self.locked, origin: None },
                 check_allowed: self.check_allowed,
                 again,
                 follows: None,

@@ -13,8 +13,9 @@ use super::{
     reply::Fields,
 };
 use crate::{
-    log::{ConversationSetting, FactKey, FactValue, Table},
+    log::{ConversationSetting, FactKey, Table},
     model::{Conversation, Timestamp, UserKey},
+    notification::{Level, Levels},
     read::{
         View,
         records::{self, Record},
@@ -28,10 +29,6 @@ use std::{
     sync::Arc,
 };
 
-/// The [`Tag`]s of a user, by id.
-const TAGS: Table = Table(67);
-/// The [`Tagged`] conversations of a user, by [`entry`].
-const TAGGED: Table = Table(68);
 const MAX_TAGS: usize = 200;
 const MAX_TAGGED: usize = 10_000;
 
@@ -52,13 +49,13 @@ struct Tagged {
     of: Timestamp,
 }
 
-/// The name of a record in [`TAGGED`]. Ids have no line breaks.
+/// The name of a record in [`Table::TAGGED_CONVERSATIONS`]. Ids have no line breaks.
 fn entry(tag: &str, conversation: &Conversation) -> Arc<str> {
     format!("{tag}\n{}\n{}", conversation.kind.number(), conversation.target).into()
 }
 
 fn tagged(view: View<'_>, user: &UserKey, tag: &str) -> Result<Vec<Record<Tagged>>, StoreError> {
-    records::below(view, TAGGED, user, &format!("{tag}\n"))
+    records::below(view, Table::TAGGED_CONVERSATIONS, user, &format!("{tag}\n"))
 }
 
 fn describe(tag: &Record<Tag>) -> Value {
@@ -111,7 +108,7 @@ call! {
 
 impl Run for SetTags {
     async fn run(self, context: Context) -> Outcome {
-        let known = context.hub.records::<Tag>(TAGS, &self.user).await?;
+        let known = context.hub.records::<Tag>(Table::CONVERSATION_TAGS, &self.user).await?;
         let mut created: BTreeMap<_, _> =
             known.into_iter().map(|tag| (tag.name, tag.value.created)).collect();
         let (before, now) = (created.len(), context.hub.now());
@@ -126,7 +123,7 @@ impl Run for SetTags {
                 format!("would give the user more than {MAX_TAGS} tags"),
             ));
         }
-        context.hub.set_records(TAGS, records).await?;
+        context.hub.set_records(Table::CONVERSATION_TAGS, records).await?;
         Ok(Fields::none())
     }
 }
@@ -145,11 +142,11 @@ call! {
 impl Run for DeleteTags {
     async fn run(self, context: Context) -> Outcome {
         for TagId(tag) in self.tags.0 {
-            context.hub.set_record::<Tag>(TAGS, &self.user, &tag, None).await?;
+            context.hub.set_record::<Tag>(Table::CONVERSATION_TAGS, &self.user, &tag, None).await?;
             let user = self.user.clone();
             let entries = context.hub.read(move |view| tagged(view, &user, &tag)).await?;
             let removed = entries.into_iter().map(|entry| (entry.owner, entry.name, None));
-            context.hub.set_records::<Tagged>(TAGGED, removed.collect()).await?;
+            context.hub.set_records::<Tagged>(Table::TAGGED_CONVERSATIONS, removed.collect()).await?;
         }
         Ok(Fields::none())
     }
@@ -166,7 +163,7 @@ call! {
 
 impl Run for Tags {
     async fn run(self, context: Context) -> Outcome {
-        let mut tags = context.hub.records::<Tag>(TAGS, &self.user).await?;
+        let mut tags = context.hub.records::<Tag>(Table::CONVERSATION_TAGS, &self.user).await?;
         tags.sort_by_key(|tag| tag.value.created);
         let tags: Vec<_> = tags.iter().map(describe).collect();
         Ok(Fields::none().with("data", json!({"userId": self.user.id(), "tags": tags})))
@@ -191,7 +188,9 @@ impl UsersTag {
     ) -> Result<Option<(Timestamp, Vec<Record<Tagged>>)>, StoreError> {
         let (user, tag) = (self.user.clone(), self.tag.0.clone());
         let found = context.hub.read(move |view| {
-            let Some(Tag { created, .. }) = records::get(view, TAGS, &user, &tag)? else { return Ok(None) };
+            let Some(Tag { created, .. }) = records::get(view, Table::CONVERSATION_TAGS, &user, &tag)? else {
+                return Ok(None);
+            };
             let mut entries = tagged(view, &user, &tag)?;
             entries.retain(|entry| entry.value.of == created);
             Ok(Some((created, entries)))
@@ -230,7 +229,10 @@ impl Run for Add {
         let record = |conversation| {
             (self.of.user.clone(), entry(&self.of.tag.0, &conversation), Some(Tagged { conversation, of }))
         };
-        context.hub.set_records(TAGGED, self.conversations.0.into_iter().map(record).collect()).await?;
+        context
+            .hub
+            .set_records(Table::TAGGED_CONVERSATIONS, self.conversations.0.into_iter().map(record).collect())
+            .await?;
         Ok(Fields::none())
     }
 }
@@ -250,7 +252,7 @@ impl Run for Remove {
     async fn run(self, context: Context) -> Outcome {
         let UsersTag { user, tag } = self.of;
         let records = self.conversations.0.iter().map(|of| (user.clone(), entry(&tag.0, of), None)).collect();
-        context.hub.set_records::<Tagged>(TAGGED, records).await?;
+        context.hub.set_records::<Tagged>(Table::TAGGED_CONVERSATIONS, records).await?;
         Ok(Fields::none())
     }
 }
@@ -299,27 +301,26 @@ impl Attributes {
     fn settings(&self, view: View<'_>) -> Result<Value, StoreError> {
         let conversation = Conversation { kind: self.kind.0, target: self.target.id().into() };
         let mut tags = Vec::new();
-        for tag in records::of::<Tag>(view, TAGS, &self.user)? {
-            let found = records::get::<Tagged>(view, TAGGED, &self.user, &entry(&tag.name, &conversation))?;
+        for tag in records::of::<Tag>(view, Table::CONVERSATION_TAGS, &self.user)? {
+            let found = records::get::<Tagged>(
+                view,
+                Table::TAGGED_CONVERSATIONS,
+                &self.user,
+                &entry(&tag.name, &conversation),
+            )?;
             if found.is_some_and(|found| found.of == tag.value.created) {
                 tags.push(describe(&tag));
             }
         }
         let mut data =
             json!({"targetId": self.target.id(), "conversationType": self.kind.0.number(), "tags": tags});
-        let setting = |which| {
-            view.store.fact(&FactKey::Conversation(
-                which,
-                self.user.clone(),
-                self.kind.0,
-                conversation.target.clone(),
-            ))
-        };
-        if let Some(fact) = setting(ConversationSetting::Pinned)? {
+        let target = conversation.target.clone();
+        let pin = FactKey::Conversation(ConversationSetting::Pinned, self.user.clone(), self.kind.0, target);
+        if let Some(fact) = view.store.fact(&pin)? {
             data["top"] = json!({"top": fact.value.is_some(), "topTime": fact.at.millis()});
         }
-        if let Some(value) = setting(ConversationSetting::DoNotDisturb)?.and_then(|fact| fact.value) {
-            let level = if let FactValue::Number(level) = value { level } else { 5 };
+        let level = Levels::read(view, &self.user, &conversation)?.own;
+        if level != Level::Unset {
             data["mute"] = json!({"mute": level});
         }
         Ok(data)

@@ -8,10 +8,12 @@ use super::{
     reply::Fields,
 };
 use crate::{
+    hub::NotRegistered,
     log::{ConversationSetting, FactKey, FactValue, GroupKey, MemberSetting},
-    model::{Kind, UserKey},
-    push::settings::{LEVELS as PUSH_LEVELS, conversation_name},
+    model::{Conversation, Kind, UserKey},
+    notification::{Level, Levels},
     read,
+    replica::Refused,
 };
 
 /// The kind of a conversation: 1 private, 2 discussion, 3 group, 6 system.
@@ -32,10 +34,6 @@ impl Parameter for ListedKind {
     }
 }
 
-/// Which messages of a conversation cause notifications.
-#[derive(Clone, Copy, Debug, PartialEq)]
-pub(super) struct Level(pub i64);
-
 const LEVELS: &[i64] = &[-1, 0, 1, 2, 4, 5];
 
 impl Parameter for Level {
@@ -45,9 +43,9 @@ impl Parameter for Level {
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
         let Some(text) = params.text(name)? else { return Ok(None) };
-        let level = text.trim().parse().ok().filter(|level| LEVELS.contains(level));
+        let level = text.trim().parse::<i64>().ok().filter(|level| LEVELS.contains(level));
         level
-            .map(|level| Some(Self(level)))
+            .map(|level| Some(Self::from(level)))
             .ok_or_else(|| ApiError::parameter(name, "must be -1, 0, 1, 2, 4 or 5"))
     }
 }
@@ -65,8 +63,13 @@ parameters! {
 }
 
 impl Of {
-    fn key(&self, setting: ConversationSetting) -> FactKey {
-        FactKey::Conversation(setting, self.user.clone(), self.kind.0, self.target.id().into())
+    fn conversation(&self) -> Conversation {
+        Conversation { kind: self.kind.0, target: self.target.id().into() }
+    }
+
+    async fn levels(&self, context: &Context) -> Result<Levels, ApiError> {
+        let (user, conversation) = (self.user.clone(), self.conversation());
+        Ok(context.hub.read(move |view| Levels::read(view, &user, &conversation)).await?)
     }
 }
 
@@ -86,27 +89,22 @@ call! {
 
 impl Run for SetNotifications {
     async fn run(self, context: Context) -> Outcome {
-        let value = match (self.level.map(|level| level.0), self.muted) {
+        let level = match (self.level, self.muted) {
             (None, None) => return Err(ApiError::missing("isMuted")),
             // The Java SDK mutes with `isMuted=1&unpushLevel=0`.
-            (Some(5), _) | (None | Some(0), Some(true)) => context.since_now(),
-            (Some(level @ 1..), _) => Some(FactValue::Number(level.unsigned_abs())),
-            _ => None,
+            (None | Some(Level::Unset), muted) => Level::of_switch(muted == Some(true)),
+            (Some(level), _) => level,
         };
-        // The level -1 exempts the conversation from the level of its kind. Clients would show any value of the fact as muted.
-        let Of { kind, user, target } = &self.conversation;
-        let (name, exempt) = (
-            conversation_name(kind.0, target.id()),
-            self.level.map(|level| level.0).filter(|level| *level < 0),
-        );
-        if context.hub.record::<i64>(PUSH_LEVELS, user, &name).await? != exempt {
-            match context.hub.set_record(PUSH_LEVELS, user, &name, exempt.as_ref()).await {
-                // Such a cluster has no levels of kinds either.
-                Err(crate::replica::Refused::Outdated(_)) => {}
-                result => result?,
-            }
+        let of = &self.conversation;
+        let mut facts =
+            of.levels(&context).await?.change(&of.user, &of.conversation(), level, context.hub.now());
+        let switch = facts.split_off(facts.len() - 1);
+        match context.hub.set(facts).await {
+            // Such a cluster has no levels of kinds, from which -1 would exempt the conversation.
+            Err(NotRegistered::Refused(Refused::Outdated(_))) => {}
+            result => result?,
         }
-        context.set(vec![(self.conversation.key(ConversationSetting::DoNotDisturb), value)]).await
+        context.set(switch).await
     }
 }
 
@@ -121,14 +119,8 @@ call! {
 
 impl Run for Notifications {
     async fn run(self, context: Context) -> Outcome {
-        let key = self.conversation.key(ConversationSetting::DoNotDisturb);
-        let fact = context.hub.read(move |view| view.store.fact(&key)).await?;
-        let level = match fact.and_then(|fact| fact.value) {
-            None => 0,
-            Some(FactValue::Number(level)) => level,
-            Some(_) => 5,
-        };
-        Ok(Fields::none().with("isMuted", u8::from(level > 0)).with("unpushLevel", level))
+        let level = self.conversation.levels(&context).await?.own;
+        Ok(Fields::none().with("isMuted", u8::from(level.is_muted())).with("unpushLevel", i64::from(level)))
     }
 }
 

@@ -2,11 +2,12 @@
 
 use super::{
     call::{Context, Outcome, Run, call, parameters},
+    error::ApiError,
+    message_parameters::MessageUid,
     parameter::Number,
     reply::Fields,
 };
 use crate::{
-    access::Reader,
     log::{GroupKey, Item},
     model::{Conversation, Flags, Kind, MessageId, Timestamp, UserKey},
     read::{self, Direction, View},
@@ -18,6 +19,14 @@ type Time = Number<0, { Timestamp::MAX.millis() }>;
 
 /// Messages and bytes that are read at a time.
 const STEP: (usize, usize) = (100, 1 << 20);
+
+/// A page ends early after this many bytes. It is more than 100 messages of the default `limits.content`.
+const MAX_BYTES: usize = 16 << 20;
+/// The same for the messages beyond `pageSize` that have the time of its last one.
+const MAX_FURTHER_BYTES: usize = 2 << 20;
+
+/// Messages, and the id after which the period continues if the page has ended early.
+type Page = (Vec<Value>, Option<MessageId>);
 
 parameters! {
     /// A period of a conversation.
@@ -34,32 +43,45 @@ parameters! {
         include_start: Option<bool> = "includeStart",
         /// Messages per page. Default: 10. A page has more if further messages have the same time as its last one.
         size: Option<Number<1, 100>> = "pageSize",
+        /// A page ends early after 16 MiB, or after 2 MiB of further messages with the same time. The response then has `pageToken`.
+        /// Repeat the call with it to get the rest.
+        token: Option<MessageUid> = "pageToken",
     }
 }
 
 impl Period {
     async fn query(self, context: &Context, kind: Kind) -> Outcome {
         let now = context.hub.now();
-        Ok(Fields::none().with("data", context.hub.read(move |view| self.messages(view, kind, now)).await?))
+        if self.token.as_ref().is_some_and(|token| token.0.is_none()) {
+            return Err(ApiError::parameter("pageToken", "is not that of an earlier page"));
+        }
+        let (messages, next) = context.hub.read(move |view| self.messages(view, kind, now)).await?;
+        let page = Fields::none().with("data", messages);
+        Ok(match next {
+            Some(next) => page.with("pageToken", next.to_string()),
+            None => page,
+        })
     }
 
-    fn messages(&self, view: View<'_>, kind: Kind, now: Timestamp) -> Result<Vec<Value>, StoreError> {
+    fn messages(&self, view: View<'_>, kind: Kind, now: Timestamp) -> Result<Page, StoreError> {
         let mut access = None;
         if !kind.is_between_two() {
             access = read::readable(view, &GroupKey::new(kind, self.target.clone()), self.user.id(), now)?;
             if access.is_none() {
-                return Ok(Vec::new());
+                return Ok(Page::default());
             }
         }
-        let reader = Reader::new(&self.user, access.as_ref());
+        let reader = view.reader(&self.user)?.within(access.as_ref());
         let conversation = Conversation { kind, target: self.target.id().into() }.id(&self.user);
         let (start, end, is_backward) = (self.start.0, self.end.0, self.end.0 <= self.start.0);
         let is_after_start = self.include_start.unwrap_or(false) == is_backward;
         let boundary = MessageId::at(Timestamp::from_millis(start + u64::from(is_after_start)));
-        let mut next = Some(if is_backward { boundary } else { MessageId(boundary.0.saturating_sub(1)) });
+        let first = if is_backward { boundary } else { MessageId(boundary.0.saturating_sub(1)) };
+        let mut next = self.token.as_ref().and_then(|token| token.0).or(Some(first));
         let is_beyond = |time: u64| if is_backward { time < end } else { time > end };
         let size = self.size.map_or(10, |size| size.0 as usize);
-        let (mut messages, mut last) = (Vec::new(), None);
+        let (mut messages, mut last) = (Vec::new(), None::<MessageId>);
+        let (mut bytes, mut further_bytes) = (0, 0);
         while let Some(from) = next.filter(|from| *from == boundary || !is_beyond(from.time().millis())) {
             let direction = if is_backward { Direction::Before(from) } else { Direction::After(from) };
             let mut page =
@@ -69,18 +91,25 @@ impl Period {
             }
             for item in &page.messages {
                 let time = item.concerned().message.time().millis();
-                // The next page begins at a time, so this one cannot end within a millisecond.
-                if is_beyond(time) || messages.len() >= size && last != Some(time) {
-                    return Ok(messages);
+                // The next page begins at a time, so this one should not end within a millisecond.
+                if is_beyond(time)
+                    || messages.len() >= size && last.map(|id| id.time().millis()) != Some(time)
+                {
+                    return Ok((messages, None));
+                }
+                if bytes > MAX_BYTES || further_bytes > MAX_FURTHER_BYTES {
+                    return Ok((messages, last));
                 }
                 if let Some(message) = describe(item, self.target.id()) {
+                    bytes += item.weight();
+                    further_bytes += if messages.len() >= size { item.weight() } else { 0 };
                     messages.push(message);
-                    last = Some(time);
+                    last = Some(item.concerned().message);
                 }
             }
             next = page.next;
         }
-        Ok(messages)
+        Ok((messages, None))
     }
 }
 

@@ -9,9 +9,9 @@ use super::{
     reply::Fields,
 };
 use crate::{
-    log::FactKey,
+    log::{FactKey, Table},
     model::{Kind, UserKey},
-    read::{self, permissions::WHITE_LISTS, records},
+    read::{self, records},
     replica::Request,
 };
 use serde_json::{Value, json};
@@ -34,10 +34,10 @@ call! {
 impl Run for Allow {
     async fn run(self, context: Context) -> Outcome {
         let mut records = entries(&self.user, &self.others.0, Some(true));
-        if context.hub.record::<bool>(WHITE_LISTS, &self.user, "").await?.is_none() {
+        if context.hub.record::<bool>(Table::WHITE_LISTS, &self.user, "").await?.is_none() {
             records.push((self.user, "".into(), Some(true)));
         }
-        context.hub.set_records(WHITE_LISTS, records).await?;
+        context.hub.set_records(Table::WHITE_LISTS, records).await?;
         Ok(Fields::none())
     }
 }
@@ -63,7 +63,7 @@ call! {
 
 impl Run for Disallow {
     async fn run(self, context: Context) -> Outcome {
-        context.hub.set_records(WHITE_LISTS, entries(&self.user, &self.others.0, None)).await?;
+        context.hub.set_records(Table::WHITE_LISTS, entries(&self.user, &self.others.0, None)).await?;
         Ok(Fields::none())
     }
 }
@@ -83,7 +83,7 @@ call! {
 
 impl Run for Allowed {
     async fn run(self, context: Context) -> Outcome {
-        let mut all = context.hub.records::<bool>(WHITE_LISTS, &self.user).await?;
+        let mut all = context.hub.records::<bool>(Table::WHITE_LISTS, &self.user).await?;
         all.sort_by_key(|record| std::cmp::Reverse(record.at));
         let all: Vec<_> = all.into_iter().map(|record| record.name).filter(|id| !id.is_empty()).collect();
         Ok(page_of_users(&all, self.after.as_ref(), self.size.map(|size| size.0)))
@@ -104,7 +104,7 @@ call! {
 impl Run for SetWhiteLists {
     async fn run(self, context: Context) -> Outcome {
         let records = self.users.0.into_iter().map(|user| (user, "".into(), Some(self.on)));
-        context.hub.set_records(WHITE_LISTS, records.collect()).await?;
+        context.hub.set_records(Table::WHITE_LISTS, records.collect()).await?;
         Ok(Fields::none())
     }
 }
@@ -123,7 +123,7 @@ impl Run for WhiteLists {
         let users = context.hub.read(move |view| {
             let mut users: Vec<Value> = Vec::new();
             for user in &self.users.0 {
-                let on = records::get(view, WHITE_LISTS, user, "")?.unwrap_or(false);
+                let on = records::get(view, Table::WHITE_LISTS, user, "")?.unwrap_or(false);
                 users.push(json!({"userId": user.id(), "whiteSetting": u8::from(on).to_string()}));
             }
             Ok(users)
@@ -168,7 +168,7 @@ impl Run for Mute {
     async fn run(self, context: Context) -> Outcome {
         // Nodes without records would store the mute and ignore it.
         let nobody = UserKey::of_cluster();
-        let level = FactKey::Record(WHITE_LISTS, nobody.clone(), "".into()).level();
+        let level = FactKey::Record(Table::WHITE_LISTS, nobody.clone(), "".into()).level();
         context.call(nobody, Request::Level { level, without: Vec::new() }).await?;
         let until = context.until(0).filter(|_| self.muted);
         context.mute_in_all(Kind::Private, self.users.0, until).await

@@ -12,8 +12,9 @@ use super::{
 };
 use crate::{
     broadcasts::{self, Broadcast},
+    log::Table,
     model::{Kind, Push, PushOptions, UserKey},
-    push::{Announcement, Audience, Platforms, settings::TAGS},
+    push::{Announcement, Audience, Platforms},
     read::records,
 };
 use percent_encoding::percent_decode_str;
@@ -79,7 +80,7 @@ impl Run for Announce {
                 let audience = if filter.0.is_empty() {
                     broadcasts::Audience::All
                 } else {
-                    broadcasts::Audience::Tagged { table: TAGS.0, all, any }
+                    broadcasts::Audience::Tagged { table: Table::USER_TAGS.0, all, any }
                 };
                 let Batch { from, class, content, flags, push, .. } = batch;
                 context
@@ -175,7 +176,7 @@ impl Run for AnnounceToUsers {
 async fn set_tags(context: &Context, users: Vec<UserKey>, Tags(tags): Tags) -> Outcome {
     let value = (!tags.is_empty()).then_some(tags);
     let records = users.into_iter().map(|user| (user, Arc::from(""), value.clone())).collect();
-    context.hub.set_records(TAGS, records).await?;
+    context.hub.set_records(Table::USER_TAGS, records).await?;
     Ok(Fields::none())
 }
 
@@ -227,7 +228,7 @@ impl Run for TagsOf {
         let found = context.hub.read(move |view| {
             let mut result = Map::new();
             for user in &self.users.0 {
-                let tags = records::get::<Vec<String>>(view, TAGS, user, "")?;
+                let tags = records::get::<Vec<String>>(view, Table::USER_TAGS, user, "")?;
                 result.insert(user.id().into(), Value::from(tags.unwrap_or_default()));
             }
             Ok(result)

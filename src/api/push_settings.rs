@@ -2,15 +2,16 @@
 
 use super::{
     call::{Context, Outcome, Run, call},
-    conversations::Level,
     error::ApiError,
     parameter::{Number, Parameter, Schema, Text},
     params::Params,
     reply::Fields,
 };
 use crate::{
+    log::Table,
     model::{UserKey, check_id},
-    push::settings::{LEVELS, QUIET_HOURS, QuietHours, REMARKS, kind_name},
+    notification::{self, Level},
+    push::settings::QuietHours,
 };
 use serde_json::{Value, json};
 use std::{collections::BTreeMap, sync::Arc};
@@ -59,9 +60,9 @@ call! {
 
 impl Run for SetQuietHours {
     async fn run(self, context: Context) -> Outcome {
-        let level = self.level.map(|level| level.0).filter(|level| *level != 0).unwrap_or(1);
+        let level = self.level.filter(|level| *level != Level::Unset).unwrap_or(Level::Mentions);
         let hours = QuietHours { start: self.start.0, minutes: self.minutes.0 as u32, level };
-        context.hub.set_record(QUIET_HOURS, &self.user, "", Some(&hours)).await?;
+        context.hub.set_record(Table::QUIET_HOURS, &self.user, "", Some(&hours)).await?;
         Ok(Fields::none())
     }
 }
@@ -77,7 +78,7 @@ call! {
 
 impl Run for RemoveQuietHours {
     async fn run(self, context: Context) -> Outcome {
-        context.hub.set_record(QUIET_HOURS, &self.user, "", None::<&QuietHours>).await?;
+        context.hub.set_record(Table::QUIET_HOURS, &self.user, "", None::<&QuietHours>).await?;
         Ok(Fields::none())
     }
 }
@@ -93,7 +94,7 @@ call! {
 
 impl Run for QuietHoursOf {
     async fn run(self, context: Context) -> Outcome {
-        let data = match context.hub.record::<QuietHours>(QUIET_HOURS, &self.user, "").await? {
+        let data = match context.hub.record::<QuietHours>(Table::QUIET_HOURS, &self.user, "").await? {
             None => json!({}),
             Some(QuietHours { start, minutes, level }) => {
                 let start = format!("{:02}:{:02}:{:02}", start / 3_600, start / 60 % 60, start % 60);
@@ -160,7 +161,7 @@ impl Run for SetRemarks {
             .into_iter()
             .map(|(id, name)| (user.clone(), id, (!name.is_empty()).then_some(name)))
             .collect();
-        context.hub.set_records(REMARKS, records).await?;
+        context.hub.set_records(Table::REMARKS, records).await?;
         Ok(Fields::none())
     }
 }
@@ -178,7 +179,7 @@ call! {
 
 impl Run for RemoveRemark {
     async fn run(self, context: Context) -> Outcome {
-        context.hub.set_record(REMARKS, &self.user, self.target.id(), None::<&str>).await?;
+        context.hub.set_record(Table::REMARKS, &self.user, self.target.id(), None::<&str>).await?;
         Ok(Fields::none())
     }
 }
@@ -200,7 +201,7 @@ impl Run for RemarksOf {
     async fn run(self, context: Context) -> Outcome {
         let size = self.size.map(|size| size.0 as usize).filter(|size| *size > 0).unwrap_or(50);
         let skipped = self.page.map_or(0, |page| page.0.saturating_sub(1) as usize) * size;
-        let all = context.hub.records::<String>(REMARKS, &self.user).await?;
+        let all = context.hub.records::<String>(Table::REMARKS, &self.user).await?;
         let users: Vec<Value> = all
             .iter()
             .skip(skipped)
@@ -244,9 +245,7 @@ call! {
 
 impl Run for SetKindLevel {
     async fn run(self, context: Context) -> Outcome {
-        let level = (self.level.0 != 0).then_some(self.level.0);
-        context.hub.set_record(LEVELS, &self.user, &kind_name(self.kind.0), level.as_ref()).await?;
-        Ok(Fields::none())
+        context.set(vec![notification::set_kind(&self.user, self.kind.0, self.level)]).await
     }
 }
 
@@ -263,8 +262,8 @@ call! {
 
 impl Run for KindLevel {
     async fn run(self, context: Context) -> Outcome {
-        let level =
-            context.hub.record::<i64>(LEVELS, &self.user, &kind_name(self.kind.0)).await?.unwrap_or(0);
+        let level = context.hub.read(move |view| notification::of_kind(view, &self.user, self.kind.0));
+        let level = i64::from(level.await?);
         Ok(Fields::none().with("isMuted", level).with("unpushLevel", level))
     }
 }

@@ -51,7 +51,7 @@ call! {
 
 impl Run for Erase {
     async fn run(self, context: Context) -> Outcome {
-        context.retry(|| context.services.erasure.erase(&self.user)).await?;
+        context.retry(|| context.services.erasure.erase(std::slice::from_ref(&self.user))).await?;
         Ok(Fields::none())
     }
 }

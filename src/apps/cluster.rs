@@ -19,8 +19,6 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tracing::{error, info, warn};
 
-/// The apps of the cluster, by key.
-const TABLE: Table = Table(70);
 /// Earlier secrets of an app that can be valid at a time.
 const MAX_PREVIOUS: usize = 8;
 /// Pause after a failed read.
@@ -128,7 +126,7 @@ impl ClusterApps {
 
     async fn load(&self) -> Result<(), StoreError> {
         let mut stored = BTreeMap::new();
-        for record in self.hub.records::<Sealed>(TABLE, &UserKey::of_cluster()).await? {
+        for record in self.hub.records::<Sealed>(Table::APPS, &UserKey::of_cluster()).await? {
             let app = self.cipher.open(&record.name, record.value);
             if app.is_none() {
                 error!(app = &*record.name, "cannot decrypt an app. Give all nodes the same store.key_file");
@@ -143,7 +141,7 @@ impl ClusterApps {
 
     /// Follows the changes that any node makes, and ends overlaps. Never returns.
     pub async fn run(self: Arc<Self>) {
-        let mut changes = self.hub.changes(TABLE);
+        let mut changes = self.hub.changes(Table::APPS);
         loop {
             while changes.try_next().is_some() {}
             let (updating, before) = (self.updating.lock().await, self.hub.now());
@@ -184,7 +182,7 @@ impl ClusterApps {
             bail!("app {field} {why}");
         }
         let sealed = changed.map(|stored| self.cipher.seal(&stored)).transpose()?;
-        self.hub.set_record(TABLE, &UserKey::of_cluster(), key, sealed.as_ref()).await?;
+        self.hub.set_record(Table::APPS, &UserKey::of_cluster(), key, sealed.as_ref()).await?;
         info!(app = key, "an app of the cluster was changed");
         Ok(self.load().await?)
     }

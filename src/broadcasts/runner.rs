@@ -174,6 +174,7 @@ impl Runner {
                                 .with(Flags::FROM_SERVER, true),
                             push: push.clone().map(|(push, options)| Box::new(Push { options, ..*push })),
                             only: Arc::default(),
+                            marks: Default::default(),
                             check_allowed: false,
                             again: false,
                             follows: None,

@@ -108,7 +108,7 @@ fn table(listing: &Listing) -> String {
 
 /// The events with these ids, or all. An id can have the prefix that it has in the header `webhook-id`.
 fn select(mut events: Vec<Listed>, ids: &[String]) -> Result<Vec<Listed>, UsageError> {
-    let ids: Vec<_> = ids.iter().filter_map(|id| id.rsplit('_').next()).collect();
+    let ids: Vec<_> = ids.iter().map(|id| id.split('_').nth(1).unwrap_or(id)).collect();
     if let Some(unknown) = ids.iter().find(|id| !events.iter().any(|event| event.id == **id)) {
         return Err(UsageError(format!(
             "no event with the id {unknown:?} is set aside. List them with: hongyan webhooks"

@@ -5,7 +5,7 @@ use super::{
     errors::{ClientError, Code},
     protocol::Response,
     session::Session,
-    words,
+    texts,
 };
 use crate::{
     amendments::{check_emoji, check_keys},
@@ -21,26 +21,16 @@ pub(super) fn amend(
     session: &Session,
     conversation: Conversation,
     id: Option<MessageId>,
-    mut change: Amend,
+    change: Amend,
 ) -> Result<Request, ClientError> {
     let id = match (id, &change) {
         (Some(id), _) => id,
         (None, Amend::Clear) => MessageId::last_at(session.hub.now()),
         (None, _) => return Err(ClientError::field("id", "is missing")),
     };
-    match &mut change {
-        Amend::Reaction(emoji, on) => {
-            check_emoji(emoji).map_err(|why| ClientError::field("emoji", why))?;
-            if *on {
-                words::text(session, emoji)?;
-            }
-        }
-        Amend::Expansion(keys) => {
-            check_keys(keys).map_err(|why| ClientError::field("expansion", why))?;
-            for value in keys.iter_mut().filter_map(|(_, value)| value.as_mut()) {
-                words::text(session, value)?;
-            }
-        }
+    match &change {
+        Amend::Reaction(emoji, _) => check_emoji(emoji).map_err(|why| ClientError::field("emoji", why))?,
+        Amend::Expansion(keys) => check_keys(keys).map_err(|why| ClientError::field("expansion", why))?,
         _ => {}
     }
     Ok(Request::Amend { conversation, id, change })
@@ -70,13 +60,14 @@ pub(super) async fn edit(
         flags,
         push: None,
         only,
+        marks: Default::default(),
         check_allowed: true,
         again: false,
         follows: None,
     };
     // The state machine refuses the edits of others.
     if target.sender() == user.id() {
-        edited = words::message(&session, edited)?;
+        texts::content(&session, &edited.class, &mut edited.content)?;
         let checked =
             session.edge.services.webhooks.before_send(&user, session.client.address, &mut edited).await;
         checked.map_err(|why| checks::refusal(&why))?;
@@ -84,7 +75,12 @@ pub(super) async fn edit(
     submit(&session, r, Request::Amend { conversation, id, change: Amend::Edit(edited.content) }).await
 }
 
-async fn submit(session: &Session, r: u64, request: Request) -> Result<Option<Response>, ClientError> {
+/// Passes a request to the state machine, which answers it.
+pub(super) async fn submit(
+    session: &Session,
+    r: u64,
+    request: Request,
+) -> Result<Option<Response>, ClientError> {
     let input = Input::Request(Caller::Session(session.id, r), session.client.user.clone(), request);
     session.hub.submit(vec![input]).await.map_err(|why| ClientError::from(&why))?;
     Ok(None)
@@ -106,7 +102,7 @@ pub(super) async fn filtered_piece(
             .ok_or_else(|| ClientError::from(&Refused::OutOfOrder))?;
         text = format!("{}{text}", known.text).into();
     }
-    if words::text(&session, &mut text)? {
+    if texts::plain(&session, &mut text)? {
         (piece.text, piece.whole) = (text, true);
     }
     submit(&session, r, Request::Piece(piece)).await

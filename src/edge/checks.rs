@@ -7,7 +7,9 @@ use super::{
     session::Session,
 };
 use crate::{
+    log::Item,
     model::{ConversationId, Flags, MessageId},
+    read,
     replica::{Caller, Input, Outgoing, Request},
     webhooks::{Hook, Rejected},
 };
@@ -76,7 +78,7 @@ fn start(session: &Arc<Session>, r: u64, mut request: Request) {
         if let Request::Send(message) = &mut request {
             // The semaphore is never closed.
             let _permit = held.checks.acquire().await;
-            checked = check(&of, message).await;
+            checked = check(&of, r, message).await;
         }
         let mut skipped = match previous {
             Some(previous) => previous.await.unwrap_or_default(),
@@ -104,22 +106,33 @@ fn start(session: &Arc<Session>, r: u64, mut request: Request) {
     });
 }
 
-async fn check(session: &Session, message: &mut Outgoing) -> Result<(), Rejected> {
+async fn check(session: &Session, r: u64, message: &mut Outgoing) -> Result<(), Rejected> {
     if session.ended().is_some() {
         return Err(Rejected::Busy);
     }
     let (user, webhooks) = (&session.client.user, &session.edge.services.webhooks);
+    let original = message.content.clone();
     let checked = webhooks.before_send(user, session.client.address, message).await;
-    if checked.is_ok() || !message.again {
+    if checked.is_ok() && message.content != original {
+        session.replaced(r, &message.content);
+    }
+    if checked.is_ok() || !message.again || message.flags.has(Flags::STATUS) {
         return checked;
     }
-    // A message that is stored is acknowledged again, even if the back end has changed its mind. Nothing of this copy is stored.
+    // A message that is stored is acknowledged again, even if the back end has changed its mind.
     let conversation = ConversationId::of(message.kind, user.app(), user.id(), &message.to);
     let id = MessageId::of(user, message.cid);
-    let rows =
-        session.hub.read(move |view| view.store.messages(conversation, id..=id, false, view.end.seq, 1));
-    let is_stored = !message.flags.has(Flags::STATUS) && rows.await.is_ok_and(|rows| !rows.is_empty());
-    if is_stored { Ok(()) } else { checked }
+    let stored = session.hub.read(move |view| read::message(view, conversation, id, |_| true)).await;
+    let stored = stored.ok().flatten();
+    let Some(stored) = stored.as_deref().and_then(Item::message).filter(|of| !of.is_interrupted()) else {
+        return checked;
+    };
+    // The stored copy can be deleted before the state machine looks for it. The refused text must not be sent then.
+    message.class = stored.class.clone();
+    message.content = stored.content.clone();
+    message.push = stored.push.clone();
+    message.only = stored.only.clone();
+    Ok(())
 }
 
 pub(super) fn refusal(why: &Rejected) -> ClientError {

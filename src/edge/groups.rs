@@ -5,12 +5,15 @@ use super::{
     protocol::Response,
     reads::not_member,
     session::Session,
+    texts,
 };
 use crate::{
-    discussion::{Change, Discussion},
+    discussion::{self, Change, Discussion},
+    hub::NotRegistered,
     log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
-    model::{Conversation, Kind, MessageId, UserKey},
-    read::{self, FindFrom},
+    model::{Conversation, Kind, MessageId, UserId, UserKey},
+    notification::{Level, Levels},
+    read::{self, FindFrom, names},
     replica::{Answer, Refused, Request},
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -65,11 +68,21 @@ pub(super) async fn create(
     let requests = discussion.create(user, others.clone(), notice).map_err(|why| ClientError::from(&why))?;
     call(&session, vec![(user.clone(), Request::MayJoin)]).await?;
     invite(&session, &discussion, others, 1).await?;
+    record_name(&session, &discussion.key, &discussion.name).await?;
     call(&session, requests).await?;
     Ok(Response::Created(target))
 }
 
-/// Checks the limits for inviting `users` to a discussion of `members` members, and counts the invitations.
+/// Records that the user names a group, so that an erasure finds the name.
+async fn record_name(session: &Session, group: &GroupKey, name: &str) -> Result<()> {
+    match session.hub.set(vec![names::authorship(&session.client.user, group, name)]).await {
+        // A cluster without records has no erasures either.
+        Ok(()) | Err(NotRegistered::Refused(Refused::Outdated(_))) => Ok(()),
+        Err(why) => Err(why.into()),
+    }
+}
+
+/// Checks the rules and limits for inviting `users` to a discussion of `members` members, and counts the invitations.
 async fn invite(
     session: &Session,
     discussion: &Discussion,
@@ -77,11 +90,21 @@ async fn invite(
     members: usize,
 ) -> Result<()> {
     let (hub, max) = (&session.hub, session.edge.config.groups.max_members);
-    if members + users.len() > max && !users.is_empty() {
+    if users.is_empty() {
+        return Ok(());
+    }
+    if members + users.len() > max {
         return Err((&Refused::Full { what: "members in a group (groups.max_members)", max }).into());
     }
     let (discussion, by, now) = (discussion.clone(), session.client.user.clone(), hub.now());
-    let requests = hub.read(move |view| Ok(discussion.invitations(view, &by, &users, now))).await?;
+    let locks = &session.edge.inviting;
+    let _alone = locks[UserId::of(&by).short() as usize % locks.len()].lock().await;
+    let found = hub.read(move |view| {
+        Ok((discussion.invitations(view, &by, &users, now), discussion::unregistered(view, &users)?))
+    });
+    let (requests, unregistered) = found.await?;
+    // Members see the ids in the notice, and anybody can invent one.
+    unregistered.iter().try_for_each(|user| texts::key(session, user.id()))?;
     for answer in hub.call_all(requests.map_err(|why| ClientError::from(&why))?).await {
         match answer {
             // During an upgrade, invitations are not counted.
@@ -106,8 +129,11 @@ pub(super) async fn change(session: Arc<Session>, group: Conversation, changes: 
         let discussion = session.hub.read(move |view| Discussion::read(view, key)).await?;
         let new =
             if let Change::Add(users) = &change { discussion.new_members(users.clone()) } else { Vec::new() };
-        let requests = discussion.change(&session.client.user, change, session.hub.new_id());
+        let requests = discussion.change(&session.client.user, change.clone(), session.hub.new_id());
         let requests = requests.map_err(|why| ClientError::from(&why))?;
+        if let Change::Rename(name) = &change {
+            record_name(&session, &discussion.key, name).await?;
+        }
         invite(&session, &discussion, new, discussion.members.len()).await?;
         call(&session, requests).await?;
     }
@@ -130,6 +156,7 @@ pub(super) async fn join(
     if let Some(name) = name {
         let of = key.clone();
         if session.hub.read(move |view| read::group_name(view, &of)).await?.is_none() {
+            record_name(&session, &key, &name).await?;
             let fact = (FactKey::Group(GroupSetting::Name, key), Some(FactValue::Text(name)));
             session.hub.set(vec![fact]).await?;
         }
@@ -218,43 +245,44 @@ pub(super) async fn members(
 pub(super) async fn set(
     session: Arc<Session>,
     conversation: Conversation,
-    do_not_disturb: Option<bool>,
+    level: Option<Level>,
     pinned: Option<bool>,
 ) -> Result {
     let (user, hub) = (&session.client.user, &session.hub);
-    let of = user.clone();
-    let known = hub.read(move |view| read::settings(view, &of)).await?;
+    let (of, which) = (user.clone(), conversation.clone());
+    let (known, levels) =
+        hub.read(move |view| Ok((read::settings(view, &of)?, Levels::read(view, &of, &which)?))).await?;
     let check = |on: Option<bool>, all: &BTreeSet<Conversation>, max: usize, what| {
         let is_new = on == Some(true) && !all.contains(&conversation);
         if is_new && all.len() >= max { Err(ClientError::from(&Refused::Full { what, max })) } else { Ok(()) }
     };
-    check(do_not_disturb, &known.do_not_disturb, MAX_SILENT, "conversations without notifications")?;
+    check(
+        level.map(Level::is_muted),
+        &known.do_not_disturb,
+        MAX_SILENT,
+        "conversations without notifications",
+    )?;
     check(pinned, &known.pinned, MAX_PINNED, "pinned conversations")?;
-    let set = |setting, on: Option<bool>| {
-        let key =
-            FactKey::Conversation(setting, user.clone(), conversation.kind, conversation.target.clone());
-        on.map(|on| (key, on.then(|| FactValue::Time(hub.now()))))
-    };
-    let facts =
-        [set(ConversationSetting::DoNotDisturb, do_not_disturb), set(ConversationSetting::Pinned, pinned)];
-    hub.set(facts.into_iter().flatten().collect()).await?;
+    let mut facts =
+        level.map(|level| levels.change(user, &conversation, level, hub.now())).unwrap_or_default();
+    let Conversation { kind, target } = conversation;
+    let pin = FactKey::Conversation(ConversationSetting::Pinned, user.clone(), kind, target);
+    facts.extend(pinned.map(|on| (pin, on.then(|| FactValue::Time(hub.now())))));
+    hub.set(facts).await?;
     Ok(Response::Answer(Answer::Done))
 }
 
 /// Who has read one of the user's messages.
 pub(super) async fn readers(session: Arc<Session>, group: Conversation, id: MessageId) -> Result {
     let (user, key) = (session.client.user.clone(), key(&session, &group)?);
-    let readers = session.hub.read(move |view| {
-        let rows = view.store.messages(key.conversation(), id..=id, false, view.end.seq, 16)?;
-        let row = rows.into_iter().map(|(_, row)| row).min_by_key(|row| row.item);
-        let Some(row) = row else { return Ok(Err(Code::NotFound)) };
-        match view.store.items(&[row.seq])?.pop().flatten() {
+    let readers =
+        session.hub.read(move |view| match read::message(view, key.conversation(), id, |_| true)? {
+            None => Ok(Err(Code::NotFound)),
             Some(item) if item.message().is_some_and(|message| message.from == user) => {
                 Ok(read::readers(view, &key, &item, MAX_READERS)?.ok_or(Code::NotSupported))
             }
             _ => Ok(Err(Code::NotAllowed)),
-        }
-    });
+        });
     match readers.await? {
         Ok((users, total)) => Ok(Response::Readers(users, total)),
         Err(Code::NotSupported) => {

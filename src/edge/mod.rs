@@ -7,7 +7,7 @@
 //! | `codec` | encodings of frames |
 //! | `protocol`, `errors` | frames and errors, independent of the encoding |
 //! | `open`, `session`, `outbox` | sessions |
-//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `checks`, `push`, `profile`, `rate` | process the frames of clients |
+//! | `requests`, `reads`, `amending`, `groups`, `rooms`, `texts`, `checks`, `push`, `profile`, `rate` | process the frames of clients |
 //! | `registry`, `idle`, `drain` | all sessions: limits, timeouts, shutdown |
 //! | `rong` | RongCloud's own web SDKs |
 //! | `nodes`, `peers` | the other nodes |
@@ -41,8 +41,8 @@ pub mod rong;
 pub mod rooms;
 mod search;
 pub mod session;
+mod texts;
 mod websocket;
-mod words;
 
 pub use codec::json::polling::is_poll;
 pub use http::PeerAddress;
@@ -79,6 +79,8 @@ pub struct Edge {
     outgoing: Arc<AtomicUsize>,
     peers: peers::Peers,
     polls: polling::PollSessions,
+    /// Held while the invitations of a user are checked and counted, by a hash of the user.
+    inviting: Vec<tokio::sync::Mutex<()>>,
     rong: rong::Shared,
     started: Instant,
     draining: AtomicBool,
@@ -107,6 +109,7 @@ impl Edge {
             outgoing: Arc::default(),
             peers: peers::Peers::new(links),
             polls: polling::PollSessions::default(),
+            inviting: (0..=u8::MAX).map(|_| tokio::sync::Mutex::default()).collect(),
             rong: rong::Shared::default(),
             started: Instant::now(),
             draining: AtomicBool::new(false),

@@ -9,6 +9,8 @@ use super::{
     session::{Client, End, Session, Transport},
 };
 use crate::{
+    account::{self, Denied},
+    model::Timestamp,
     replica::{Input, Open},
     token::TokenError,
 };
@@ -80,6 +82,10 @@ pub async fn open_with(
     let session = Session::with_tap(edge, client, tap);
     let secret = session.secret.get_or_init(|| secret).clone();
     session.token_issued.get_or_init(|| claims.issued);
+    // Before the session costs its user anything.
+    if session.is_signed_out() {
+        return Err(ClientError::new(Code::TokenExpired, SIGNED_OUT));
+    }
     session
         .quota
         .frames
@@ -101,7 +107,7 @@ pub async fn open_with(
         // The token has become invalid before `Edge::replace_apps` could find the session.
         return Err(ClientError::new(Code::Busy, "the apps have changed; connect again"));
     }
-    // After the session is in the registry, where a later sign-out finds it.
+    // Again, after the session is in the registry, where a later sign-out finds it.
     if session.is_signed_out() {
         return Err(ClientError::new(Code::TokenExpired, SIGNED_OUT));
     }
@@ -117,6 +123,23 @@ pub async fn open_with(
 }
 
 impl Session {
+    /// When its token was issued.
+    pub(super) fn issued(&self) -> Timestamp {
+        self.token_issued.get().copied().unwrap_or_default()
+    }
+
+    /// Fails if its token would no longer be admitted. A session outlives the revocation of its token, but must not gain access that lasts longer.
+    pub(super) async fn check_token(&self) -> Result<(), ClientError> {
+        let (user, issued, now) = (self.client.user.clone(), self.issued(), self.hub.now());
+        match self.hub.read(move |view| account::denies_token(view, &user, issued, now)).await? {
+            None => Ok(()),
+            Some(why @ Denied::Revoked) => Err(ClientError::new(Code::TokenExpired, why.to_string())),
+            Some(why @ (Denied::Banned(_) | Denied::Deactivated)) => {
+                Err(ClientError::new(Code::Banned, why.to_string()))
+            }
+        }
+    }
+
     pub(super) fn is_signed_out(&self) -> bool {
         let sign_outs = &self.edge.services.sign_in.sign_outs;
         self.token_issued.get().is_some_and(|issued| sign_outs.contains(&self.client.user, *issued))

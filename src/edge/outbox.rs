@@ -1,6 +1,9 @@
 //! Frames that wait to be sent to a client.
 //!
 //! Frames are encoded into chunks, each of which becomes one transport message. An empty outbox uses no memory.
+//!
+//! A single frame can be larger than any limit of the outbox, such as a message with a full expansion. Its receiver is not to blame, so
+//! the limits apply to the [backlog](Outbox::backlog).
 
 use super::codec::Delimiters;
 use std::{
@@ -13,6 +16,9 @@ use std::{
 
 /// A chunk of at least this many bytes gets no more frames.
 const CHUNK: usize = 64 * 1_024;
+
+/// Oversized frames that can wait at a time: an entry and a response.
+const OVERSIZED: usize = 2;
 
 /// Smallest capacity of a new chunk, in bytes.
 const FIRST: usize = 1_024;
@@ -60,9 +66,21 @@ impl Outbox {
         }
     }
 
-    /// Whether this outbox is large, and all large ones together exceed `limit` bytes.
+    /// Whether this outbox is large, and all large ones together exceed `limit` bytes. A frame that is larger than that can travel alone.
     pub fn exceeds_total(&self, limit: usize) -> bool {
-        self.counted > 0 && self.total.load(Ordering::Relaxed) > limit
+        let total = self.total.load(Ordering::Relaxed);
+        self.counted > 0 && total > limit && total - self.largest().min(total) > limit / 2
+    }
+
+    /// The size of the largest chunk.
+    pub fn largest(&self) -> usize {
+        self.chunks.iter().map(|chunk| chunk.bytes.len()).max().unwrap_or(0)
+    }
+
+    /// Size of all chunks, without the first [`OVERSIZED`] ones of more than `oversized` bytes.
+    pub fn backlog(&self, oversized: usize) -> usize {
+        let sizes = self.chunks.iter().map(|chunk| chunk.bytes.len());
+        self.bytes - sizes.filter(|size| *size > oversized).take(OVERSIZED).sum::<usize>()
     }
 
     /// Counts the next frame as an entry. Call it before [`Self::push`].
@@ -168,6 +186,17 @@ mod tests {
         assert!(!outboxes[1].exceeds_total(2 * CHUNK + 1));
         outboxes[1].take(JSON);
         assert_eq!(total.load(Ordering::Relaxed), 0);
+    }
+
+    #[test]
+    fn an_oversized_entry_and_an_oversized_response_are_no_backlog() {
+        let mut outbox = Outbox::default();
+        let mut backlogs = Vec::new();
+        for _ in 0..3 {
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', 5 * CHUNK - 1)));
+            backlogs.push((outbox.backlog(2 * CHUNK), outbox.exceeds_total(4 * CHUNK)));
+        }
+        assert_eq!(backlogs, [(0, false), (0, true), (5 * CHUNK, true)]);
     }
 
     const JSON: Delimiters = Delimiters { begin: b"[", separator: b",", end: b"]" };

@@ -4,7 +4,6 @@ use super::{
     errors::{ClientError, Code},
     protocol::Response,
     session::Session,
-    words,
 };
 use crate::{
     files::{self, FileError, FileId},
@@ -46,7 +45,7 @@ pub(super) async fn set(
             return Err(ClientError::new(Code::NotAllowed, why));
         }
     }
-    let name = name.map(|name| checked_name(&session, &name)).transpose()?;
+    let name = name.map(|name| checked_name(&name)).transpose()?;
     let portrait = match portrait {
         Some(link) if !link.is_empty() => Some(keep_picture(&session, &link).await?),
         other => other,
@@ -61,9 +60,8 @@ pub(super) async fn set(
     get(session.clone()).await
 }
 
-fn checked_name(session: &Session, name: &str) -> Result<Arc<str>, ClientError> {
-    let mut name: Arc<str> = name.trim().into();
-    words::text(session, &mut name)?;
+fn checked_name(name: &str) -> Result<Arc<str>, ClientError> {
+    let name: Arc<str> = name.trim().into();
     if name.is_empty() || name.len() > MAX_NAME || name.chars().any(char::is_control) {
         return Err(ClientError::field(
             "name",

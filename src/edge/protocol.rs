@@ -6,6 +6,7 @@ use super::{errors::ClientError, nodes::Node};
 use crate::{
     log::{Amend, ConversationSetting, Item, RecallMarks, Vector},
     model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
+    notification::Level,
     push::{Ended, Registration, Removal},
     read::{
         Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
@@ -202,8 +203,8 @@ pub enum ClientRequest {
     Setting {
         /// The conversation.
         conversation: Conversation,
-        /// Whether the user gets no notifications.
-        do_not_disturb: Option<bool>,
+        /// Which messages cause notifications.
+        level: Option<Level>,
         /// Whether it is listed before others.
         pinned: Option<bool>,
     },
@@ -371,6 +372,8 @@ pub struct Welcome<'a> {
 pub enum Response {
     /// An answer of the state machine.
     Answer(Answer),
+    /// The same for a message that was sent with another content than its client has given it.
+    Replaced(Answer, Content),
     /// To [`PushRequest::Key`].
     PushKey(String),
     /// To [`ClientRequest::Profile`] and [`ClientRequest::SetProfile`], and what the user may change.
@@ -434,4 +437,21 @@ pub enum Response {
         /// The attributes.
         attributes: Vec<Attribute>,
     },
+}
+
+impl Response {
+    /// The [weight](Item::weight) of the messages that it contains.
+    #[must_use]
+    pub fn weight(&self) -> usize {
+        let of_all = |items: &[Arc<Item>]| items.iter().map(|item| item.weight()).sum();
+        let of_last = |listed: &Listed| listed.last.as_ref().map_or(0, |item| item.weight());
+        match self {
+            Self::History(HistoryPage { messages, .. })
+            | Self::Searched(Found { messages, .. })
+            | Self::RoomEntered { messages, .. } => of_all(messages),
+            Self::Conversations(page) => page.listed.iter().map(of_last).sum(),
+            Self::Conversation(listed) => listed.as_ref().map_or(0, of_last),
+            _ => 0,
+        }
+    }
 }

@@ -16,7 +16,10 @@ pub(super) async fn answer(session: Arc<Session>, request: PushRequest) -> Resul
     match request {
         PushRequest::Key => return Ok(Response::PushKey(push.public_key().await?)),
         PushRequest::Register(given) => {
-            let valid = push.validate(user.app(), Registration { device: device.clone(), ..*given }).await;
+            session.check_token().await?;
+            let given =
+                Registration { device: device.clone(), token_issued: Some(session.issued()), ..*given };
+            let valid = push.validate(user.app(), given).await;
             let valid = valid.map_err(|invalid| match invalid {
                 Invalid::Field(name, why) => ClientError::field(name, why),
                 Invalid::NotConfigured(_) => ClientError::new(Code::NotSupported, invalid.to_string()),

@@ -141,6 +141,11 @@ impl RateLimiter {
         self.opens.take()
     }
 
+    /// Takes back the last [`Self::open`].
+    pub fn refund_open(&mut self) {
+        self.opens.tokens += 1.0;
+    }
+
     /// How long the node has to wait before it reads more from the user.
     #[must_use]
     pub fn pause(&self) -> Option<Duration> {

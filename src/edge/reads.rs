@@ -6,7 +6,6 @@ use super::{
     session::Session,
 };
 use crate::{
-    access::Reader,
     log::{FactKey, FactValue, GroupKey},
     model::{Conversation, MessageId, UserKey},
     read::{self, Direction, ListRequest, Order},
@@ -110,7 +109,8 @@ pub(super) async fn history(
             }
             (false, Err(_)) => return Ok(None),
         };
-        read::history(view, id, Reader::new(&user, member.as_ref()), direction, limit, bytes).map(Some)
+        read::history(view, id, view.reader(&user)?.within(member.as_ref()), direction, limit, bytes)
+            .map(Some)
     });
     page.await?.map(Response::History).ok_or_else(not_member)
 }

@@ -14,12 +14,12 @@ use super::{
     reads,
     rooms::{self, SetAttribute},
     session::{End, Session, Transport},
-    words,
+    texts,
 };
 use crate::{
     discussion::Change,
     log::{Amend, RecallMarks},
-    model::{Conversation, Flags, Kind, MessageId, UserKey, class_flags},
+    model::{Conversation, Flags, Kind, Marks, MessageId, UserKey, class_flags},
     read::Direction,
     replica::{Caller, Input, Outgoing, Request},
 };
@@ -167,7 +167,7 @@ fn process_one(session: &Arc<Session>, frame: ClientFrame) -> Option<Input> {
             session.end(End::Bye, "");
             None
         }
-        ClientFrame::Request(r, request) => match convert(session, r, request) {
+        ClientFrame::Request(r, request) => match check(session, r, request) {
             Ok(request) => {
                 Some(Input::Request(Caller::Session(session.id, r), session.client.user.clone(), request?))
             }
@@ -179,10 +179,26 @@ fn process_one(session: &Arc<Session>, frame: ClientFrame) -> Option<Input> {
     }
 }
 
+/// Checks the texts of a request, then [`convert`]s it.
+fn check(session: &Arc<Session>, r: u64, mut request: ClientRequest) -> Result<Option<Request>, ClientError> {
+    texts::filter(session, r, &mut request)?;
+    if !texts::needs_back_end(session, &mut request) {
+        return convert(session, r, request);
+    }
+    let of = session.clone();
+    start(session, r, async move {
+        texts::ask_back_end(&of, &mut request).await?;
+        match convert(&of, r, request)? {
+            Some(request) => amending::submit(&of, r, request).await,
+            None => Ok(None),
+        }
+    })
+}
+
 /// Checks a request and converts it for the state machine. `None` if a task answers it.
 fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Option<Request>, ClientError> {
     Ok(Some(match request {
-        ClientRequest::Send(message) => Request::Send(words::message(session, outgoing(session, message)?)?),
+        ClientRequest::Send(message) => Request::Send(outgoing(session, message)?),
         ClientRequest::Read { conversation, upto, newest, removed } => {
             Request::Read { conversation: supported(conversation)?, upto, newest, removed }
         }
@@ -210,13 +226,7 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             }
         }
         ClientRequest::Piece { message, seq, text, whole } => {
-            let piece = amending::piece(
-                session,
-                words::message(session, outgoing(session, message)?)?,
-                seq,
-                text,
-                whole,
-            )?;
+            let piece = amending::piece(session, outgoing(session, message)?, seq, text, whole)?;
             if session.edge.services.words.has(session.client.user.app()) {
                 return start(session, r, amending::filtered_piece(session.clone(), r, piece));
             }
@@ -296,9 +306,9 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             let changes = name.into_iter().chain(open.map(Change::Open)).collect();
             return read(session, r, groups::change(session.clone(), managed(group)?, changes));
         }
-        ClientRequest::Setting { conversation, do_not_disturb, pinned } => {
+        ClientRequest::Setting { conversation, level, pinned } => {
             let conversation = listed(conversation)?;
-            return read(session, r, groups::set(session.clone(), conversation, do_not_disturb, pinned));
+            return read(session, r, groups::set(session.clone(), conversation, level, pinned));
         }
         ClientRequest::Readers(group, id) => {
             return read(session, r, groups::readers(session.clone(), managed(group)?, id));
@@ -463,6 +473,7 @@ fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientEr
         cid: message.cid,
         kind,
         to: target,
+        marks: Marks::of_client(&class),
         class,
         content: message.content,
         flags,

@@ -8,7 +8,6 @@ use super::{
     session::Session,
 };
 use crate::{
-    access::Reader,
     log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
     model::{Kind, MessageId, Timestamp},
     read::{self, Direction, View},
@@ -88,7 +87,8 @@ pub(super) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, c
         let page = match read::readable(view, &key, user.id(), now)?.filter(|_| count > 0) {
             None => read::HistoryPage::default(),
             Some(access) => {
-                let (reader, newest) = (Reader::new(&user, Some(&access)), Direction::Before(MessageId::MAX));
+                let (reader, newest) =
+                    (view.reader(&user)?.in_group(&access), Direction::Before(MessageId::MAX));
                 read::history(view, key.conversation(), reader, newest, count, MESSAGE_BYTES)?
             }
         };

@@ -17,7 +17,7 @@ use super::{
 use crate::{
     hub::{Encoded, Hub, Port, ReadQuota},
     log::{Body, ConversationSetting, Item, Recall, Vector},
-    model::{Conversation, DeviceId, Message, MessageId, UserKey},
+    model::{Content, Conversation, DeviceId, Message, MessageId, UserKey},
     read::{Attribute, Entry, GroupLimits},
     replica::{Answer, Kick, Piece, Refused, RoomEnd, SessionId, Welcome},
 };
@@ -85,9 +85,12 @@ impl End {
     }
 }
 
-/// A session ends when its outbox exceeds this many times `limits.outbox`. The state machine
+/// A session ends when the backlog of its outbox exceeds this many times `limits.outbox`. The state machine
 /// stops sending entries much earlier, so most of these bytes are responses to the client's own requests.
 const MAX_OUTBOX: usize = 4;
+
+/// Milliseconds after which a client repeats a request whose large response was refused.
+const RETRY_LARGE: u64 = 500;
 
 /// How far the time of a new message's id is from that of the node at most, in microseconds. See [`Session::is_new`].
 const RECENT: u64 = 2_000_000;
@@ -128,9 +131,16 @@ struct State {
     missed: Vec<Arc<str>>,
     /// See [`Session::is_new`].
     newest: MessageId,
+    /// See [`Session::replaced`].
+    replaced: Vec<(u64, Content)>,
 }
 
 impl State {
+    fn take_replaced(&mut self, r: u64) -> Option<Content> {
+        let place = self.replaced.iter().position(|(of, _)| *of == r)?;
+        Some(self.replaced.swap_remove(place).1)
+    }
+
     /// See [`Session::has_news`].
     const fn has_news(&self) -> bool {
         self.outbox.is_ready() || self.end.is_some()
@@ -199,6 +209,7 @@ impl Session {
                 end: None,
                 cursor: None,
                 missed: Vec::new(),
+                replaced: Vec::new(),
                 newest: MessageId::last_at(edge.hub.now().plus(RECENT)),
             }),
             hub: edge.hub.with_quota(quota.reads.clone()),
@@ -295,7 +306,8 @@ impl Session {
         state.outbox.push(self.client.codec.delimiters(), encode);
         self.edge.hub.metrics().frames_sent.inc();
         let limits = &self.edge.config.limits;
-        if state.outbox.bytes() > limits.outbox.saturating_mul(MAX_OUTBOX)
+        let max = limits.outbox.saturating_mul(MAX_OUTBOX);
+        if state.outbox.bytes() > max && state.outbox.backlog(limits.outbox) > max
             || state.outbox.exceeds_total(limits.outgoing)
         {
             self.edge.hub.metrics().outbox_overflows.inc();
@@ -322,16 +334,43 @@ impl Session {
         self.quota.frames.lock().pause()
     }
 
-    /// Responds to the request `r`.
+    /// Responds to the request `r`. While an oversized frame waits, another large response is refused as busy.
     pub fn respond(&self, r: u64, response: &Response) {
-        self.send(&ServerFrame::Response(r, response));
+        let oversized = self.edge.config.limits.outbox;
+        let mut state = self.state.lock();
+        if state.outbox.bytes() > oversized
+            && state.outbox.largest() > oversized
+            && response.weight() > oversized / 4
+        {
+            drop(state);
+            let error = ClientError::new(Code::Busy, "a large frame is still being sent");
+            return self.refuse(r, &error.retry_after(RETRY_LARGE));
+        }
+        self.push(&mut state, &ServerFrame::Response(r, response));
+        state.outbox.release();
+        drop(state);
+        self.waker.wake();
+    }
+
+    /// The message of the request `r` is sent with another content. The response tells the client.
+    pub(super) fn replaced(&self, r: u64, content: &Content) {
+        // The vendor's protocol has no field for it.
+        if self.tap.is_none() {
+            let mut state = self.state.lock();
+            state.take_replaced(r);
+            state.replaced.push((r, content.clone()));
+        }
     }
 
     /// Refuses the request `r`, or a frame without a number.
     pub fn refuse(&self, r: impl Into<Option<u64>>, error: &ClientError) {
         self.edge.hub.metrics().requests_refused.get(error.code.word()).inc();
         self.remember(error);
-        self.send(&ServerFrame::Error(r.into(), error));
+        let r = r.into();
+        if let Some(r) = r {
+            self.state.lock().take_replaced(r);
+        }
+        self.send(&ServerFrame::Error(r, error));
     }
 
     /// Records a refusal for `hongyan why`.
@@ -573,6 +612,10 @@ impl Port for Session {
             Kick::Stale => (Code::Busy, "the user's groups have changed; connect again"),
         };
         self.edge.hub.metrics().requests_refused.get(code.word()).inc();
+        if why == Kick::TokenRevoked {
+            // Whoever has a revoked token must not use up the sessions that the user may open.
+            self.quota.frames.lock().refund_open();
+        }
         // The client continues from its cursor, so it does not need what is still waiting.
         self.state.lock().outbox.clear();
         self.end(End::Code(code), message);
@@ -580,7 +623,14 @@ impl Port for Session {
 
     fn reply(&self, r: u64, answer: &Result<Answer, Refused>) {
         match answer {
-            Ok(answer) => self.queue(&ServerFrame::Response(r, &Response::Answer(answer.clone()))),
+            Ok(answer) => {
+                let mut state = self.state.lock();
+                let response = match state.take_replaced(r) {
+                    Some(content) => Response::Replaced(answer.clone(), content),
+                    None => Response::Answer(answer.clone()),
+                };
+                self.push(&mut state, &ServerFrame::Response(r, &response));
+            }
             Err(why) => self.refuse(r, &why.into()),
         }
     }

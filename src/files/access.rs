@@ -4,9 +4,8 @@
 
 use super::{Code, FileError, FileId, Files, Result, bucket::LINK_LIFETIME};
 use crate::{
-    log::FactKey,
+    account::{self, Denied},
     model::{Timestamp, UserKey},
-    read::permissions,
     token::{self, Claims, TokenError},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
@@ -33,21 +32,25 @@ fn upload_secret(secret: &str) -> Arc<str> {
 }
 
 impl Files {
-    /// A token for RongCloud's upload script, for a user at this address.
+    /// A token for RongCloud's upload script, for a user at this address. It ends with the user's token of the time `issued`.
     ///
     /// # Errors
     /// If the app is unknown or disabled, or uploads are off.
-    pub async fn upload_token(&self, user: &UserKey, address: IpAddr) -> Result<UploadToken> {
+    pub async fn upload_token(
+        &self,
+        user: &UserKey,
+        issued: Timestamp,
+        address: IpAddr,
+    ) -> Result<UploadToken> {
         self.check_size(1)?;
         self.expect_form(address).await;
-        let issued = self.hub.now();
-        let expires = issued.plus(TOKEN_LIFETIME);
+        let expires = self.hub.now().plus(TOKEN_LIFETIME);
         let claims = Claims { user: user.clone(), issued, expires: Some(expires) };
         Ok(UploadToken { token: token::issue(&upload_secret(&self.secrets(user)?[0]), &claims), expires })
     }
 
-    /// The user of a user token.
-    pub(super) async fn user(&self, token: &str) -> Result<UserKey> {
+    /// The claims of a user token.
+    pub(super) async fn claims(&self, token: &str) -> Result<Claims> {
         let claims = self.apps.now().verify(token, self.hub.now());
         self.admitted(claims.map(|(claims, _)| claims)).await
     }
@@ -55,33 +58,23 @@ impl Files {
     /// The user of an upload token.
     pub(super) async fn uploader(&self, token: &str) -> Result<UserKey> {
         let claims = self.apps.now().verify_derived(token, self.hub.now(), |secret| upload_secret(secret));
-        self.admitted(claims.map(|(claims, _)| claims)).await
+        Ok(self.admitted(claims.map(|(claims, _)| claims)).await?.user)
     }
 
     /// Refuses the same users as a new session does.
-    async fn admitted(&self, claims: std::result::Result<Claims, TokenError>) -> Result<UserKey> {
-        let Claims { user, issued, .. } = claims.map_err(|error| match error {
+    async fn admitted(&self, claims: std::result::Result<Claims, TokenError>) -> Result<Claims> {
+        let claims = claims.map_err(|error| match error {
             TokenError::Expired { .. } => FileError::new(Code::TokenExpired, error.to_string()),
             _ => FileError::new(Code::BadToken, error.to_string()),
         })?;
         self.wait_for_index().await?;
-        let (ban, revocation) = (FactKey::Banned(user.clone()), FactKey::TokensBefore(user.clone()));
-        let key = user.clone();
-        let times = self.hub.read(move |view| {
-            let time = |key: &FactKey| view.store.fact(key).map(|fact| fact.and_then(|fact| fact.time()));
-            let until =
-                if permissions::is_deactivated(view, &key)? { Some(Timestamp::MAX) } else { time(&ban)? };
-            let is_signed_out = view.store.fact(&crate::signin::sign_out_key(&key, issued))?.is_some();
-            Ok((until, if is_signed_out { Some(Timestamp::MAX) } else { time(&revocation)? }))
-        });
-        match times.await? {
-            (Some(until), _) if until > self.hub.now() => {
+        let (user, issued, now) = (claims.user.clone(), claims.issued, self.hub.now());
+        match self.hub.read(move |view| account::denies_token(view, &user, issued, now)).await? {
+            None => Ok(claims),
+            Some(why @ Denied::Revoked) => Err(FileError::new(Code::BadToken, why.to_string())),
+            Some(Denied::Banned(_) | Denied::Deactivated) => {
                 Err(FileError::new(Code::Banned, "the user is banned"))
             }
-            (_, Some(before)) if issued < before => {
-                Err(FileError::new(Code::BadToken, "the token was revoked"))
-            }
-            _ => Ok(user),
         }
     }
 

@@ -6,7 +6,7 @@ use super::{
     source::{self, Source},
     vendor,
 };
-use crate::{model::UserKey, public::Caller};
+use crate::{model::UserKey, public::Caller, token::Claims};
 use axum::{
     Json, Router,
     extract::Request,
@@ -113,7 +113,7 @@ impl Files {
         request: &Parts,
         body: &mut Source<'static>,
     ) -> Result<Value> {
-        let user = self.caller(request);
+        let user = async { self.caller(request).await.map(|claims| claims.user) };
         match (method, path) {
             ("POST", ["uploads"]) => {
                 let user = user.await?;
@@ -143,7 +143,8 @@ impl Files {
             }
             ("GET", ["files"]) => self.list(&user.await?, request).await,
             ("POST", ["uploads", "token"]) => {
-                let token = self.upload_token(&user.await?, Caller::of(&request.extensions).address).await?;
+                let Claims { user, issued, .. } = self.caller(request).await?;
+                let token = self.upload_token(&user, issued, Caller::of(&request.extensions).address).await?;
                 Ok(json!({ "token": token.token, "expires": token.expires.millis() }))
             }
             ("GET", ["uploads"]) => {
@@ -155,10 +156,10 @@ impl Files {
         }
     }
 
-    async fn caller(&self, request: &Parts) -> Result<UserKey> {
+    async fn caller(&self, request: &Parts) -> Result<Claims> {
         let missing =
             || FileError::new(Code::BadToken, "the header `Authorization: Bearer TOKEN` is missing");
-        self.user(credentials(&request.headers, "Bearer").ok_or_else(missing)?).await
+        self.claims(credentials(&request.headers, "Bearer").ok_or_else(missing)?).await
     }
 
     async fn own_upload(&self, user: &UserKey, id: &str) -> Result<(FileId, Stored)> {

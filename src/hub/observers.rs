@@ -3,11 +3,16 @@
 use super::{Hub, Job};
 use crate::{
     follow::Readers,
+    log::Vector,
     model::{NodeId, UserId},
     replica::{Replica, RoomEvent},
 };
-use std::sync::OnceLock;
+use std::{sync::OnceLock, time::Duration};
 use tokio::sync::oneshot;
+
+/// How long [`Hub::settle`] waits, and the pause between its questions.
+const SETTLE_TIME: Duration = Duration::from_secs(3);
+const SETTLE_PAUSE: Duration = Duration::from_millis(10);
 
 /// A question to the state machine. It runs in the driver, so it has to be quick.
 pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
@@ -52,6 +57,42 @@ impl Hub {
     /// The linked nodes. `None` if the driver has ended.
     pub async fn linked(&self) -> Option<Vec<NodeId>> {
         self.inspect(|replica| replica.peers().map(|(peer, _)| peer).collect()).await
+    }
+
+    /// Waits until the linked nodes have stored this node's facts, and this node has all that they had stored by then. Returns a vector
+    /// of these facts, or `None` after [`SETTLE_TIME`].
+    pub async fn settle(&self) -> Option<Vector> {
+        let settled = async {
+            let mut facts = self.inspect(|replica| Vector::clone(&replica.position().vector)).await?;
+            facts.retain(|item| item.series.facts);
+            let theirs = self.wait_for({
+                let facts = facts.clone();
+                move |replica| {
+                    let mut all = Vector::new();
+                    for (_, have) in replica.peers() {
+                        have.includes(&facts).then(|| all.merge(have))?;
+                    }
+                    Some(all)
+                }
+            });
+            let theirs = theirs.await?;
+            self.wait_for(move |replica| replica.position().vector.includes(&theirs).then_some(())).await?;
+            Some(facts)
+        };
+        tokio::time::timeout(SETTLE_TIME, settled).await.ok()?
+    }
+
+    /// Asks until there is an answer. `None` if the driver has ended.
+    async fn wait_for<T: Send + 'static>(
+        &self,
+        ask: impl Fn(&Replica) -> Option<T> + Clone + Send + 'static,
+    ) -> Option<T> {
+        loop {
+            if let Some(answer) = self.inspect(ask.clone()).await? {
+                return Some(answer);
+            }
+            tokio::time::sleep(SETTLE_PAUSE).await;
+        }
     }
 
     /// Sets the listener for the events of chatrooms, unless there is one. The driver calls it, so it must not block.

@@ -214,6 +214,7 @@ async fn a_private_message_does_not_wait_for_all_members_of_a_large_group() {
             flags: Flags::default().with(Flags::STORED, true),
             push: None,
             only: Arc::default(),
+            marks: Default::default(),
             check_allowed: false,
             again: false,
             follows: None,

@@ -5,12 +5,13 @@
 
 use crate::{
     log::{Item, Series},
-    model::{Flags, MessageId, Timestamp},
+    model::{Flags, Timestamp},
     read::View,
     store::{Result, Seq},
 };
 use std::{
     collections::{BTreeMap, HashSet},
+    hash::{BuildHasher as _, RandomState},
     ops::Range,
     sync::Arc,
 };
@@ -28,15 +29,23 @@ pub struct Scan {
     position: Option<Seq>,
     /// The series that can have more messages of the period: the number that was read, and the last one.
     open: BTreeMap<Series, (u64, u64)>,
-    /// The ids of the newest messages, and of those before them.
-    seen: [HashSet<MessageId>; 2],
+    /// The hashes of the newest messages, and of those before them.
+    seen: [HashSet<u64>; 2],
+    hasher: RandomState,
 }
 
 impl Scan {
     /// The messages of `app` that were accepted in `period`.
     #[must_use]
     pub fn new(app: Arc<str>, period: Range<Timestamp>) -> Self {
-        Self { app, period, position: None, open: BTreeMap::new(), seen: Default::default() }
+        Self {
+            app,
+            period,
+            position: None,
+            open: BTreeMap::new(),
+            seen: Default::default(),
+            hasher: RandomState::new(),
+        }
     }
 
     /// Whether the period has no length.
@@ -101,7 +110,11 @@ impl Scan {
         if self.seen[0].len() >= RECENT {
             self.seen[1] = std::mem::take(&mut self.seen[0]);
         }
-        let id = item.concerned().message;
-        is_wanted && !self.seen[1].contains(&id) && self.seen[0].insert(id)
+        let Some(message) = item.message().filter(|_| is_wanted) else { return false };
+        // Receivers can have seen any copy, so those with different contents are all logged.
+        let about = item.concerned();
+        let hash =
+            self.hasher.hash_one((about.conversation, about.message, message.content.json(), &message.only));
+        !self.seen[1].contains(&hash) && self.seen[0].insert(hash)
     }
 }

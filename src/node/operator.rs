@@ -71,7 +71,7 @@ impl Operator {
             }
             .join("\n"),
             "erase" => {
-                self.services.erasure.erase(&user()?).await?;
+                self.services.erasure.erase(&[user()?]).await?;
                 String::new()
             }
             // The first line is the token of the next page.

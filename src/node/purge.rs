@@ -4,9 +4,10 @@ use super::Storage;
 use crate::{
     calls::Service,
     config::Config,
+    log::Vector,
     model::Timestamp,
     services::Services,
-    store::{Change, Note, Result as StoreResult, Store, compact, expire},
+    store::{Change, Note, Result as StoreResult, Store, compact, expire, forget_attributes},
 };
 use futures_util::future::join_all;
 use std::{sync::Arc, time::Duration};
@@ -98,6 +99,14 @@ impl Purge {
         (reports.iter().map(line).collect(), reports.iter().all(|(_, result)| result.is_ok()))
     }
 
+    /// The facts that all nodes of the cluster have stored. `None` if a node is not linked, or is behind.
+    async fn stored_everywhere(&self) -> Option<Vector> {
+        let hub = &self.services.hub;
+        let facts = hub.settle().await?;
+        let (known, linked) = (hub.status().await?.backlog, hub.linked().await?);
+        known.iter().all(|(node, _)| linked.contains(node)).then_some(facts)
+    }
+
     async fn purge(&self) -> anyhow::Result<()> {
         let (_alone, hub) = (self.running.lock().await, &self.services.hub);
         anyhow::ensure!(hub.is_ready(), "it has not caught up with the other nodes yet");
@@ -105,6 +114,7 @@ impl Purge {
         self.services.webhooks.remove_erased().await?;
         self.services.files.remove_erased().await?;
         self.services.files.sweep_disk().await?;
+        let everywhere = self.stored_everywhere().await;
         let (now, storage) = (hub.now(), self.storage.clone());
         let expired = super::retention::expired(hub, now, self.retention).await;
         tokio::task::spawn_blocking(move || {
@@ -115,6 +125,9 @@ impl Purge {
             })? {}
             let superseded = if storage.shared_id().is_some() { now.minus(SHARED) } else { Timestamp::MAX };
             while compact(store, superseded, BATCH)? {}
+            if let Some(everywhere) = everywhere {
+                forget_attributes(store, &everywhere, BATCH)?;
+            }
             let mark = mark(store)?;
             if let Storage::Embedded(files) = &storage {
                 files.purge()?;

@@ -3,12 +3,12 @@
 //! They are not stored. The node that accepts one pages through its audience and hands the users to their owners.
 
 use super::{
-    Outcome, Push, REGISTRATIONS, Registration, Service,
+    Outcome, Push, Registration, Service,
     author::{Part, Subject, USERS},
     notification::Notification,
-    settings::TAGS,
 };
 use crate::{
+    log::Table,
     model::{MessageId, UserId, UserKey},
     read::{View, records},
     replica::Refused,
@@ -147,7 +147,7 @@ fn page(
     after: &After,
 ) -> Result<(Vec<UserKey>, After), StoreError> {
     let from = after.as_ref().map(|(owner, name)| (owner, &**name));
-    let page = records::page::<IgnoredAny>(view, REGISTRATIONS, Some(app), from, USERS)?;
+    let page = records::page::<IgnoredAny>(view, Table::PUSH_REGISTRATIONS, Some(app), from, USERS)?;
     let (mut users, mut previous) = (Vec::new(), from.map(|(owner, _)| owner));
     for record in &page {
         let user = &record.owner;
@@ -155,7 +155,8 @@ fn page(
             continue;
         }
         if filter.0.is_empty()
-            || filter.matches(&records::get::<Vec<String>>(view, TAGS, user, "")?.unwrap_or_default())
+            || filter
+                .matches(&records::get::<Vec<String>>(view, Table::USER_TAGS, user, "")?.unwrap_or_default())
         {
             users.push(user.clone());
         }

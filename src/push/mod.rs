@@ -41,15 +41,6 @@ use std::{sync::Arc, time::Duration};
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 
-/// A user's [`Registration`]s.
-const REGISTRATIONS: Table = Table(20);
-/// For each address, the user who has registered it last. The records belong to the app.
-const ADDRESSES: Table = Table(21);
-/// A user's registrations that have [`Ended`].
-const ENDED: Table = Table(22);
-/// The cluster's private keys for Web Push, named by their public keys.
-const KEYS: Table = Table(23);
-
 /// Hands receivers to their owner.
 const NOTIFY: calls::Service = calls::Service(20);
 /// Asks a node what the visible pages of some users have acknowledged.
@@ -118,8 +109,8 @@ impl Push {
             delay: config.push.delay,
             preview: config.push.preview,
             utc_offset: i64::from(config.api.timezone) * 3_600,
-            registered: Holders::new(REGISTRATIONS),
-            ended: Holders::new(ENDED),
+            registered: Holders::new(Table::PUSH_REGISTRATIONS),
+            ended: Holders::new(Table::ENDED_REGISTRATIONS),
             locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
             seen: seen::Seen::default(),
             providers: providers::Providers::new(config)?,

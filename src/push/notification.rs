@@ -1,9 +1,10 @@
 //! What a notification says. All functions are pure.
 
-use super::{Registration, providers::base64, settings::Mention};
+use super::{Registration, providers::base64};
 use crate::{
     log::{Item, ItemId},
     model::{Content, Conversation, Flags, Kind, Message, MessageId, Timestamp},
+    notification::Mention,
 };
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};

@@ -8,14 +8,14 @@ use super::{
     notification::{Digest, Notification},
     queue::Job,
     registrations,
-    settings::{Mention, REMARKS, Restrictions},
+    settings::Restrictions,
 };
 use crate::{
-    access::Reader,
-    log::{FactKey, GroupKey, MemberSetting, Vector},
+    log::{FactKey, GroupKey, MemberSetting, Table, Vector},
     model::{Conversation, Flags, MessageId, UserId, UserKey},
+    notification::Mention,
     read::{
-        self, Direction, View,
+        self, View,
         records::{self, Record},
     },
     store::StoreError,
@@ -116,7 +116,7 @@ impl Push {
             return Ok(Err(Outcome::Banned));
         }
         for (level, outcome) in [(limits.level, Outcome::Muted), (limits.quiet, Outcome::Quiet)] {
-            digests.retain(|digest| digest.mention(user.id()).passes(level));
+            digests.retain(|digest| level.notifies(digest.mention(user.id())));
             if digests.is_empty() {
                 return Ok(Err(outcome));
             }
@@ -128,7 +128,7 @@ impl Push {
         let group = user.sibling(&conversation.target).ok().filter(|_| !conversation.kind.is_between_two());
         let group = group.map(|key| GroupKey::new(conversation.kind, key));
         let access = group.as_ref().map(|group| read::access(view, group, user.id())).transpose()?;
-        let reader = Reader::new(user, access.as_ref());
+        let reader = view.reader(user)?.within(access.as_ref());
         digests.retain(|digest| reader.sees_message(&digest.message));
         if digests.is_empty() || access.as_ref().is_some_and(|access| access.left().is_some()) {
             return Ok(Err(Outcome::NotReceiver));
@@ -175,7 +175,7 @@ impl Push {
         if limits.banned {
             return Ok(Err(Outcome::Banned));
         }
-        if !Mention::default().passes(limits.quiet) {
+        if !limits.quiet.notifies(Mention::default()) {
             return Ok(Err(Outcome::Quiet));
         }
         let job = |to: Record<Registration>| {
@@ -210,10 +210,7 @@ impl Push {
             if read::marks(view, &user, conversation)?.covers(item) {
                 return Ok(Some(Outcome::Read));
             }
-            let from = Direction::After(MessageId(id.0.saturating_sub(1)));
-            let stored =
-                read::history(view, conversation, Reader::new(&user, None), from, 1, 0)?.messages.pop();
-            let stored = stored.filter(|item| item.concerned().message == id);
+            let stored = read::message(view, conversation, id, |_| true)?;
             let is_recalled =
                 stored.is_some_and(|item| item.message().is_some_and(|of| of.flags.has(Flags::RECALLED)));
             Ok(is_recalled.then_some(Outcome::Recalled))
@@ -246,7 +243,7 @@ impl Names {
             let name = view.store.fact(&FactKey::Name(sender.clone()))?.and_then(|fact| fact.text().cloned());
             self.senders.insert(sender.clone(), name.unwrap_or_default());
         }
-        let remark = records::get::<Arc<str>>(view, REMARKS, user, sender.id())?;
+        let remark = records::get::<Arc<str>>(view, Table::REMARKS, user, sender.id())?;
         let sender = remark.or_else(|| self.senders.get(sender).cloned()).unwrap_or_default();
         let Some(group) = group else { return Ok([sender, Arc::default()]) };
         if !self.groups.contains_key(group) {

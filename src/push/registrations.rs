@@ -3,10 +3,11 @@
 //! An address belongs to the user who has registered it last. The registration of an earlier user stays in the store, but is not
 //! [`active`]. A user's records have at most 256 different names, because a removed record leaves a mark.
 
-use super::{ADDRESSES, ENDED, Push, REGISTRATIONS, providers::base64};
+use super::{Push, providers::base64};
 use crate::{
+    account::Account,
     hub::NotRegistered,
-    log::{Fact, FactKey, FactValue, Table},
+    log::{FactKey, FactValue, Table},
     model::{DeviceId, Timestamp, UserId, UserKey},
     read::{
         View,
@@ -90,6 +91,9 @@ pub struct Registration {
     pub language: String,
     /// The device that has registered.
     pub device: DeviceId,
+    /// When the token of its session was issued. The registration ends with this token. Earlier versions have not stored it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub token_issued: Option<Timestamp>,
 }
 
 impl fmt::Debug for Registration {
@@ -132,7 +136,7 @@ fn key(table: Table, user: &UserKey, name: &str) -> FactKey {
 }
 
 fn address_key(user: &UserKey, address: &str) -> FactKey {
-    key(ADDRESSES, &UserKey::of_app(user.app()), &base64(&Sha256::digest(address)[..18]))
+    key(Table::PUSH_ADDRESSES, &UserKey::of_app(user.app()), &base64(&Sha256::digest(address)[..18]))
 }
 
 /// The names for the record of an address, in the order of preference. Two nodes rarely choose the same for different addresses.
@@ -143,18 +147,16 @@ fn names(address: &str) -> impl Iterator<Item = String> + use<> {
 
 /// A user's registrations: the active ones, and those that another user has taken or whose tokens were revoked.
 fn all(view: View<'_>, user: &UserKey) -> Result<ActiveAndStale, StoreError> {
-    let found = records::of::<Registration>(view, REGISTRATIONS, user)?;
+    let found = records::of::<Registration>(view, Table::PUSH_REGISTRATIONS, user)?;
     let [mut active, mut stale] = [Vec::new(), Vec::new()];
     if found.is_empty() {
         return Ok([active, stale]);
     }
-    let mut keys: Vec<_> = found.iter().map(|record| address_key(user, &record.value.address)).collect();
-    keys.push(FactKey::TokensBefore(user.clone()));
-    let mut facts = view.store.facts_of(&keys)?;
-    let revoked = facts.pop().flatten().as_ref().and_then(Fact::time).unwrap_or(Timestamp::ZERO);
-    let id = UserId::of(user).short();
-    for (record, holder) in found.into_iter().zip(facts) {
-        if record.at >= revoked && holder.as_ref().and_then(records::value::<u64>) == Some(id) {
+    let keys: Vec<_> = found.iter().map(|record| address_key(user, &record.value.address)).collect();
+    let (account, id) = (Account::read(view, user)?, UserId::of(user).short());
+    for (record, holder) in found.into_iter().zip(view.store.facts_of(&keys)?) {
+        let is_holder = holder.as_ref().and_then(records::value::<u64>) == Some(id);
+        if is_holder && !account.is_revoked(view, record.value.token_issued.unwrap_or(record.at))? {
             active.push(record);
         } else {
             stale.push(record);
@@ -175,7 +177,9 @@ impl Push {
 
     async fn stored(&self, user: &UserKey) -> Result<(ActiveAndStale, Vec<Record<Ended>>), StoreError> {
         let user = user.clone();
-        self.hub.read(move |view| Ok((all(view, &user)?, records::of(view, ENDED, &user)?))).await
+        self.hub
+            .read(move |view| Ok((all(view, &user)?, records::of(view, Table::ENDED_REGISTRATIONS, &user)?)))
+            .await
     }
 
     async fn commit(&self, writes: Vec<Write>) -> Result<(), NotRegistered> {
@@ -219,13 +223,13 @@ impl Push {
         };
         let mut writes = vec![
             write(address_key(user, &new.address), &UserId::of(user).short()),
-            write(key(REGISTRATIONS, user, &name), &new),
+            write(key(Table::PUSH_REGISTRATIONS, user, &name), &new),
         ];
         let removed = replaced.iter().chain(&stale).filter(|old| *old.name != *name);
-        writes.extend(removed.map(|old| (key(REGISTRATIONS, user, &old.name), None)));
+        writes.extend(removed.map(|old| (key(Table::PUSH_REGISTRATIONS, user, &old.name), None)));
         let told =
             ended.iter().filter(|old| is_replaced(old.value.service, &old.value.address, &old.value.device));
-        writes.extend(told.map(|old| (key(ENDED, user, &old.name), None)));
+        writes.extend(told.map(|old| (key(Table::ENDED_REGISTRATIONS, user, &old.name), None)));
         self.commit(writes).await?;
         self.registered.add(user);
         Ok(())
@@ -250,9 +254,10 @@ impl Push {
         };
         let removed =
             active.iter().filter(|old| matches(&old.value.address, &old.value.device)).chain(&stale);
-        let mut writes: Vec<Write> = removed.map(|old| (key(REGISTRATIONS, user, &old.name), None)).collect();
+        let mut writes: Vec<Write> =
+            removed.map(|old| (key(Table::PUSH_REGISTRATIONS, user, &old.name), None)).collect();
         let told = ended.iter().filter(|old| matches(&old.value.address, &old.value.device));
-        writes.extend(told.map(|old| (key(ENDED, user, &old.name), None)));
+        writes.extend(told.map(|old| (key(Table::ENDED_REGISTRATIONS, user, &old.name), None)));
         if let Removal::Address(address) = &which {
             let holder = address_key(user, address);
             let wanted = holder.clone();
@@ -271,15 +276,16 @@ impl Push {
     /// Removes a registration that its service has declared dead, and remembers this for the client.
     pub(super) async fn end(&self, user: &UserKey, dead: &Record<Registration>) -> Result<(), NotRegistered> {
         let _lock = self.lock(user).await;
-        if self.hub.record::<Registration>(REGISTRATIONS, user, &dead.name).await?.as_ref()
+        if self.hub.record::<Registration>(Table::PUSH_REGISTRATIONS, user, &dead.name).await?.as_ref()
             != Some(&dead.value)
         {
             return Ok(());
         }
         let Registration { service, address, device, .. } = dead.value.clone();
-        let ended = write(key(ENDED, user, &dead.name), &Ended { service, address, device });
+        let ended =
+            write(key(Table::ENDED_REGISTRATIONS, user, &dead.name), &Ended { service, address, device });
         self.ended.add(user);
-        self.commit(vec![ended, (key(REGISTRATIONS, user, &dead.name), None)]).await
+        self.commit(vec![ended, (key(Table::PUSH_REGISTRATIONS, user, &dead.name), None)]).await
     }
 
     /// Whether [`Self::ended_for`] may find something. It reads no store.
@@ -294,7 +300,7 @@ impl Push {
     /// # Errors
     /// If the store cannot be read.
     pub async fn ended_for(&self, user: &UserKey, device: &str) -> Result<Vec<Ended>, StoreError> {
-        let (all, now) = (self.hub.records::<Ended>(ENDED, user).await?, self.hub.now());
+        let (all, now) = (self.hub.records::<Ended>(Table::ENDED_REGISTRATIONS, user).await?, self.hub.now());
         let is_shared =
             |of: &Record<Ended>| of.value.service == Service::WebPush && now.since(of.at) < SHARED_TIME;
         Ok(all

@@ -34,8 +34,7 @@ const BATCH: usize = 32;
 
 /// What a user asks for, and may see.
 struct Filter<'a> {
-    user: &'a UserKey,
-    id: UserId,
+    reader: Reader<'a>,
     request: &'a SearchRequest,
     /// The conversation of the request.
     only: Option<ConversationId>,
@@ -86,7 +85,14 @@ impl<'a> Filter<'a> {
         }
         let words = fold(&request.text).split_whitespace().map(String::from).collect();
         let before = request.before.unwrap_or(Cursor(MessageId::MAX, ConversationId(u128::MAX)));
-        Ok(Some(Self { user, id, request, only, groups, query: Query { words, scopes, keys }, before }))
+        Ok(Some(Self {
+            reader: view.reader(user)?,
+            request,
+            only,
+            groups,
+            query: Query { words, scopes, keys },
+            before,
+        }))
     }
 
     /// If a message or an edit meets the conditions and is in one of the user's conversations: the user as its reader.
@@ -97,16 +103,17 @@ impl<'a> Filter<'a> {
             let text = searched.text();
             self.query.words.iter().all(|word| text.contains(word.as_str()))
         };
-        let matches = (access.is_some() || about.user == self.id || about.other == Some(self.id))
-            && self.only.is_none_or(|only| only == about.conversation)
-            && Cursor::of(item) < self.before
-            && request.from.as_deref().is_none_or(|from| from == searched.sender)
-            && request.since.is_none_or(|since| since <= searched.at)
-            && request.until.is_none_or(|until| searched.at < until)
-            && (request.types.is_empty()
-                || searched.class.is_none_or(|class| request.types.iter().any(|of| **of == *class)))
-            && (self.query.words.is_empty() || has_words());
-        matches.then(|| Reader::with_id(self.user, self.id, access))
+        let matches =
+            (access.is_some() || about.user == self.reader.id() || about.other == Some(self.reader.id()))
+                && self.only.is_none_or(|only| only == about.conversation)
+                && Cursor::of(item) < self.before
+                && request.from.as_deref().is_none_or(|from| from == searched.sender)
+                && request.since.is_none_or(|since| since <= searched.at)
+                && request.until.is_none_or(|until| searched.at < until)
+                && (request.types.is_empty()
+                    || searched.class.is_none_or(|class| request.types.iter().any(|of| **of == *class)))
+                && (self.query.words.is_empty() || has_words());
+        matches.then(|| self.reader.within(access))
     }
 }
 
@@ -221,9 +228,10 @@ pub(super) fn find(
         if seqs.is_empty() {
             continue;
         }
-        let items = view.store.items(&seqs)?.into_iter().flatten();
-        let mut places: Vec<_> =
-            items.filter_map(|item| Some((Cursor::of(&item), filter.matches(&item)?))).collect();
+        let mut places = Vec::new();
+        view.each_item(&seqs, |item| {
+            places.extend(filter.matches(&item).map(|reader| (Cursor::of(&item), reader)))
+        })?;
         places.sort_by_key(|(place, _)| Reverse(*place));
         places.dedup_by_key(|(place, _)| *place);
         for (Cursor(id, conversation), reader) in places {
@@ -233,19 +241,10 @@ pub(super) fn find(
                 found.next = found.messages.last().map(|last| Cursor::of(last));
                 break 'page;
             }
-            total += size(&message);
+            total += message.weight();
             found.messages.push(message);
         }
     }
     found.indexing = candidates.is_incomplete;
     Ok(Some(found))
-}
-
-/// The size of a message with its amendments, approximately.
-fn size(message: &Item) -> usize {
-    let amendments: usize = message.amended().map_or(0, |amended| {
-        let reactions = amended.reactions.iter().flat_map(|(_, users)| users).map(|user| user.len());
-        reactions.chain(amended.expansion.iter().map(|(key, (value, _))| key.len() + value.len())).sum()
-    });
-    message.bytes().len() + amendments
 }

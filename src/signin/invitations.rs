@@ -20,8 +20,6 @@ use serde::{Deserialize, Serialize};
 use std::{sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 
-/// The [`Use`] of each invitation, by [`digest`].
-const TABLE: Table = Table(120);
 /// The request is a digest and a [`Use`]. The answer is the first use, or `None` after an error.
 const SERVICE: Service = Service(120);
 /// If the selected node does not answer in this time, the next one decides.
@@ -73,7 +71,7 @@ impl Ledger {
     }
 
     async fn find(&self, id: u128) -> Result<Option<Use>, Failure> {
-        Ok(self.hub.record(TABLE, &UserKey::of_cluster(), &format!("{id:032x}")).await?)
+        Ok(self.hub.record(Table::INVITATIONS, &UserKey::of_cluster(), &format!("{id:032x}")).await?)
     }
 
     /// Records a use, unless there is one. Returns the first.
@@ -82,7 +80,9 @@ impl Ledger {
         if let Some(first) = self.find(id).await? {
             return Ok(first);
         }
-        self.hub.set_record(TABLE, &UserKey::of_cluster(), &format!("{id:032x}"), Some(&wanted)).await?;
+        self.hub
+            .set_record(Table::INVITATIONS, &UserKey::of_cluster(), &format!("{id:032x}"), Some(&wanted))
+            .await?;
         Ok(wanted)
     }
 }

@@ -3,7 +3,7 @@
 use super::digest;
 use crate::{
     hub::{Change, Hub},
-    log::{FactKey, Table},
+    log::Table,
     model::{Timestamp, UserKey},
     read::records,
     replica::Refused,
@@ -12,18 +12,10 @@ use crate::{
 use parking_lot::RwLock;
 use std::{collections::HashSet, sync::Arc, time::Duration};
 
-/// The revoked tokens, by [`digest`].
-const TABLE: Table = Table(121);
 /// Records per read.
 const PAGE: usize = 5_000;
 /// Pause after a failed read.
 const RETRY: Duration = Duration::from_secs(5);
-
-/// The key of the record that exists if the user's token with this time of issue was signed out.
-#[must_use]
-pub fn sign_out_key(user: &UserKey, issued: Timestamp) -> FactKey {
-    FactKey::Record(TABLE, UserKey::of_cluster(), format!("{:032x}", digest(user, issued)).into())
-}
 
 /// The tokens that were signed out.
 pub struct SignOuts {
@@ -46,7 +38,9 @@ impl SignOuts {
     pub(super) async fn add(&self, user: &UserKey, issued: Timestamp) -> Result<(), Refused> {
         if !self.contains(user, issued) {
             let id = digest(user, issued);
-            self.hub.set_record(TABLE, &UserKey::of_cluster(), &format!("{id:032x}"), Some(&true)).await?;
+            self.hub
+                .set_record(Table::SIGN_OUTS, &UserKey::of_cluster(), &format!("{id:032x}"), Some(&true))
+                .await?;
             self.known.write().insert(id);
         }
         Ok(())
@@ -64,7 +58,13 @@ impl SignOuts {
         let mut after: Arc<str> = "".into();
         loop {
             let page = self.hub.read(move |view| {
-                records::page::<bool>(view, TABLE, None, Some((&UserKey::of_cluster(), &*after)), PAGE)
+                records::page::<bool>(
+                    view,
+                    Table::SIGN_OUTS,
+                    None,
+                    Some((&UserKey::of_cluster(), &*after)),
+                    PAGE,
+                )
             });
             let page = page.await?;
             for record in &page {
@@ -79,7 +79,7 @@ impl SignOuts {
 
     /// Follows the sign-outs at all nodes, and calls `changed` after them. Never returns.
     pub async fn follow(&self, changed: impl Fn() + Send + Sync) {
-        let mut changes = self.hub.changes(TABLE);
+        let mut changes = self.hub.changes(Table::SIGN_OUTS);
         let mut next = Some(Change::Unknown);
         loop {
             match next {

@@ -8,12 +8,15 @@ use super::{
 };
 use crate::{
     apps::App,
-    model::{Content, Flags, UserKey},
+    model::{Content, Conversation, Flags, Kind, Marks, UserKey},
     replica::Outgoing,
 };
 use hongyan_http::Error;
-use serde_json::Value;
-use std::{net::IpAddr, sync::atomic::Ordering};
+use serde_json::{Value, json};
+use std::{
+    net::IpAddr,
+    sync::{Arc, atomic::Ordering},
+};
 use tokio::time::Instant;
 
 /// Maximum number of checks at a time, per app and node.
@@ -92,6 +95,47 @@ impl Webhooks {
                 }
             },
         }
+    }
+
+    /// Whether the app's `before_send` also gets the texts that are not messages.
+    #[must_use]
+    pub fn checks_texts(&self, app: &str) -> bool {
+        let is_on =
+            |app: &App| app.webhooks.before_send_texts && app.webhooks.url(Hook::BeforeSend).is_some();
+        self.apps.now().get(app).is_some_and(is_on)
+    }
+
+    /// Asks about a text as about a message of this class whose content is `{"content":TEXT}`. Returns the text to use.
+    ///
+    /// # Errors
+    /// If the text must not be used.
+    pub async fn before_text(
+        &self,
+        from: &UserKey,
+        address: IpAddr,
+        conversation: Option<&Conversation>,
+        class: &str,
+        text: &str,
+    ) -> Result<Arc<str>, Rejected> {
+        let mut message = Outgoing {
+            cid: self.hub.new_id(),
+            kind: conversation.map_or(Kind::Private, |of| of.kind),
+            to: conversation.map(|of| of.target.clone()).unwrap_or_default(),
+            class: class.into(),
+            content: Content::trusted(json!({ "content": text }).to_string().into()),
+            flags: Flags::default(),
+            push: None,
+            only: Arc::default(),
+            marks: Marks::default(),
+            check_allowed: true,
+            again: false,
+            follows: None,
+        };
+        self.before_send(from, address, &mut message).await?;
+        let content: Value = serde_json::from_slice(message.content.json()).unwrap_or_default();
+        let why =
+            "the application's server has replaced the text, but not with JSON whose field content is a text";
+        content["content"].as_str().map(Arc::from).ok_or_else(|| Rejected::Refused(why.into()))
     }
 
     /// Whether the message passes, and the whole answer.

@@ -106,7 +106,20 @@ pub(super) fn stored(item: &Item) -> Payload {
 
 fn of_message(id: MessageId, message: Option<&Message>) -> Payload {
     let body = message.map(|message| message_form(id, message)).unwrap_or_default();
-    Payload { id: format!("msg_{id}"), body: body.into() }
+    Payload { id: format!("msg_{id}{}", message.map(suffix).unwrap_or_default()), body: body.into() }
+}
+
+/// Distinguishes the events of messages that can have the same id. A client can use an id in several conversations, and a complete
+/// message replaces an interrupted one.
+fn suffix(message: &Message) -> String {
+    let mut suffix = String::new();
+    if !message.flags.has(Flags::FROM_SERVER) {
+        suffix = format!("_{:016x}", message.conversation_id().0 >> 64);
+    }
+    if message.is_interrupted() {
+        suffix.push_str("_interrupted");
+    }
+    suffix
 }
 
 fn message_form(id: MessageId, message: &Message) -> String {
@@ -145,8 +158,12 @@ pub(super) fn check(from: &UserKey, address: IpAddr, message: &Outgoing, now: Ti
         .append_pair("clientIp", &client_ip(address))
         .extend_pairs(message.push.iter().map(|push| ("pushContent", push.text.as_str())))
         .extend_pairs(message.only.iter().map(|user| ("groupUserIds", &**user)));
-    // An edit has the id of its message. A receiver that remembers its answers must not take it for a repeat.
-    let content = Sha256::digest(message.content.json());
+    // An edit has the id of its message, and a client can repeat an id. A receiver that remembers its answers must not take these for repeats.
+    let content =
+        Sha256::new().chain_update(channel(message.kind)).chain_update([0]).chain_update(&*message.to);
+    let content = content.chain_update([0]).chain_update(&*message.class).chain_update([0]);
+    let content = message.push.iter().fold(content, |hash, push| hash.chain_update(&push.text));
+    let content = content.chain_update([0]).chain_update(message.content.json()).finalize();
     let content: String = content[..8].iter().map(|byte| format!("{byte:02x}")).collect();
     Payload { id: format!("check_{id}_{content}"), body: form.finish().into() }
 }

@@ -67,6 +67,9 @@ pub struct Settings {
     pub before_send_timeout: Duration,
     /// What happens without a valid answer.
     pub before_send_failure: OnFailure,
+    /// Whether `before_send` also gets names, reactions and the other texts of clients that are not messages.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub before_send_texts: bool,
     /// Whether `messages` includes those that were sent through the server API.
     pub server_messages: bool,
 }
@@ -80,6 +83,7 @@ impl Default for Settings {
             before_send: String::new(),
             before_send_timeout: Duration::from_secs(3),
             before_send_failure: OnFailure::Pass,
+            before_send_texts: false,
             server_messages: true,
         }
     }

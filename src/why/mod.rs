@@ -71,6 +71,10 @@ fn name(answers: &Answers, node: NodeId) -> String {
         .map_or_else(|| node.to_string(), |answer| answer.name.clone())
 }
 
+fn is_recalled(item: &Item) -> bool {
+    item.message().is_some_and(|message| message.flags.has(Flags::RECALLED))
+}
+
 impl Why {
     /// Also answers the questions of other nodes. `name` is that of this node.
     pub fn new(services: &Arc<Services>, edge: &Arc<Edge>, name: &str) -> Arc<Self> {
@@ -95,11 +99,11 @@ impl Why {
         let mut answer = Answer {
             name: self.name.clone(),
             has_item,
-            is_search_cut: matches!(found, Some(Err(false))),
+            is_search_cut: found.as_ref().is_some_and(|found| found.is_cut),
             ..Answer::default()
         };
-        if let Some(Ok(item)) = found {
-            answer.is_recalled = item.message().is_some_and(|message| message.flags.has(Flags::RECALLED));
+        if let Some(item) = found.and_then(|found| found.messages.into_iter().next()) {
+            answer.is_recalled = is_recalled(&item);
             answer.found = Some(item.erased());
         }
         if let Some(user) = &user {
@@ -131,16 +135,37 @@ impl Why {
     /// # Errors
     /// If the store cannot be read, or `user` is not an id.
     pub async fn message(&self, id: MessageId, user: Option<&str>) -> anyhow::Result<Vec<String>> {
-        let search = Question { search: Some(id), ..Question::default() };
-        let mut answers = Answers::from([(self.services.hub.node(), self.answer(search.clone()).await)]);
-        let found = |answers: &Answers| {
-            answers.values().flatten().find_map(|answer| Some((answer.found.clone()?, answer.is_recalled)))
-        };
-        if found(&answers).is_none() {
-            answers = self.ask(&search).await;
+        let found = self.services.hub.read(move |view| reads::find(view, id)).await?;
+        if found.messages.is_empty() {
+            let answers = self.ask(&Question { search: Some(id), ..Question::default() }).await;
+            let found = answers
+                .values()
+                .flatten()
+                .find_map(|answer| Some((answer.found.clone()?, answer.is_recalled)));
+            let Some((item, is_recalled)) = found else { return Ok(not_found(id, &answers)) };
+            return self.describe_message(item, is_recalled, user).await;
         }
-        let Some((item, is_recalled)) = found(&answers) else { return Ok(not_found(id, &answers)) };
-        let Some(message) = item.message() else { return Ok(not_found(id, &answers)) };
+        let mut lines = Vec::new();
+        if found.messages.len() > 1 {
+            let or_more = if found.is_cut { " or more" } else { "" };
+            lines.push(format!(
+                "The sender has used this id in {}{or_more} conversations.",
+                found.messages.len()
+            ));
+        }
+        for item in found.messages {
+            lines.extend(self.describe_message(item.clone(), is_recalled(&item), user).await?);
+        }
+        Ok(lines)
+    }
+
+    async fn describe_message(
+        &self,
+        item: Arc<Item>,
+        is_recalled: bool,
+        user: Option<&str>,
+    ) -> anyhow::Result<Vec<String>> {
+        let (id, Some(message)) = (item.concerned().message, item.message()) else { return Ok(Vec::new()) };
         let user = user
             .or(message.kind.is_between_two().then_some(&*message.to))
             .map(|id| message.from.sibling(id))

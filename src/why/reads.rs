@@ -2,8 +2,9 @@
 
 use super::time;
 use crate::{
-    access::{MAX_ID_AHEAD, Reader},
-    log::{FactKey, GroupKey, Item},
+    access::MAX_ID_AHEAD,
+    account::Account,
+    log::{GroupKey, Item},
     model::{Flags, Kind, MessageId, Timestamp, UserKey},
     read::{self, Direction, View},
     store::{Result, StoreError},
@@ -14,21 +15,38 @@ use std::sync::Arc;
 pub(super) const SEARCHED: usize = 1_000_000;
 const STEP: usize = 2_000;
 
-/// Searches the log from the time in the id on. `Err`: it has no such message; whether the search has reached its end.
-pub(super) fn find(view: View<'_>, id: MessageId) -> Result<std::result::Result<Arc<Item>, bool>> {
+/// Most conversations in which one id is described.
+pub(super) const MAX_FOUND: usize = 20;
+
+/// The messages with an id, one for each conversation.
+#[derive(Default)]
+pub(super) struct Found {
+    pub messages: Vec<Arc<Item>>,
+    /// Whether the search has stopped before the end of the log.
+    pub is_cut: bool,
+}
+
+/// Searches the log from the time in the id on.
+pub(super) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
     let mut after = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?.seq;
-    let mut count = 0;
+    let (mut found, mut count) = (Found::default(), 0);
     while count < SEARCHED {
         let page = view.store.log(after, view.end.seq, STEP, 4 << 20)?;
-        let Some((last, _)) = page.last() else { return Ok(Err(true)) };
+        let Some((last, _)) = page.last() else { return Ok(found) };
         (after, count) = (*last, count + page.len());
-        if let Some((_, item)) =
-            page.into_iter().find(|(_, item)| item.message().is_some() && item.concerned().message == id)
+        for (_, item) in
+            page.iter().filter(|(_, item)| item.message().is_some() && item.concerned().message == id)
         {
-            return Ok(Ok(item));
+            let conversation = item.concerned().conversation;
+            if found.messages.iter().all(|known| known.concerned().conversation != conversation) {
+                if found.messages.len() == MAX_FOUND {
+                    return Ok(Found { is_cut: true, ..found });
+                }
+                found.messages.extend(read::message(view, conversation, id, |_| true)?);
+            }
         }
     }
-    Ok(Err(false))
+    Ok(Found { is_cut: true, ..found })
 }
 
 /// Whether a user gets a message, and has read it.
@@ -40,7 +58,7 @@ pub(super) fn for_user(view: View<'_>, item: &Item, user: &UserKey) -> Result<&'
     let group = user.sibling(&message.to).ok().filter(|_| !message.kind.is_between_two());
     let access =
         group.map(|key| read::access(view, &GroupKey::new(message.kind, key), user.id())).transpose()?;
-    let (reader, is_sender) = (Reader::new(user, access.as_ref()), message.from == *user);
+    let (reader, is_sender) = (view.reader(user)?.within(access.as_ref()), message.from == *user);
     let next = Direction::Before(MessageId(about.message.0.saturating_add(1)));
     let is_shown = || {
         let page = read::history(view, about.conversation, reader, next, 1, 0)?;
@@ -52,6 +70,8 @@ pub(super) fn for_user(view: View<'_>, item: &Item, user: &UserKey) -> Result<&'
         "is not in this conversation"
     } else if access.as_ref().is_some_and(|access| !access.includes(message.at)) {
         "does not get it: was not a member of the group when it was sent"
+    } else if reader.erased().is_some_and(|erased| message.at <= erased) {
+        "does not get it: was erased after it was sent"
     } else if !reader.sees(item) {
         if is_sender {
             "gets no copy: the back end has not set isIncludeSender"
@@ -71,23 +91,17 @@ pub(super) fn for_user(view: View<'_>, item: &Item, user: &UserKey) -> Result<&'
 
 /// The account of a user, line by line.
 pub(super) fn account(view: View<'_>, user: &UserKey, now: Timestamp) -> Result<Vec<String>> {
-    let since = |key: fn(UserKey) -> FactKey| {
-        Ok::<_, StoreError>(view.store.fact(&key(user.clone()))?.and_then(|fact| fact.time()))
-    };
-    let mut lines = vec![
-        since(FactKey::Registered)?
-            .map_or_else(|| "not registered".into(), |at| format!("registered at {}", time(at))),
-    ];
+    let (account, registered) = (Account::read(view, user)?, read::profile(view, user)?.registered);
+    let mut lines =
+        vec![registered.map_or_else(|| "not registered".into(), |at| format!("registered at {}", time(at)))];
     lines.extend(
-        since(FactKey::Banned)?
+        account
+            .banned_until
             .filter(|until| *until > now)
             .map(|until| format!("banned until {}", time(until))),
     );
-    lines.extend(
-        since(FactKey::TokensBefore)?
-            .map(|before| format!("tokens from before {} are revoked", time(before))),
-    );
-    lines.extend(read::permissions::is_deactivated(view, user)?.then(|| "deactivated".to_owned()));
+    lines.extend(account.valid_from.map(|before| format!("tokens from before {} are revoked", time(before))));
+    lines.extend(account.is_deactivated.then(|| "deactivated".to_owned()));
     lines.push(format!("unread messages: {}", read::all_unread(view, user)?.count));
     Ok(lines)
 }

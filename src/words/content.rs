@@ -16,18 +16,22 @@ fn displayed(class: &str) -> &'static [&'static str] {
     match class {
         "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
         "RC:ImgTextMsg" => &["title", "content"],
-        "RC:FileMsg" => &["name"],
+        "RC:FileMsg" | "RC:SightMsg" => &["name"],
+        "RC:CombineMsg" | "RC:CombineV2Msg" => &["title", "nameList", "summaryList"],
         "RC:LBSMsg" => &["poi"],
-        "RC:InfoNtf" | "RC:ContactNtf" | "RC:GrpNtf" => &["message"],
+        "RC:InfoNtf" | "RC:ContactNtf" => &["message"],
+        "RC:GrpNtf" => &["message", "data"],
+        "RC:DizNtf" => &["extension"],
         _ => &[],
     }
 }
 
-/// Whether a string is the text of the message that a reply quotes. If that is a picture, the member has its thumbnail.
+/// Whether a string is a text of the message that a reply quotes. If that is a picture, `content` has its thumbnail.
 fn is_quote(found: Found<'_>) -> bool {
     const THUMBNAIL: usize = 200;
     let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=\r\n".contains(&byte);
-    (found.member, found.name) == ("referMsg", "content")
+    found.member == "referMsg"
+        && matches!(found.name, "content" | "title" | "name" | "poi" | "message")
         && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
 }
 

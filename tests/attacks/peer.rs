@@ -103,6 +103,7 @@ fn message(node: &str, number: u64) -> Arc<Item> {
         flags: Flags::STORED,
         push: None,
         only: Arc::default(),
+        marks: Default::default(),
     };
     Item::new(id(NodeId::of(node), number + 1), Body::Message(message)).unwrap()
 }

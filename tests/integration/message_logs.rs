@@ -25,6 +25,7 @@ fn message(node: u32, second: u64, sender: &str) -> Arc<Item> {
         flags: Flags::STORED,
         push: None,
         only: Arc::default(),
+        marks: Default::default(),
     };
     let id = ItemId { series: Series { node: NodeId(node), epoch: 1, facts: false }, number: second };
     Item::new(id, Body::Message(message)).unwrap()

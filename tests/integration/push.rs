@@ -105,6 +105,7 @@ fn item(content: &Value, push: Option<Push>) -> Arc<Item> {
         flags: Flags::MENTIONED,
         push: push.map(Box::new),
         only: Arc::default(),
+        marks: Default::default(),
     };
     let id = ItemId { series: Series { node: NodeId(1), epoch: 1, facts: false }, number: 1 };
     Item::new(id, Body::Message(message)).unwrap()

@@ -3,8 +3,12 @@
 //! A user sees a message of a conversation, or a recall, unless
 //!
 //! * the conversation is a group, and the user's [`Access`] does not include the time of the item,
-//! * it is directed at other members, or
-//! * the back end has sent it for this user to somebody else, without a copy.
+//! * it is directed at other members,
+//! * the back end has sent it for this user to somebody else, without a copy, or
+//! * it was for an earlier user with the same id, who was erased.
+//!
+//! Reads of the store get their reader from [`View::reader`](crate::read::View::reader). They also omit what the user has hidden or
+//! cleared, which only the store knows: see [`Shown`](crate::read::Shown).
 
 use crate::{
     log::{Body, Changes, Item},
@@ -77,25 +81,41 @@ pub struct Reader<'a> {
     user: &'a UserKey,
     id: UserId,
     group: Option<&'a Access>,
+    /// When an earlier user with this id was erased.
+    erased: Option<Timestamp>,
 }
 
 impl<'a> Reader<'a> {
+    /// A reader of new messages, who needs to know of no erasure. `id` is the user's id.
+    ///
     /// `group` is `None` if time does not matter: in a conversation of two users, and for a session in a chatroom.
     #[must_use]
-    pub fn new(user: &'a UserKey, group: Option<&'a Access>) -> Self {
-        Self::with_id(user, UserId::of(user), group)
+    pub const fn with_id(user: &'a UserKey, id: UserId, group: Option<&'a Access>) -> Self {
+        Self { user, id, group, erased: None }
     }
 
-    /// The same without computing the user's id.
+    /// The same reader of items of any age. `erased` is the time of the user's last erasure.
     #[must_use]
-    pub const fn with_id(user: &'a UserKey, id: UserId, group: Option<&'a Access>) -> Self {
-        Self { user, id, group }
+    pub const fn after(self, erased: Option<Timestamp>) -> Self {
+        Self { erased, ..self }
     }
 
     /// The same user in a group.
     #[must_use]
     pub const fn in_group(self, access: &'a Access) -> Self {
-        Self { group: Some(access), ..self }
+        self.within(Some(access))
+    }
+
+    /// The same user in a group, or with `None` in a conversation of two users.
+    #[must_use]
+    pub const fn within(self, group: Option<&'a Access>) -> Self {
+        Self { group, ..self }
+    }
+
+    /// When an earlier user with this id was erased.
+    #[must_use]
+    pub const fn erased(&self) -> Option<Timestamp> {
+        self.erased
     }
 
     /// The user.
@@ -121,7 +141,11 @@ impl<'a> Reader<'a> {
     pub fn sees(&self, item: &Item) -> bool {
         match &item.body {
             Body::Message(message) => self.sees_message(message),
-            Body::Recall(recall) => self.is_in_time(recall.at) && item.is_for(self.user),
+            Body::Recall(recall) => {
+                // Only the id tells about when the message was sent. A recall without a text does no harm.
+                let is_inherited = self.is_inherited(recall.id.time()) && !recall.extra.is_empty();
+                self.is_in_time(recall.at) && item.is_for(self.user) && !is_inherited
+            }
             Body::Amendment(of) if of.change.is_personal() => of.by == *self.user,
             Body::Amendment(of) => {
                 self.is_in_time(of.sent) && self.is_in_time(of.at) && item.is_for(self.user)
@@ -164,7 +188,16 @@ impl<'a> Reader<'a> {
     }
 
     fn is_in_time(&self, at: Timestamp) -> bool {
-        self.group.is_none_or(|access| access.includes(at))
+        self.group.is_none_or(|access| access.includes(at)) && !self.is_inherited(at)
+    }
+
+    /// Whether an erased user with the same id took part in the conversation, and `at` is not after the erasure.
+    fn is_inherited(&self, at: Timestamp) -> bool {
+        let took_part = |erased| {
+            self.group
+                .is_none_or(|access| access.changes.iter().next().is_some_and(|(first, _)| first <= erased))
+        };
+        self.erased.is_some_and(|erased| at <= erased && took_part(erased))
     }
 
     fn has_own_copy(&self, flags: Flags, conversation: impl FnOnce() -> ConversationId) -> bool {

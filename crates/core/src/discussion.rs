@@ -5,9 +5,9 @@
 //! message follows a join and precedes a removal, so the users concerned receive it, too.
 
 use crate::{
-    log::{FactKey, FactValue, GroupKey, GroupSetting},
-    model::{Content, ConversationId, Flags, MessageId, Timestamp, UserKey, class_flags},
-    read::{self, Member, View},
+    log::{FactKey, FactValue, GroupKey, GroupSetting, Table},
+    model::{Content, ConversationId, Flags, Marks, MessageId, Origin, Timestamp, UserKey, class_flags},
+    read::{self, Member, View, permissions, records},
     replica::{Outgoing, Refused, Request},
     store::Result as StoreResult,
 };
@@ -17,6 +17,9 @@ use std::{collections::BTreeSet, sync::Arc};
 pub const MAX_MEMBERS: usize = 3_000;
 /// Maximum number of discussions that a user is in because of invitations from one other user.
 pub const MAX_INVITATIONS: usize = crate::small_in_tests(500, 2);
+
+/// How often a user can invite ids that are not registered. Memberships are stored forever, and anybody can invent ids.
+pub const MAX_UNREGISTERED: usize = crate::small_in_tests(5_000, 3);
 
 /// The state of a discussion.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -94,10 +97,11 @@ impl Discussion {
         users
     }
 
-    /// The requests that count invitations to this discussion against the user `by`. They need feature level 1.
+    /// The requests that count invitations to this discussion against the user `by`. They need feature level 2.
     ///
     /// # Errors
-    /// If `by` has invited one of the users to [`MAX_INVITATIONS`] discussions that the user has not left, or the store cannot be read.
+    /// If `by` may not reach one of the users, has invited one of them to [`MAX_INVITATIONS`] discussions that the user has not left, or would
+    /// exceed [`MAX_UNREGISTERED`]. Also if the store cannot be read.
     pub fn invitations(
         &self,
         view: View<'_>,
@@ -107,6 +111,7 @@ impl Discussion {
     ) -> Result<Requests, Refused> {
         let mut requests = Vec::new();
         for user in users.iter().filter(|user| *user != by) {
+            permissions::invitation(view, by, user, now)?.map_or(Ok(()), Err)?;
             let mut set = |discussion, value| {
                 let key = FactKey::Invited(by.clone(), user.id().into(), discussion);
                 requests.push((by.clone(), Request::Set { key, value, replaces: Timestamp::ZERO }));
@@ -129,6 +134,21 @@ impl Discussion {
                 }
             }
             set(self.key.key.id().into(), Some(FactValue::Time(now)));
+        }
+        let new = unregistered(view, users)?.len();
+        if new > 0 {
+            let key = FactKey::Record(Table::UNREGISTERED_INVITEES, by.clone(), "".into());
+            let known = view.store.fact(&key)?;
+            let count = new + known.as_ref().and_then(records::value::<usize>).unwrap_or(0);
+            if count > MAX_UNREGISTERED {
+                return Err(Refused::Full {
+                    what: "invitations of ids that are not registered, per user",
+                    max: MAX_UNREGISTERED,
+                });
+            }
+            let value = Some(FactValue::Text(count.to_string().into()));
+            let replaces = known.map_or(Timestamp::ZERO, |fact| fact.at);
+            requests.push((by.clone(), Request::Set { key, value, replaces }));
         }
         Ok(requests)
     }
@@ -235,12 +255,26 @@ impl Discussion {
             flags,
             push: None,
             only: Arc::default(),
+            marks: Marks { origin: Some(Origin::Server), ..Marks::default() },
             check_allowed: false,
             again: false,
             follows: None,
         };
         (by.clone(), Request::Send(message))
     }
+}
+
+/// Those of `users` who are not registered.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn unregistered(view: View<'_>, users: &[UserKey]) -> StoreResult<Vec<UserKey>> {
+    let keys: Vec<_> = users.iter().cloned().map(FactKey::Registered).collect();
+    let found = users.iter().zip(view.store.facts_of(&keys)?);
+    Ok(found
+        .filter(|(_, fact)| fact.as_ref().is_none_or(|fact| fact.value.is_none()))
+        .map(|(user, _)| user.clone())
+        .collect())
 }
 
 fn ids(users: &[UserKey]) -> String {

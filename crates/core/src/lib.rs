@@ -6,7 +6,9 @@
 //! | --- | --- |
 //! | [`model`] | users, conversations, messages, time |
 //! | [`log`] | items, version vectors, facts |
+//! | [`account`] | who is admitted |
 //! | [`access`] | who sees which message |
+//! | [`notification`] | which messages cause push notifications |
 //! | [`store`] | the storage interface, and a store in memory |
 //! | [`read`] | history, unread counts, conversation lists, and what a returning device lacks |
 //! | [`discussion`] | what members can change in a discussion |
@@ -17,11 +19,13 @@
 //! replays any run from its seed.
 
 pub mod access;
+pub mod account;
 pub mod discussion;
 pub mod follow;
 pub mod hash;
 pub mod log;
 pub mod model;
+pub mod notification;
 pub mod read;
 pub mod replica;
 pub mod store;

@@ -77,6 +77,7 @@ fn message(users: &[UserKey], random: &mut Random, number: u64) -> Arc<Item> {
         flags: Flags(3),
         push: None,
         only: std::sync::Arc::default(),
+        marks: Default::default(),
     };
     let series = Series { node: NodeId(0x1234_5678), epoch: (BEGIN / 1_000) as u32, facts: false };
     let id = ItemId { series, number: BEGIN * 1_000 + number };

@@ -56,6 +56,7 @@ fn frame(last: u64) -> Vec<u8> {
             flags: Flags(Flags::COUNTED.0 | Flags::STORED.0),
             push: None,
             only: std::sync::Arc::default(),
+            marks: Default::default(),
         };
         let id = ItemId { series: Series { node: AUTHOR, epoch: 1, facts: false }, number };
         Item::new(id, Body::Message(message)).unwrap()

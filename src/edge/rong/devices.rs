@@ -17,8 +17,6 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Records of [`Stored`], by user.
-const DEVICES: Table = Table(50);
 /// Browsers per user. A further one takes the record that was written longest ago.
 const MAX_DEVICES: usize = 32;
 /// Longest time between a change of a cursor and its write.
@@ -92,7 +90,7 @@ impl Devices {
         user: &UserKey,
         time: i64,
     ) -> Result<Arc<Device>, StoreError> {
-        let records = hub.records::<Stored>(DEVICES, user).await?;
+        let records = hub.records::<Stored>(Table::VENDOR_DEVICES, user).await?;
         let mut all = self.0.lock();
         let cached = all.entry(user.clone()).or_default();
         let record = records.iter().find(|record| record.value.time == time);
@@ -163,7 +161,7 @@ pub async fn save(hub: &Hub, devices: &[Arc<Device>]) {
             let stored = Stored { time: device.time, cursor: state.cursor.to_string() };
             records.push((device.user.clone(), device.name.clone(), Some(stored)));
         }
-        if let Err(error) = hub.set_records(DEVICES, records).await {
+        if let Err(error) = hub.set_records(Table::VENDOR_DEVICES, records).await {
             tracing::debug!(%error, "cannot write the cursors of RongCloud clients");
             for device in devices {
                 device.state.lock().due.get_or_insert_with(|| Instant::now() + SAVE_AFTER);

@@ -22,8 +22,9 @@ pub const MAX_COUNT: usize = 100;
 const DEFAULT_COUNT: usize = 20;
 /// A page ends with the millisecond that makes it exceed this size, in bytes.
 const PAGE_BYTES: usize = 256 << 10;
-/// Reads for one page. A millisecond with more than about 3,000 messages or 8 MiB is cut.
+/// Reads for one page, and their size in bytes. A millisecond with more than about 3,000 messages or this size is cut.
 const MAX_READS: usize = 32;
+const MAX_BYTES: usize = 8 << 20;
 
 /// The time of a message.
 pub fn time(item: &Item) -> i64 {
@@ -89,9 +90,12 @@ pub async fn page(link: &Link, call: &Call, kind: Kind) -> Reply {
         let Some(next) = page.next else { break };
         from = next;
         let complete = found.iter().take_while(|item| time(item) != messages::time(next)).count();
-        let bytes: usize = found.iter().map(|item| item.bytes().len()).sum();
+        let bytes: usize = found.iter().map(|item| item.weight()).sum();
         if complete >= count || complete > 0 && bytes > PAGE_BYTES {
             found.truncate(complete);
+            break;
+        }
+        if bytes > MAX_BYTES {
             break;
         }
     }

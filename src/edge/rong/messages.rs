@@ -61,7 +61,7 @@ impl Delivery {
     /// Its size in bytes, approximately.
     pub fn size(&self) -> usize {
         100 + match self {
-            Self::Item(item) => item.bytes().len(),
+            Self::Item(item) => item.weight(),
             Self::Status(message) => message.content.json().len(),
             Self::Gap(_) => 0,
         }

@@ -7,8 +7,14 @@ use super::{
 };
 
 pub async fn token(link: &Link) -> Reply {
-    let issued =
-        link.session.edge.services.files.upload_token(link.user(), link.session.client.address).await?;
+    let session = &link.session;
+    session.check_token().await?;
+    let issued = session
+        .edge
+        .services
+        .files
+        .upload_token(link.user(), session.issued(), session.client.address)
+        .await?;
     let deadline = (issued.expires.millis() / 1_000) as i64;
     Ok(link.dialect.encode(&UploadToken { deadline, token: issued.token }))
 }

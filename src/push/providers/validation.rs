@@ -58,6 +58,7 @@ impl Push {
             hide_preview,
             language,
             device,
+            token_issued,
         } = given;
         require(!address.is_empty(), service.field(), "is missing")?;
         let texts = [
@@ -81,6 +82,7 @@ impl Push {
             hide_preview,
             language,
             device,
+            token_issued,
             ..Registration::default()
         };
         let configured = self.providers.of(app);

@@ -7,8 +7,9 @@ use super::{Answer, LIFETIME, Verdict, base64, encryption, jwt, post};
 use crate::{
     config::Config,
     hub::{Hub, NotRegistered},
+    log::Table,
     model::UserKey,
-    push::{KEYS, Registration, notification::Notification, recent::RecentMap},
+    push::{Registration, notification::Notification, recent::RecentMap},
     store::StoreError,
 };
 use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, KeyPair as _};
@@ -79,7 +80,7 @@ impl WebPush {
         }
         let (public, private) =
             new_key().ok_or_else(|| StoreError::Failed("cannot create a key for Web Push".into()))?;
-        hub.set_record(KEYS, &UserKey::of_cluster(), &public, Some(&private)).await?;
+        hub.set_record(Table::PUSH_KEYS, &UserKey::of_cluster(), &public, Some(&private)).await?;
         Ok(public)
     }
 
@@ -89,7 +90,7 @@ impl WebPush {
         if known.is_some() {
             return Ok(known);
         }
-        let private = hub.record::<String>(KEYS, &UserKey::of_cluster(), public).await?;
+        let private = hub.record::<String>(Table::PUSH_KEYS, &UserKey::of_cluster(), public).await?;
         let key = private
             .and_then(|key| EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &decode(&key)).ok());
         let key = key.map(Arc::new);
@@ -155,7 +156,7 @@ impl WebPush {
 }
 
 async fn oldest_key(hub: &Hub) -> Result<Option<String>, StoreError> {
-    let keys = hub.records::<String>(KEYS, &UserKey::of_cluster()).await?;
+    let keys = hub.records::<String>(Table::PUSH_KEYS, &UserKey::of_cluster()).await?;
     Ok(keys.into_iter().min_by_key(|key| key.at).map(|key| key.name.to_string()))
 }
 

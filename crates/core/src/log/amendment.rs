@@ -1,7 +1,7 @@
 //! Amendments: edits, reactions, expansions, and messages that a user has deleted for themselves.
 //!
 //! Each changes one *slot* of a message: its content, one user's reaction with one emoji, or one key of its expansion. The latest amendment
-//! of a slot is valid, in whatever order they arrive. A recall beats all of them.
+//! of a slot is valid, in whatever order they arrive. A recall beats all of them. Once a message is locked, only edits that lock it are valid.
 
 use super::Item;
 use crate::model::{Content, Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey};
@@ -27,6 +27,9 @@ pub struct Amendment {
     pub at: Timestamp,
     /// What changes.
     pub change: Amend,
+    /// It is an edit by the back end, and locks the message. An optional field.
+    #[serde(skip)]
+    pub locks: bool,
 }
 
 /// Keys of an expansion with their new values. `None` removes a key.
@@ -110,6 +113,8 @@ pub struct Amended {
     pub at: Timestamp,
     /// The content of the latest edit, and its time.
     pub edit: Option<(Content, Timestamp)>,
+    /// Whether the message is locked, from the start or by an edit.
+    pub locked: bool,
     /// Each emoji and the users who have reacted with it, in the order of the reactions.
     pub reactions: Vec<(Arc<str>, Vec<Arc<str>>)>,
     /// The keys of the expansion, their values, and when they were set.
@@ -118,16 +123,23 @@ pub struct Amended {
 
 impl Amended {
     /// Applies the amendments among these items, which can have any order. `None` if there are none.
+    ///
+    /// * `locked`: whether the message was sent with a lock.
     #[must_use]
-    pub fn of(items: &[Arc<Item>]) -> Option<Self> {
+    pub fn of(items: &[Arc<Item>], locked: bool) -> Option<Self> {
         let mut all: Vec<_> = items.iter().filter_map(|item| Some((item.amendment()?, item.id))).collect();
         all.sort_by_key(|(amendment, id)| (amendment.at, *id));
-        let mut this = Self { at: all.last()?.0.at, ..Self::default() };
+        let mut this = Self { at: all.last()?.0.at, locked, ..Self::default() };
         // For each user and emoji, the position of the amendment that has added the reaction.
         let mut reactions = BTreeMap::new();
-        for (place, (Amendment { by, at, change, .. }, _)) in all.into_iter().enumerate() {
+        for (place, (Amendment { by, at, change, locks, .. }, _)) in all.into_iter().enumerate() {
             match change {
-                Amend::Edit(content) => this.edit = Some((content.clone(), *at)),
+                // Its node did not know of the lock yet.
+                Amend::Edit(_) if this.locked && !locks => {}
+                Amend::Edit(content) => {
+                    this.edit = Some((content.clone(), *at));
+                    this.locked = *locks;
+                }
                 Amend::Reaction(emoji, true) => drop(reactions.entry((emoji, by.id())).or_insert(place)),
                 Amend::Reaction(emoji, false) => drop(reactions.remove(&(emoji, by.id()))),
                 Amend::Expansion(keys) => this.expand(keys, *at),

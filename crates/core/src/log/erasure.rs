@@ -10,21 +10,6 @@ use crate::model::{Kind, Message, Timestamp, UserId, UserKey};
 /// The table of erasures.
 pub const ERASURES: Table = Table(0);
 
-/// The tables whose records belong to users, and their names in exports. Erasure removes these records.
-pub const PERSONAL_TABLES: [(Table, &str); 11] = [
-    (Table(20), "pushRegistrations"),
-    (Table(22), "endedPushRegistrations"),
-    (Table(24), "tags"),
-    (Table(25), "quietHours"),
-    (Table(26), "remarks"),
-    (Table(27), "notificationLevels"),
-    (Table(50), "devices"),
-    (Table(51), "conversationLevels"),
-    (Table(61), "whiteList"),
-    (Table(67), "conversationTags"),
-    (Table(68), "taggedConversations"),
-];
-
 impl FactKey {
     /// The key of a user's erasure.
     #[must_use]
@@ -52,9 +37,7 @@ impl FactKey {
                 | Self::Conversation(_, user, ..),
                 _,
             ) => Some(UserId::of(user)),
-            (Self::Record(table, user, _), _) if PERSONAL_TABLES.iter().any(|(of, _)| of == table) => {
-                Some(UserId::of(user))
-            }
+            (Self::Record(table, user, _), _) if table.is_personal() => Some(UserId::of(user)),
             (Self::Member(MemberSetting::Remark, _, id), _)
             | (Self::Attribute(..), FactValue::Attribute { by: id, .. }) => in_app(id),
             _ => None,

@@ -1,6 +1,6 @@
 //! Facts: settings that all nodes know. The latest timestamp wins.
 
-use super::Vector;
+use super::{Table, Vector};
 use crate::model::{Conversation, ConversationId, Kind, NodeId, Timestamp, UserKey};
 use serde::{Deserialize, Serialize};
 use std::sync::{Arc, LazyLock};
@@ -93,10 +93,6 @@ pub enum Priority {
     /// They are never discarded.
     High,
 }
-
-/// A kind of [record](FactKey::Record). The module that keeps such records declares the constant; `CONTRIBUTING.md` lists the numbers.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Table(pub u8);
 
 /// Longest name of a record, in bytes.
 pub const MAX_RECORD_NAME: usize = 1_024;

@@ -5,8 +5,8 @@
 
 use super::{Amend, Amended, Amendment, Fact, FactKey, ItemId, MAX_RECORD_NAME, Membership, Vector};
 use crate::model::{
-    Content, Conversation, ConversationId, Kind, Message, MessageId, PushOptions, Timestamp, UserId, UserKey,
-    check_id, is_directed_at,
+    Content, Conversation, ConversationId, Kind, Marks, Message, MessageId, Origin, PushOptions, Timestamp,
+    UserId, UserKey, check_id, is_directed_at,
 };
 use bytes::Bytes;
 use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error as _};
@@ -16,6 +16,9 @@ use std::sync::Arc;
 pub const MAX_ITEM: usize = 2 << 20;
 /// Longest key of a chatroom's attribute, in bytes: 128 characters.
 const MAX_ATTRIBUTE_KEY: usize = 512;
+
+/// Greatest weight of the reactions and the expansion that a preview keeps.
+const MAX_PREVIEW_AMENDED: usize = 16 << 10;
 
 /// The payload of an item.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -250,10 +253,35 @@ impl Item {
         Arc::new(Self { amended: Some(Arc::new(amended)), ..self.showing(content) })
     }
 
-    /// The message with another content, for a preview.
+    /// A short form of the message, for conversation lists: a [preview](Content::preview) of its content, and no reactions and
+    /// expansion if they are large. `None` if nothing is large.
     #[must_use]
-    pub fn with_content(&self, content: Content) -> Arc<Self> {
-        Arc::new(self.showing(Some(content)))
+    pub fn preview(&self) -> Option<Arc<Self>> {
+        let content = self.message()?.content.preview();
+        let large = self.amended().filter(|amended| amended.weight() > MAX_PREVIEW_AMENDED);
+        if content.is_none() && large.is_none() {
+            return None;
+        }
+        let mut item = self.showing(content);
+        if let Some(Amended { at, edit, locked, .. }) = large {
+            let short = Amended { at: *at, edit: edit.clone(), locked: *locked, ..Amended::default() };
+            item.amended = Some(Arc::new(short));
+        }
+        Some(Arc::new(item))
+    }
+
+    /// Whether the back end has locked the message against the changes of clients.
+    #[must_use]
+    pub fn is_locked(&self) -> bool {
+        self.message().is_some_and(|message| message.marks.locked)
+            || self.amended().is_some_and(|of| of.locked)
+    }
+
+    /// Who has made the content that the message has now, if that is known.
+    #[must_use]
+    pub fn origin(&self) -> Option<Origin> {
+        let may_be_from_client = self.amended().is_some_and(|of| of.edit.is_some() && !of.locked);
+        self.message()?.origin().filter(|origin| *origin == Origin::Client || !may_be_from_client)
     }
 
     fn showing(&self, content: Option<Content>) -> Self {
@@ -344,29 +372,43 @@ fn is_valid(id: ItemId, body: &Body) -> bool {
 }
 
 fn decode(bytes: &[u8]) -> Option<Body> {
-    let (mut body, optional) = postcard::take_from_bytes(bytes).ok()?;
-    if let Body::Recall(recall) = &mut body {
-        recall.marks = postcard::from_bytes(optional).unwrap_or_default();
-    }
-    if let Body::Message(Message { push: Some(push), .. }) = &mut body {
-        push.options = postcard::from_bytes(optional).unwrap_or_default();
+    let (mut body, mut optional) = postcard::take_from_bytes(bytes).ok()?;
+    match &mut body {
+        Body::Message(message) => {
+            if let Some(push) = &mut message.push {
+                (push.options, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
+            }
+            message.marks = postcard::from_bytes(optional).unwrap_or_default();
+        }
+        Body::Recall(recall) => recall.marks = postcard::from_bytes(optional).unwrap_or_default(),
+        Body::Amendment(amendment) => amendment.locks = postcard::from_bytes(optional).unwrap_or_default(),
+        Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => {}
     }
     Some(body)
 }
 
+/// Optional fields are written up to the last one that does not have its default.
 fn encode(id: ItemId, body: &Body) -> Result<Bytes, postcard::Error> {
     let content = if let Body::Message(message) = body { message.content.json().len() } else { 0 };
     // Enough for most items, so that the vector does not grow.
     let mut bytes = postcard::to_extend(&(id, body), Vec::with_capacity(content + 192))?;
-    if let Body::Recall(Recall { marks, .. }) = body
-        && *marks != RecallMarks::default()
-    {
-        bytes = postcard::to_extend(marks, bytes)?;
-    }
-    if let Body::Message(Message { push: Some(push), .. }) = body
-        && push.options != PushOptions::default()
-    {
-        bytes = postcard::to_extend(&push.options, bytes)?;
+    match body {
+        Body::Message(Message { push, marks, .. }) => {
+            let has_marks = *marks != Marks::default();
+            if let Some(push) =
+                push.as_ref().filter(|push| has_marks || push.options != PushOptions::default())
+            {
+                bytes = postcard::to_extend(&push.options, bytes)?;
+            }
+            if has_marks {
+                bytes = postcard::to_extend(marks, bytes)?;
+            }
+        }
+        Body::Recall(Recall { marks, .. }) if *marks != RecallMarks::default() => {
+            bytes = postcard::to_extend(marks, bytes)?;
+        }
+        Body::Amendment(amendment) if amendment.locks => bytes = postcard::to_extend(&true, bytes)?,
+        _ => {}
     }
     Ok(bytes.into_boxed_slice().into())
 }

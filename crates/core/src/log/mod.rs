@@ -5,14 +5,17 @@ mod erasure;
 mod fact;
 mod item;
 mod membership;
+mod tables;
 mod vector;
+mod weight;
 
 pub use amendment::{Amend, Amended, Amendment, Keys};
-pub use erasure::{ERASURES, PERSONAL_TABLES};
+pub use erasure::ERASURES;
 pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
-    Priority, Table,
+    Priority,
 };
 pub use item::{BadItem, Body, Concerned, Draft, Item, MAX_ITEM, ReadMark, Recall, RecallKey, RecallMarks};
 pub use membership::{Changes, Membership};
+pub use tables::Table;
 pub use vector::{BadVector, ItemId, MAX_ENTRIES, Series, Vector};

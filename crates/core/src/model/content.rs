@@ -1,5 +1,6 @@
 //! Message content.
 
+use super::INTERRUPTED;
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
@@ -28,7 +29,8 @@ pub enum ContentError {
 /// The content of a message: JSON text of an object, an array or a string, byte for byte as the sender wrote it.
 ///
 /// The server API accepts any text as content. Text that is not a JSON object or array is stored as a JSON string, so
-/// that every content can be copied into a JSON frame.
+/// that every content can be copied into a JSON frame. A text that begins with [`INTERRUPTED`] gets a space after its first brace,
+/// because only nodes mark streams as interrupted.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Content(Bytes);
 
@@ -51,7 +53,7 @@ impl Content {
         match json.first() {
             Some(b'{' | b'[' | b'"') if is_deep(&json) => Err(ContentError::TooDeep),
             Some(b'{' | b'[' | b'"') if has_half_pair(&json) => Err(ContentError::HalfPair),
-            Some(b'{' | b'[' | b'"') => Ok(Self(json)),
+            Some(b'{' | b'[' | b'"') => Ok(Self::external(json)),
             _ => Err(ContentError::WrongType),
         }
     }
@@ -69,10 +71,18 @@ impl Content {
             && serde_json::from_str::<&serde_json::value::RawValue>(text).is_ok()
             && !has_half_pair(text.as_bytes());
         if whole {
-            return Ok(Self(Bytes::copy_from_slice(text.as_bytes())));
+            return Ok(Self::external(Bytes::copy_from_slice(text.as_bytes())));
         }
         let quoted = serde_json::Value::from(text).to_string();
         Ok(Self(quoted.into()))
+    }
+
+    fn external(json: Bytes) -> Self {
+        if json.starts_with(INTERRUPTED.as_bytes()) {
+            Self([b"{ ", &json[1..]].concat().into())
+        } else {
+            Self(json)
+        }
     }
 
     /// Wraps JSON text that one of the functions above has accepted before.
@@ -168,6 +178,14 @@ mod tests {
             ["{\"content\":\"hi\"}", "[1, 2]", "plain", "{not json}", "\"quoted\"", "", "{\"a\": \n 1}", "12"]
         {
             assert_eq!(Content::from_text(text, 1_000).unwrap().text(), text);
+        }
+    }
+
+    #[test]
+    fn contents_from_outside_keep_their_fields_but_are_not_marked_as_interrupted() {
+        let text = r#"{"interrupted":true,"content":"hi"}"#;
+        for content in [Content::from_text(text, 100), Content::from_json(text.into(), 100)] {
+            assert_eq!(content.unwrap().text(), r#"{ "interrupted":true,"content":"hi"}"#);
         }
     }
 

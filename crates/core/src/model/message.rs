@@ -61,6 +61,36 @@ pub struct PushOptions {
     pub title: String,
 }
 
+/// Who has made a message.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Origin {
+    /// The back end, or a node.
+    Server,
+    /// A client of its sender.
+    Client,
+}
+
+/// Further properties of a message. Earlier versions neither write nor read them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Marks {
+    /// Clients can neither edit the message nor change its expansion.
+    pub locked: bool,
+    /// Set in the [notices](Message::is_notice) of clients and nodes. The back end has [`Flags::FROM_SERVER`] instead.
+    pub origin: Option<Origin>,
+}
+
+impl Marks {
+    /// The marks of a client's message of this class.
+    #[must_use]
+    pub fn of_client(class: &str) -> Self {
+        Self { locked: false, origin: is_notice(class).then_some(Origin::Client) }
+    }
+}
+
+fn is_notice(class: &str) -> bool {
+    class.starts_with("RC:") && class.ends_with("Ntf")
+}
+
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
@@ -84,9 +114,12 @@ pub struct Message {
     pub push: Option<Box<Push>>,
     /// If [`Flags::DIRECTED`] is set, only these members of the group and the sender can see the message.
     pub only: Arc<[Arc<str>]>,
+    /// Further properties. An optional field of the item.
+    #[serde(skip)]
+    pub marks: Marks,
 }
 
-/// The content of an [interrupted](Message::is_interrupted) message begins with this.
+/// The content of an [interrupted](Message::is_interrupted) message begins with this. No [`Content`] from outside does.
 pub const INTERRUPTED: &str = r#"{"interrupted":true,"#;
 
 /// What a content says about mentions.
@@ -122,6 +155,18 @@ impl Message {
     #[must_use]
     pub fn is_interrupted(&self) -> bool {
         self.content.json().starts_with(INTERRUPTED.as_bytes())
+    }
+
+    /// Whether clients show it as a line of the system, not as the words of its sender.
+    #[must_use]
+    pub fn is_notice(&self) -> bool {
+        is_notice(&self.class)
+    }
+
+    /// Who has made it, if that is recorded.
+    #[must_use]
+    pub const fn origin(&self) -> Option<Origin> {
+        if self.flags.has(Flags::FROM_SERVER) { Some(Origin::Server) } else { self.marks.origin }
     }
 
     /// The id of its conversation.

@@ -14,5 +14,5 @@ pub use clock::{Clock, Timestamp};
 pub use content::{Content, ContentError, MAX_DEPTH};
 pub use conversation::{Conversation, ConversationId, Kind};
 pub use ids::{BadId, DeviceId, MAX_ID, MessageId, UserId, UserKey, check_id};
-pub use message::{Flags, INTERRUPTED, Message, Push, PushOptions, is_directed_at};
+pub use message::{Flags, INTERRUPTED, Marks, Message, Origin, Push, PushOptions, is_directed_at};
 pub use node::NodeId;

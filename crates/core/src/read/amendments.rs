@@ -5,7 +5,7 @@ use crate::{
     access::Reader,
     log::{Amended, Item},
     model::{ConversationId, Flags, MessageId},
-    store::{HistoryRow, Result, Row},
+    store::{HistoryRow, Result, Row, Seq},
 };
 use std::{ops::RangeInclusive, sync::Arc};
 
@@ -17,11 +17,13 @@ struct Scan {
     /// The ids of which `rows` has all rows.
     known: Option<RangeInclusive<MessageId>>,
     rows: Vec<HistoryRow>,
+    /// See [`Rows::without_copies`].
+    needs_copies: bool,
 }
 
 impl Scan {
     fn new(conversation: ConversationId, newest: Option<MessageId>) -> Self {
-        Self { conversation, newest, known: None, rows: Vec::new() }
+        Self { conversation, newest, known: None, rows: Vec::new(), needs_copies: true }
     }
 
     fn rows(&mut self, view: View<'_>, id: MessageId, reverse: bool) -> Result<Vec<&Row>> {
@@ -31,6 +33,9 @@ impl Scan {
         if !self.known.as_ref().is_some_and(|known| known.contains(&id)) {
             let ids = if reverse { MessageId(0)..=id } else { id..=MessageId::MAX };
             let mut rows = Rows::new(view, self.conversation, ids.clone(), reverse);
+            if !self.needs_copies {
+                rows = rows.without_copies();
+            }
             self.rows = rows.next()?.unwrap_or_default();
             self.known = Some(match rows.position() {
                 None => ids,
@@ -71,7 +76,7 @@ impl Amendments {
         let newest: Vec<_> = newest.into_iter().map(|(row, _)| row.map(|row| row.message)).collect();
         let one = |(ids, newest): (&[ConversationId], &[Option<MessageId>])| Self {
             shared: Scan::new(ids[0], newest[0]),
-            hidden: Scan::new(ids[1], newest[1]),
+            hidden: Scan { needs_copies: false, ..Scan::new(ids[1], newest[1]) },
             cleared: newest[2],
             reverse,
         };
@@ -102,26 +107,28 @@ impl Amendments {
         Ok(Some(id) <= self.cleared || !self.hidden.rows(view, id, self.reverse)?.is_empty())
     }
 
-    /// The message as the reader sees it, and the number of bytes that were read for it.
+    /// The message as the reader sees it, and its cost: its weight, or the bytes that were read for it if they are more.
     pub fn apply(
         &mut self,
         view: View<'_>,
         reader: Reader<'_>,
         item: Arc<Item>,
     ) -> Result<(Arc<Item>, usize)> {
-        let size = item.bytes().len();
-        if item.message().is_none_or(|message| message.flags.has(Flags::RECALLED)) {
-            return Ok((item, size));
+        let (mut seen, mut bytes) = (Vec::new(), item.bytes().len());
+        if item.message().is_some_and(|message| !message.flags.has(Flags::RECALLED)) {
+            let rows = self.shared.rows(view, item.concerned().message, self.reverse)?;
+            let seqs: Vec<_> = rows.iter().map(|row| row.seq).collect();
+            view.each_item(&seqs, |of| {
+                bytes += of.bytes().len();
+                if reader.sees(&of) && of.erased_by() == item.erased_by() {
+                    seen.push(of);
+                }
+            })?;
         }
-        let rows = self.shared.rows(view, item.concerned().message, self.reverse)?;
-        let seqs: Vec<_> = rows.iter().map(|row| row.seq).collect();
-        if seqs.is_empty() {
-            return Ok((item, size));
-        }
-        let all = view.store.items(&seqs)?.into_iter().flatten();
-        let seen: Vec<_> = all.filter(|of| reader.sees(of) && of.erased_by() == item.erased_by()).collect();
-        let size = size + seen.iter().map(|of| of.bytes().len()).sum::<usize>();
-        Ok((Amended::of(&seen).map_or_else(|| item.clone(), |amended| item.with_amendments(amended)), size))
+        let amended = Amended::of(&seen, item.is_locked());
+        let item = amended.map_or_else(|| item.clone(), |amended| item.with_amendments(amended));
+        let cost = bytes.max(item.weight());
+        Ok((item, cost))
     }
 }
 
@@ -130,19 +137,29 @@ impl Amendments {
 /// # Errors
 /// If the store cannot be read.
 pub fn amendments(view: View<'_>, conversation: ConversationId, id: MessageId) -> Result<Vec<Arc<Item>>> {
-    items_at(view, conversation.amendments(), id)
+    let mut all = Vec::new();
+    view.each_item(&positions(view, conversation.amendments(), id)?, |item| all.push(item))?;
+    Ok(all)
 }
 
-/// The expansion of a message of an app.
+/// The expansion of a message of an app. If its sender has used the id in several conversations, that of the first message with one.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn expansion(view: View<'_>, app: &str, id: MessageId) -> Result<Amended> {
-    Ok(Amended::of(&items_at(view, ConversationId::expansions(app), id)?).unwrap_or_default())
+    let place = |item: &Item| (item.amendment().map(|of| of.sent), item.concerned().conversation);
+    let mut kept: Vec<Arc<Item>> = Vec::new();
+    view.each_item(&positions(view, ConversationId::expansions(app), id)?, |item| match kept.first() {
+        Some(first) if first.concerned().conversation != item.concerned().conversation => {
+            if place(&item) < place(first) {
+                kept = vec![item];
+            }
+        }
+        _ => kept.push(item),
+    })?;
+    Ok(Amended::of(&kept, false).unwrap_or_default())
 }
 
-fn items_at(view: View<'_>, home: ConversationId, id: MessageId) -> Result<Vec<Arc<Item>>> {
-    let rows = view.store.messages(home, id..=id, false, view.end.seq, i32::MAX as usize)?;
-    let seqs: Vec<_> = rows.iter().map(|(_, row)| row.seq).collect();
-    Ok(if seqs.is_empty() { Vec::new() } else { view.store.items(&seqs)?.into_iter().flatten().collect() })
+fn positions(view: View<'_>, home: ConversationId, id: MessageId) -> Result<Vec<Seq>> {
+    Ok(view.rows_of(home, id)?.iter().map(|row| row.seq).collect())
 }

@@ -8,29 +8,23 @@
 //! inserts the selected group messages at their positions in the log, and omits what the cursor covers.
 
 use super::{
-    Joined, Memberships, Position, View,
-    amendments::Amendments,
-    rows::{StoredAfter, copies, oldest_after},
+    ITEMS, Joined, Memberships, Position, Shown, View,
+    copies::{copies, ranked},
+    rows::{StoredAfter, oldest_after},
     summaries::Summaries,
 };
 use crate::{
     access::Reader,
     hash::{Map, map, set},
-    log::{GroupKey, Item, Vector},
+    log::{Body, GroupKey, Item, Vector},
     model::{Conversation, ConversationId, Flags, Message, MessageId, Timestamp, UserId, UserKey},
     store::{Checkpoint, Result, Row, Seq, What},
 };
-use std::{
-    cmp::Reverse,
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
 
 /// A device without a cursor gets the unread messages of this period, in microseconds: seven days.
 const NEW_DEVICE: u64 = 7 * 86_400 * 1_000_000;
 const ROWS: usize = crate::small_in_tests(256, 3);
-/// Items that are loaded at a time.
-const ITEMS: usize = crate::small_in_tests(64, 2);
 
 /// Limits for the group messages of a catch-up.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -102,6 +96,8 @@ pub struct Page {
 #[derive(Clone, Debug)]
 pub struct CatchUp {
     user: UserKey,
+    /// See [`Reader::erased`].
+    erased: Option<Timestamp>,
     /// What the device had when it connected.
     known: Arc<Vector>,
     cursor: Vector,
@@ -209,6 +205,7 @@ impl CatchUp {
             Memberships::read(view, user, if summaries.is_some() { Timestamp::MAX } else { start.at })?;
         let mut this = Self {
             user: user.clone(),
+            erased: view.reader(user)?.erased(),
             known,
             cursor,
             after: start.seq,
@@ -246,6 +243,11 @@ impl CatchUp {
         &self.known
     }
 
+    /// When an earlier user with the same id was erased.
+    pub(crate) const fn erased(&self) -> Option<Timestamp> {
+        self.erased
+    }
+
     /// Prepares the test whether the device lacks a row of these conversations.
     fn lacks(&self, view: View<'_>, conversations: impl Iterator<Item = ConversationId>) -> Result<Lacks> {
         let mut lacks = Lacks { known: self.known.clone(), own: UserId::of(&self.user).short(), read: None };
@@ -268,7 +270,8 @@ impl CatchUp {
         lacks: &Lacks,
     ) -> Result<()> {
         let GroupLimits { each, all, counted, .. } = self.limits;
-        let reader = Reader::with_id(&self.user, UserId::of(&self.user), Some(&group.access));
+        let reader =
+            Reader::with_id(&self.user, UserId::of(&self.user), Some(&group.access)).after(self.erased);
         let wanted = |row: &Row| row.seq > start.seq && reader.may_see(row) && lacks.row(row);
         let second = has_second_rows.then_some::<&dyn Fn(&Row) -> bool>(&wanted);
         let mut rows = StoredAfter::new(view, group.id, reader.ids(), start, second, counted)?;
@@ -292,8 +295,8 @@ impl CatchUp {
                     }
                 }
             }
-            for row in copies(&page).filter_map(|mut copies| copies.find(|row| wanted(row))) {
-                if view.sees(reader, row)? {
+            for copies in copies(&page) {
+                if let Some(row) = view.first_seen(reader, ranked(copies.filter(|row| wanted(row))))? {
                     count += 1;
                     if count <= room {
                         self.groups.push(row.clone());
@@ -326,40 +329,6 @@ impl CatchUp {
         Ok(())
     }
 
-    /// Prepares [`Self::amended`] for these items.
-    fn amendments(
-        &self,
-        view: View<'_>,
-        items: &[Option<Arc<Item>>],
-    ) -> Result<BTreeMap<ConversationId, Amendments>> {
-        let messages = items.iter().flatten().filter(|item| item.message().is_some());
-        let ids: BTreeSet<_> = messages.map(|item| item.concerned().conversation).collect();
-        let ids: Vec<_> = ids.into_iter().collect();
-        let all = Amendments::of_all(view, &ids, Reader::new(&self.user, None), false)?;
-        Ok(ids.into_iter().zip(all).filter(|(_, amendments)| !amendments.is_empty()).collect())
-    }
-
-    /// A message with its amendments, for devices that do not get them as entries. `None` if the user has deleted it.
-    fn amended(
-        &self,
-        view: View<'_>,
-        all: &mut BTreeMap<ConversationId, Amendments>,
-        item: Arc<Item>,
-    ) -> Result<Option<Arc<Item>>> {
-        let (Some(message), Some(amendments)) = (item.message(), all.get_mut(&item.concerned().conversation))
-        else {
-            return Ok(Some(item));
-        };
-        if amendments.hides(view, item.concerned().message)? {
-            return Ok(None);
-        }
-        let group = self.user.sibling(&message.to).ok().filter(|_| !message.kind.is_between_two());
-        let access = group
-            .map(|key| super::access(view, &GroupKey::new(message.kind, key), self.user.id()))
-            .transpose()?;
-        Ok(Some(amendments.apply(view, Reader::new(&self.user, access.as_ref()), item)?.0))
-    }
-
     /// Reads the next page of at most `limit` entries. It ends after the entry that makes the total size exceed `bytes`.
     ///
     /// # Errors
@@ -372,8 +341,10 @@ impl CatchUp {
             return Ok(Page { cursor: self.cursor.clone(), ..page });
         }
         let (mut total, mut ids) = (0, set());
+        let (user, mut shown) = (self.user.clone(), Shown::new(view));
+        let reader = Reader::with_id(&user, UserId::of(&user), None).after(self.erased);
         loop {
-            let inbox = view.store.inbox(UserId::of(&self.user), self.after, self.end.seq, ROWS)?;
+            let inbox = view.store.inbox(reader.id(), self.after, self.end.seq, ROWS)?;
             let upto = if inbox.len() == ROWS {
                 inbox.last().map_or(self.end.seq, |row| row.seq)
             } else {
@@ -386,7 +357,7 @@ impl CatchUp {
                 groups.chain(inbox.into_iter().map(|row| (row, false))).collect();
             rows.retain(|(row, group)| *group || lacks.row(row));
             rows.sort_by_key(|(row, _)| row.seq);
-            let (mut items, mut amendments) = (Vec::new().into_iter(), BTreeMap::new());
+            let mut items = Vec::new().into_iter();
             for at in 0..rows.len() {
                 if page.entries.len() >= limit.max(1) || total > bytes {
                     self.after = rows[at].0.seq - 1;
@@ -398,7 +369,7 @@ impl CatchUp {
                 if items.len() == 0 {
                     let seqs: Vec<_> = rows[at..].iter().take(ITEMS).map(|(row, _)| row.seq).collect();
                     items = view.store.items(&seqs)?.into_iter();
-                    amendments = self.amendments(view, items.as_slice())?;
+                    shown.prepare(reader, items.as_slice().iter().flatten())?;
                 }
                 let Some(item) = items.next().flatten() else { continue };
                 self.cursor.add(item.id);
@@ -406,11 +377,17 @@ impl CatchUp {
                 {
                     continue;
                 }
-                let Some(item) = self.amended(view, &mut amendments, item)? else { continue };
+                // The rows of groups were selected by their reader.
+                let is_for_user = rows[at].1 || matches!(item.body, Body::Read(_)) || reader.sees(&item);
+                if !is_for_user || shown.is_deleted(reader, &item)? {
+                    continue;
+                }
                 // A message that was sent again through another node is in the log twice.
-                let copy = |message: &Message| (item.concerned().message, message.is_interrupted());
+                let about = item.concerned();
+                let copy = |message: &Message| (about.conversation, about.message, message.is_interrupted());
                 if item.message().is_none_or(|message| ids.insert(copy(message))) {
-                    total += item.bytes().len();
+                    let item = amended(view, &mut shown, reader, item)?;
+                    total += item.weight();
                     page.entries.push(Entry::Item(item));
                 }
             }
@@ -425,4 +402,17 @@ impl CatchUp {
         page.done = Some(self.end.seq);
         Ok(page)
     }
+}
+
+/// A message with its amendments, for devices that do not get them as entries. Other items stay as they are.
+fn amended(view: View<'_>, shown: &mut Shown<'_>, reader: Reader<'_>, item: Arc<Item>) -> Result<Arc<Item>> {
+    let Some(message) = item.message() else { return Ok(item) };
+    if !shown.has_amendments(reader, &item)? {
+        return Ok(item);
+    }
+    let user = reader.user();
+    let group = user.sibling(&message.to).ok().filter(|_| !message.kind.is_between_two());
+    let access =
+        group.map(|key| super::access(view, &GroupKey::new(message.kind, key), user.id())).transpose()?;
+    shown.amended(reader.within(access.as_ref()), item)
 }

@@ -31,7 +31,7 @@ pub struct Listed {
     pub conversation: Conversation,
     /// Its newest message, unless that was deleted.
     pub last: Option<Arc<Item>>,
-    /// Whether the content of `last` is shortened.
+    /// Whether `last` is shortened.
     pub preview: bool,
     /// Unread messages, at most [`MAX_UNREAD`].
     pub unread: usize,
@@ -50,13 +50,11 @@ pub struct Listed {
 }
 
 impl Listed {
-    /// Replaces a large content with its [preview](crate::model::Content::preview).
+    /// Replaces a large message with its [preview](Item::preview).
     pub fn shorten(&mut self) {
-        if let Some(item) = &self.last
-            && let Some(message) = item.message()
-            && let Some(content) = message.content.preview()
-        {
-            (self.last, self.preview) = (Some(item.with_content(content)), true);
+        if let Some(short) = self.last.as_ref().and_then(|item| item.preview()) {
+            self.last = Some(short);
+            self.preview = true;
         }
     }
 }
@@ -107,6 +105,7 @@ struct Place {
 struct Lister<'a> {
     view: View<'a>,
     user: &'a UserKey,
+    reader: Reader<'a>,
     summaries: Summaries,
 }
 
@@ -122,7 +121,7 @@ struct Candidate {
 
 impl<'a> Lister<'a> {
     fn new(view: View<'a>, user: &'a UserKey) -> Result<Self> {
-        Ok(Self { view, user, summaries: Summaries::read(view, user)? })
+        Ok(Self { view, user, reader: view.reader(user)?, summaries: Summaries::read(view, user)? })
     }
 
     /// Passes each conversation with a message to `each`, in no particular order.
@@ -132,11 +131,10 @@ impl<'a> Lister<'a> {
                 each(Place { newest: newest.message, id, conversation: summary.conversation.clone() });
             }
         })?;
-        let own = Reader::new(self.user, None);
         for groups in memberships::current(self.view, self.user)?.chunks(ROWS) {
             let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
             for (group, (row, _)) in groups.iter().zip(self.view.store.newest(&ids, self.view.end.seq)?) {
-                let (Some(row), reader) = (row, own.in_group(&group.access)) else { continue };
+                let (Some(row), reader) = (row, self.reader.in_group(&group.access)) else { continue };
                 let newest = if is_shown(reader, &row) && !row.flags.has(Flags::DIRECTED) {
                     row.message
                 } else {
@@ -207,7 +205,7 @@ impl<'a> Lister<'a> {
         if !access.changes.is_member() {
             return Ok(None);
         }
-        let (newest, last) = match history::newest(self.view, id, Reader::new(self.user, Some(&access)))? {
+        let (newest, last) = match history::newest(self.view, id, self.reader.in_group(&access))? {
             Newest::Message(item) if !summary.removed.covers(item.id) => {
                 (item.concerned().message, Some(item))
             }
@@ -218,25 +216,20 @@ impl<'a> Lister<'a> {
     }
 
     fn unread(&self, of: &Candidate) -> Result<Unread> {
-        unread(self.view, of.id, Reader::new(self.user, of.access.as_ref()), &of.summary.read)
+        unread(self.view, of.id, self.reader.within(of.access.as_ref()), &of.summary.read)
     }
 
     /// The newest message, with its amendments.
     fn last(&self, of: &Candidate) -> Result<Option<Arc<Item>>> {
-        let (view, reader) = (self.view, Reader::new(self.user, of.access.as_ref()));
-        let last = match of.summary.newest {
-            Some(newest) => view.store.items(&[newest.seq])?.pop().flatten(),
-            None if of.last.is_none() => return Ok(None),
-            None => of.last.clone(),
-        };
-        let mut amendments = Amendments::of(view, of.id, reader, true)?;
-        let is_complete = |item: &Arc<Item>| item.message().is_some_and(|of| !of.is_interrupted());
-        if let Some(item) = last.filter(is_complete)
-            && !amendments.hides(view, item.concerned().message)?
-        {
-            return Ok(Some(amendments.apply(view, reader, item)?.0));
+        let (view, reader) = (self.view, self.reader.within(of.access.as_ref()));
+        if let Some(item) = of.last.clone() {
+            let mut amendments = Amendments::of(view, of.id, reader, true)?;
+            if !amendments.hides(view, item.concerned().message)? {
+                return Ok(Some(amendments.apply(view, reader, item)?.0));
+            }
+        } else if of.access.is_some() {
+            return Ok(None);
         }
-        // Its item may have been deleted, but not a duplicate that was stored later.
         let until = Direction::Before(MessageId(of.newest.0.saturating_add(1)));
         Ok(history::history(view, of.id, reader, until, 1, 0)?.messages.pop())
     }
@@ -285,7 +278,7 @@ pub fn conversation_page(
         if preview || *total > bytes {
             listed.shorten();
         }
-        *total += listed.last.as_ref().map_or(0, |item| item.bytes().len());
+        *total += listed.last.as_ref().map_or(0, |item| item.weight());
         page.listed.push(listed);
         Ok(())
     };

@@ -78,7 +78,7 @@ fn a_failed_read_never_looks_like_the_end_of_the_data() {
     let club = GroupKey::new(Kind::Group, user("club"));
     let both = Conversation { kind: Kind::Private, target: "ann".into() };
     check("history", |view| {
-        history(view, private, Reader::new(&ann, None), Direction::Before(MessageId::MAX), 20, 1 << 20)
+        history(view, private, view.reader(&ann)?, Direction::Before(MessageId::MAX), 20, 1 << 20)
     });
     check("conversations", |view| conversations(view, &bo, MessageId::MAX, 10, 1 << 20));
     check("conversation", |view| conversation(view, &bo, &both));
@@ -103,7 +103,13 @@ fn a_failed_read_never_looks_like_the_end_of_the_data() {
                 }
             }
         });
-        let query = Query::Open { session, user: bo.clone(), cursor, now: Timestamp::from_millis(100) };
+        let query = Query::Open {
+            session,
+            user: bo.clone(),
+            issued: Timestamp::ZERO,
+            cursor,
+            now: Timestamp::from_millis(100),
+        };
         check_query("a new session", &query);
     }
     let after = Ok(0);

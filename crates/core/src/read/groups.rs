@@ -6,7 +6,6 @@ use super::{
     memberships::access,
 };
 use crate::{
-    access::Reader,
     log::{
         ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting, Priority,
     },
@@ -268,7 +267,7 @@ pub fn readers(
         // The usual case needs no read: the user has been a member since before the message.
         let access = if (joined.max(since)) <= message.at() { None } else { Some(access(view, group, &id)?) };
         if message.message().is_some_and(|of| of.from != user)
-            && Reader::new(&user, access.as_ref()).sees(message)
+            && view.reader(&user)?.within(access.as_ref()).sees(message)
         {
             receivers.push(id);
         }

@@ -1,10 +1,15 @@
 //! Pages of a conversation's history.
 
-use super::{View, amendments::Amendments, rows::Rows};
+use super::{
+    ITEMS, View,
+    amendments::Amendments,
+    copies::{choose, copies, ranked},
+    rows::Rows,
+};
 use crate::{
     access::{MAX_ID_AHEAD, Reader},
     log::Item,
-    model::{ConversationId, Flags, Message, MessageId},
+    model::{ConversationId, Flags, MessageId},
     store::{Result, Row},
 };
 use std::sync::Arc;
@@ -70,22 +75,32 @@ fn read_page(
     let (mut page, mut total, mut count) = (HistoryPage::default(), 0, 0);
     'pages: while let Some(found) = rows.next()? {
         count += found.len();
-        let shown = found.iter().filter(|(_, row)| is_shown(reader, row)).map(|(_, row)| row.seq);
-        let items = view.store.items(&shown.collect::<Vec<_>>())?;
-        let items: Vec<_> = items.into_iter().flatten().filter(|item| reader.sees(item)).collect();
-        // Every node shows the complete duplicate with the lowest item number.
-        let rank = |item: &&Arc<Item>| (item.message().is_some_and(Message::is_interrupted), item.id);
-        let copies = items.chunk_by(|a, b| a.concerned().message == b.concerned().message);
-        for item in copies.filter_map(|copies| copies.iter().min_by_key(rank).cloned()) {
-            if amendments.hides(view, item.concerned().message)? {
-                continue;
+        let mut messages = Vec::new();
+        for copies in copies(&found) {
+            let copies = ranked(copies.filter(|row| is_shown(reader, row)));
+            if let Some(first) = copies.first()
+                && !amendments.hides(view, first.message)?
+            {
+                messages.push(copies);
             }
+        }
+        let mut loaded = Vec::new().into_iter();
+        for (place, copies) in messages.iter().enumerate() {
+            if loaded.len() == 0 {
+                // One more than the page needs tells whether there is a next page.
+                let wanted = (limit - page.messages.len()).saturating_add(1).min(ITEMS);
+                let seqs: Vec<_> =
+                    messages[place..].iter().take(wanted).map(|copies| copies[0].seq).collect();
+                loaded = view.store.items(&seqs)?.into_iter();
+            }
+            let first = loaded.next().flatten();
+            let Some(item) = choose(view, first, &copies[1..], |item| reader.sees(item))? else { continue };
             if page.messages.len() == limit || total > bytes {
                 page.next = page.messages.last().map(|item| item.concerned().message);
                 break 'pages;
             }
-            let (item, size) = amendments.apply(view, reader, item)?;
-            total += size;
+            let (item, cost) = amendments.apply(view, reader, item)?;
+            total += cost;
             page.messages.push(item);
         }
         if count >= MAX_ROWS {
@@ -157,7 +172,8 @@ mod tests {
         let end = Position { seq: state.seq, vector: Arc::new(Vector::new()) };
         let (view, reader) = (View { store: &store, end: &end }, user("bo"));
         let conversation = first.concerned().conversation;
-        let read = |from| history(view, conversation, Reader::new(&reader, None), from, 10, 1_000).unwrap();
+        let reader = view.reader(&reader).unwrap();
+        let read = |from| history(view, conversation, reader, from, 10, 1_000).unwrap();
         let page = read(Direction::Before(MessageId::MAX));
         assert!(page.messages.is_empty());
         assert_eq!(read(Direction::After(page.next.unwrap())).messages, []);

@@ -2,7 +2,6 @@
 
 use super::*;
 use crate::{
-    access::Reader,
     log::{Body, ConversationSetting, FactKey, FactValue, GroupKey, Item, ReadMark},
     model::{Conversation, Kind, MessageId, Timestamp, UserId},
     store::{
@@ -94,8 +93,14 @@ fn a_node_that_refills_later_gives_the_same_answers() {
         let (club, bo) = (GroupKey::new(Kind::Group, user("club")), user("bo"));
         let access = access(node.view(), &club, "bo").unwrap();
         let newest = Direction::Before(MessageId::MAX);
-        let page =
-            history(node.view(), club.conversation(), Reader::new(&bo, Some(&access)), newest, 3, usize::MAX);
+        let page = history(
+            node.view(),
+            club.conversation(),
+            node.view().reader(&bo).unwrap().in_group(&access),
+            newest,
+            3,
+            usize::MAX,
+        );
         (node.list("bo", 10), page.unwrap(), node.catch_up("bo", 100))
     };
     let (listed, page, entries) = answers(&refilled);

@@ -3,6 +3,7 @@
 mod amendments;
 mod catch_up;
 mod conversations;
+mod copies;
 mod directory;
 #[cfg(test)]
 mod failures;
@@ -10,12 +11,16 @@ mod find;
 mod groups;
 mod history;
 #[cfg(test)]
+mod hostile;
+#[cfg(test)]
 mod limits;
 mod memberships;
+pub mod names;
 pub mod permissions;
 pub mod records;
 mod rows;
 mod search;
+mod shown;
 mod summaries;
 mod times;
 mod unread;
@@ -26,6 +31,7 @@ pub use conversations::{
     ListPage, ListRequest, Listed, Order, all_unread, conversation, conversation_page, conversations,
     total_unread,
 };
+pub use copies::message;
 pub use directory::{Profile, banned, blocks, cluster, profile, users};
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
@@ -37,18 +43,22 @@ pub use history::{Direction, HistoryPage, history};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable,
 };
-pub use search::{Shown, readable_groups};
+pub use search::readable_groups;
+pub use shown::Shown;
 pub use summaries::{all_summaries, marks};
 pub use times::direction_at;
 pub use unread::{MAX_UNREAD, Unread, unread};
 
 use crate::{
     access::Reader,
-    log::Vector,
-    model::Flags,
+    log::{Item, Vector},
+    model::{ConversationId, Flags, MessageId, UserId, UserKey},
     store::{Checkpoint, Result, Row, Seq, Store},
 };
 use std::sync::Arc;
+
+/// Items that a read loads at a time. Rows do not tell the size of their items, so this limits the memory of a read.
+const ITEMS: usize = crate::small_in_tests(32, 2);
 
 /// The items that a node has stored and processed. Reads ignore later ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -69,13 +79,54 @@ pub struct View<'a> {
 }
 
 impl View<'_> {
+    /// A user as the reader of conversations of two users. For a group, add [`Reader::in_group`].
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn reader<'a>(&self, user: &'a UserKey) -> Result<Reader<'a>> {
+        let id = UserId::of(user);
+        Ok(Reader::with_id(user, id, None).after(self.store.erasure(id)?))
+    }
+
+    /// Passes the items at these positions to `each`, unless they were deleted. Loads a few at a time.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn each_item(&self, seqs: &[Seq], mut each: impl FnMut(Arc<Item>)) -> Result<()> {
+        for seqs in seqs.chunks(ITEMS) {
+            self.store.items(seqs)?.into_iter().flatten().for_each(&mut each);
+        }
+        Ok(())
+    }
+
+    /// The item at a position, unless it was deleted.
+    fn item(&self, seq: Seq) -> Result<Option<Arc<Item>>> {
+        Ok(self.store.items(&[seq])?.pop().flatten())
+    }
+
+    /// All rows with one id.
+    fn rows_of(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
+        let rows = self.store.messages(conversation, id..=id, false, self.end.seq, i32::MAX as usize)?;
+        Ok(rows.into_iter().map(|(_, row)| row).collect())
+    }
+
     /// Whether `reader` sees the message or recall of a row. Loads the item if it is directed at some members.
     fn sees(&self, reader: Reader<'_>, row: &Row) -> Result<bool> {
         let may_see = reader.may_see(row);
         if !may_see || !row.flags.has(Flags::DIRECTED) {
             return Ok(may_see);
         }
-        Ok(self.store.items(&[row.seq])?.pop().flatten().is_some_and(|item| reader.sees(&item)))
+        Ok(self.item(row.seq)?.is_some_and(|item| reader.sees(&item)))
+    }
+
+    /// The first of these rows whose item `reader` sees.
+    fn first_seen<'r>(&self, reader: Reader<'_>, rows: Vec<&'r Row>) -> Result<Option<&'r Row>> {
+        for row in rows {
+            if self.sees(reader, row)? {
+                return Ok(Some(row));
+            }
+        }
+        Ok(None)
     }
 
     /// The newest checkpoint that satisfies `holds`, by binary search: all earlier checkpoints have to satisfy it, too.

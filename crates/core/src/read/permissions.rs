@@ -1,37 +1,20 @@
-//! The records that decide who may send a private message, and who may connect.
+//! Who may reach whom: blocks, white lists and mutes.
 
 use super::{View, records};
 use crate::{
+    account::deactivation,
     log::{Fact, FactKey, Table},
     model::{Kind, Timestamp, UserKey},
+    replica::Refused,
     store::Result,
 };
-
-/// White lists. The owner is the receiver, and a name is the id of a sender. The record without a name is `true` while the list is on.
-pub const WHITE_LISTS: Table = Table(61);
-/// Deactivated users. The owner is the app, and the name is the user's id.
-pub const DEACTIVATED: Table = Table(62);
-
-/// The key of the fact that a user is deactivated.
-#[must_use]
-pub fn deactivation(user: &UserKey) -> FactKey {
-    FactKey::Record(DEACTIVATED, UserKey::of_app(user.app()), user.id().into())
-}
-
-/// Whether a user is deactivated.
-///
-/// # Errors
-/// If the store cannot be read.
-pub fn is_deactivated(view: View<'_>, user: &UserKey) -> Result<bool> {
-    Ok(view.store.fact(&deactivation(user))?.is_some_and(|fact| fact.value.is_some()))
-}
 
 /// Whether `to` refuses the private messages of `from`, and whether `from` is muted in private conversations at `now`.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn private(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> Result<(bool, bool)> {
-    let listed = |name: &str| FactKey::Record(WHITE_LISTS, to.clone(), name.into());
+    let listed = |name: &str| FactKey::Record(Table::WHITE_LISTS, to.clone(), name.into());
     let keys = [
         FactKey::Blocked(to.clone(), from.id().into()),
         deactivation(to),
@@ -47,4 +30,18 @@ pub fn private(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> 
         || deactivated.is_some()
         || has_list && view.store.fact(&listed(from.id()))?.is_none_or(|fact| fact.value.is_none());
     Ok((is_refused, muted.and_then(|fact| fact.time()).is_some_and(|until| until > now)))
+}
+
+/// Why `from` cannot add `to` to a discussion. Whatever stops private messages or all messages to groups also stops this.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn invitation(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> Result<Option<Refused>> {
+    let (is_blocked, is_muted) = private(view, from, to, now)?;
+    if is_blocked {
+        return Ok(Some(Refused::Blocked { to: to.id().into() }));
+    }
+    let in_groups = view.store.fact(&FactKey::MutedInAll(Kind::Group, from.clone()))?;
+    let is_muted = is_muted || in_groups.and_then(|fact| fact.time()).is_some_and(|until| until > now);
+    Ok(is_muted.then(|| Refused::Muted { group: "new conversations".into() }))
 }

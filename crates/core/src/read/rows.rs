@@ -17,11 +17,6 @@ pub(super) fn oldest_after(checkpoint: &Checkpoint) -> MessageId {
     MessageId::at(checkpoint.at.minus(LATE_AFTER))
 }
 
-/// The copies of each message in a page.
-pub(super) fn copies(page: &[HistoryRow]) -> impl Iterator<Item = impl Iterator<Item = &Row>> {
-    page.chunk_by(|a, b| a.0 == b.0).map(|copies| copies.iter().map(|(_, row)| row))
-}
-
 /// A scan over a range of ids.
 pub(super) struct Rows<'a> {
     view: View<'a>,
@@ -31,6 +26,8 @@ pub(super) struct Rows<'a> {
     /// The ids that remain.
     ids: Option<(MessageId, MessageId)>,
     size: usize,
+    /// Whether the caller needs all rows of an id, and not just any.
+    needs_copies: bool,
 }
 
 impl<'a> Rows<'a> {
@@ -42,12 +39,17 @@ impl<'a> Rows<'a> {
         reverse: bool,
     ) -> Self {
         let ids = (!ids.is_empty()).then(|| ids.into_inner());
-        Self { view, conversation, second: false, reverse, ids, size: ROWS[0] }
+        Self { view, conversation, second: false, reverse, ids, size: ROWS[0], needs_copies: true }
     }
 
     /// The caller expects to need this many rows.
     pub fn expecting(self, rows: usize) -> Self {
         Self { size: rows.saturating_add(1).min(ROWS[1]), ..self }
+    }
+
+    /// The caller only asks whether an id has rows, so a page can omit some of them.
+    pub const fn without_copies(self) -> Self {
+        Self { needs_copies: false, ..self }
     }
 
     /// The first id that has not been returned. `None` at the end.
@@ -68,8 +70,15 @@ impl<'a> Rows<'a> {
                 store.messages(self.conversation, from..=upto, self.reverse, end.seq, size)?
             };
             let Some((last, _)) = rows.last().filter(|_| rows.len() == size) else { return Ok(Some(rows)) };
-            // The last message may have more copies, so it begins the next page.
             let last = *last;
+            if !self.needs_copies {
+                self.ids = match self.reverse {
+                    true => (last > from).then(|| (from, MessageId(last.0 - 1))),
+                    false => (last < upto).then(|| (MessageId(last.0 + 1), upto)),
+                };
+                return Ok(Some(rows));
+            }
+            // The last message may have more copies, so it begins the next page.
             rows.truncate(rows.partition_point(|(id, _)| *id != last));
             if !rows.is_empty() {
                 self.ids = Some(if self.reverse { (from, last) } else { (last, upto) });

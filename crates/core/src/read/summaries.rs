@@ -25,7 +25,8 @@ pub(super) struct Summaries {
 impl Summaries {
     /// Brings them up to date.
     pub fn read(view: View<'_>, user: &UserKey) -> Result<Self> {
-        let mut this = Self { user: UserId::of(user), unwritten: map() };
+        let reader = view.reader(user)?;
+        let mut this = Self { user: reader.id(), unwritten: map() };
         let position = |id| Ok(view.store.summaries_of(id, &[])?.0);
         let mut from = position(this.user)?;
         while from < view.end.seq {
@@ -37,7 +38,7 @@ impl Summaries {
             let known = ids.iter().zip(this.get(view, &ids)?);
             this.unwritten.extend(known.filter_map(|(id, summary)| Some((*id, summary?))));
             for row in &rows {
-                update(view, Reader::with_id(user, this.user, None), &mut this.unwritten, row)?;
+                update(view, reader, &mut this.unwritten, row)?;
             }
             if rows.len() < WORTH_WRITING && upto - from < MAX_BEHIND {
                 // Reading these rows again is cheaper than a write.

@@ -3,7 +3,8 @@
 use super::{
     View,
     amendments::Amendments,
-    rows::{Rows, StoredAfter, copies},
+    copies::{copies, ranked},
+    rows::{Rows, StoredAfter},
 };
 use crate::{
     access::Reader,
@@ -110,15 +111,10 @@ impl Counter<'_> {
     /// Counts a page of messages, newest first. A message is unread only if all its copies are.
     fn add(&mut self, page: &[HistoryRow]) -> Result<()> {
         for copies in copies(page) {
-            let (mut last, mut all) = (None, true);
-            for row in copies.filter(|row| self.reader.may_see(row)) {
-                all &= is_unread(self.reader, self.read, row);
-                last = Some(row);
-            }
-            if let Some(row) = last
-                && all
-                && self.unread.count < MAX_UNREAD
-                && self.view.sees(self.reader, row)?
+            let copies = ranked(copies.filter(|row| self.reader.may_see(row)));
+            if self.unread.count < MAX_UNREAD
+                && copies.iter().all(|row| is_unread(self.reader, self.read, row))
+                && let Some(row) = self.view.first_seen(self.reader, copies)?
                 && !self.is_hidden(row.message)?
             {
                 self.unread.count += 1;

@@ -1,12 +1,13 @@
 //! Decides whether a user may amend a message.
 //!
-//! Users change only messages that they see, and only where they may write. Only the sender edits. Deleting for oneself is always allowed.
+//! Users change only messages that they see, and only where they may write. Only the sender edits. Clients can only react to locked messages
+//! and to the notices of the server. Deleting for oneself is always allowed.
 
 use super::{Answer, Caller, MessageState, Query, Refused, Replica, Turn, requests::Attempt};
 use crate::{
-    access::{MAX_ID_AHEAD, Reader},
+    access::MAX_ID_AHEAD,
     log::{Amend, Amended, Amendment, Body, GroupKey, Item},
-    model::{Conversation, Flags, Kind, MessageId, UserId, UserKey},
+    model::{Conversation, Flags, Kind, MessageId, Origin, UserKey},
     read::{self, View},
     store::Result as StoreResult,
 };
@@ -35,6 +36,8 @@ pub struct Target {
     /// The number of its amendments, that of the user's, and their size in bytes.
     counts: (usize, usize, usize),
     amended: Amended,
+    /// Whether clients can only react to it.
+    is_locked: bool,
 }
 
 /// Finds the message that `by` wants to amend. The server API also finds messages that this user does not see.
@@ -52,15 +55,14 @@ pub fn target(
     let group =
         by.sibling(&conversation.target).ok().filter(|_| matches!(kind, Kind::Group | Kind::Discussion));
     let access = group.map(|group| read::access(view, &GroupKey::new(kind, group), by.id())).transpose()?;
-    let reader = Reader::new(by, access.as_ref());
-    let rows = view.store.messages(key, id..=id, false, view.end.seq, 16)?;
-    let items = view.store.items(&rows.iter().map(|(_, row)| row.seq).collect::<Vec<_>>())?;
-    let is_seen = |item: &Arc<Item>| matches!(caller, Caller::Api(_)) || reader.sees(item);
-    let item = items.into_iter().flatten().filter(is_seen).min_by_key(|item| item.id);
+    let reader = view.reader(by)?.within(access.as_ref());
+    let item = read::message(view, key, id, |item| matches!(caller, Caller::Api(_)) || reader.sees(item))?;
     let message = item.as_deref().and_then(Item::message).filter(|of| !of.flags.has(Flags::RECALLED));
     let Some(message) = message else { return Ok(None) };
     let all = read::amendments(view, key, id)?;
-    let own = all.iter().filter(|item| item.concerned().user == UserId::of(by)).count();
+    let own = all.iter().filter(|item| item.concerned().user == reader.id()).count();
+    let amended = Amended::of(&all, message.marks.locked).unwrap_or_default();
+    let is_server_notice = message.is_notice() && message.origin() == Some(Origin::Server);
     Ok(Some(Target {
         class: message.class.clone(),
         cid: message.cid,
@@ -71,7 +73,8 @@ pub fn target(
             ..personal(by, conversation, id)
         },
         counts: (all.len(), own, all.iter().map(|item| item.bytes().len()).sum()),
-        amended: Amended::of(&all).unwrap_or_default(),
+        is_locked: message.marks.locked || amended.locked || is_server_notice,
+        amended,
     }))
 }
 
@@ -87,6 +90,7 @@ fn personal(by: &UserKey, conversation: &Conversation, id: MessageId) -> Amendme
         only: Arc::default(),
         at: never,
         change: Amend::Hide,
+        locks: false,
     }
 }
 
@@ -98,11 +102,15 @@ impl Target {
     }
 
     /// Checks that the change is allowed and within the limits.
-    fn allows(&mut self, caller: Caller, change: &Amend) -> Result<(), Refused> {
+    fn allows(&mut self, caller: Caller, change: &Amend, locks: bool) -> Result<(), Refused> {
         let ((all, own, bytes), is_sender) = (self.counts, *self.template.sender == *self.template.by.id());
         let full = |what, max| Err(Refused::Full { what, max });
         if own >= MAX_OWN && matches!(caller, Caller::Session(..)) {
             return full("changes of a message by one user", MAX_OWN);
+        }
+        // Clients must not be able to use up the limits so that the back end cannot lock the message.
+        if locks && !self.amended.locked && is_sender {
+            return Ok(());
         }
         if all >= MAX_ALL && (!is_sender || own >= MAX_OWN) {
             return full("changes of a message", MAX_ALL);
@@ -113,6 +121,11 @@ impl Target {
         let known = &self.amended.reactions;
         match change {
             Amend::Edit(_) if !is_sender => Err(Refused::NotAllowed("only its sender can edit a message")),
+            Amend::Edit(_) | Amend::Expansion(_)
+                if self.is_locked && matches!(caller, Caller::Session(..)) =>
+            {
+                Err(Refused::NotAllowed("the application has locked this message"))
+            }
             Amend::Reaction(emoji, true)
                 if known.len() >= MAX_EMOJI && known.iter().all(|(of, _)| of != emoji) =>
             {
@@ -138,7 +151,7 @@ impl Replica {
         turn: &mut Turn,
         caller: Caller,
         by: &UserKey,
-        (conversation, id, change): (&Conversation, MessageId, &Amend),
+        (conversation, id, change, locks): (&Conversation, MessageId, &Amend, bool),
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
         self.require_level(turn, 2, &[])?;
@@ -171,7 +184,8 @@ impl Replica {
                     .map_or(Ok(()), Err)?;
             }
             let mut target = state.target.ok_or(Refused::NoMessage)?;
-            target.allows(caller, change)?;
+            target.allows(caller, change, locks)?;
+            target.template.locks = matches!(change, Amend::Edit(_)) && (locks || target.is_locked);
             (target.template, Some(target.amended.at))
         };
         // Later than the amendments that the user has seen, even if their node's clock is wrong.

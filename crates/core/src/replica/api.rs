@@ -1,12 +1,13 @@
 //! Inputs and effects of the state machine, and the frames between nodes.
 
 use crate::{
+    account::Denied,
     log::{
         Amend, ConversationSetting, FactKey, FactValue, GroupKey, Item, ItemId, RecallMarks, Series, Vector,
     },
     model::{
-        Content, Conversation, DeviceId, Flags, Kind, Message, MessageId, NodeId, Push, Timestamp, UserId,
-        UserKey,
+        Content, Conversation, DeviceId, Flags, Kind, Marks, Message, MessageId, NodeId, Push, Timestamp,
+        UserId, UserKey,
     },
     read::{Attribute, CatchUp, Entry, Member, NotResumed},
     store::{Appended, Batch, StoreError},
@@ -176,6 +177,16 @@ pub enum Kick {
     Stale,
 }
 
+impl From<Denied> for Kick {
+    fn from(why: Denied) -> Self {
+        match why {
+            Denied::Deactivated => Self::Banned(Timestamp::MAX),
+            Denied::Banned(until) => Self::Banned(until),
+            Denied::Revoked => Self::TokenRevoked,
+        }
+    }
+}
+
 /// A message to be sent.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Outgoing {
@@ -195,6 +206,8 @@ pub struct Outgoing {
     pub push: Option<Box<Push>>,
     /// If it is not empty, only these members of the group receive the message.
     pub only: Arc<[Arc<str>]>,
+    /// Further properties.
+    pub marks: Marks,
     /// Whether blocks and mutes apply. Always for clients, optional for the server API.
     pub check_allowed: bool,
     /// Whether it may have been sent before.
@@ -240,6 +253,15 @@ pub enum Request {
         id: MessageId,
         /// The change.
         change: Amend,
+    },
+    /// Edit one of the user's messages, and lock it against the changes of clients. For the server API only.
+    Lock {
+        /// Its conversation.
+        conversation: Conversation,
+        /// Its id.
+        id: MessageId,
+        /// The new content.
+        content: Content,
     },
     /// Append text to a streamed message.
     Piece(Box<NewPiece>),

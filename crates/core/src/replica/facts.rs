@@ -5,9 +5,8 @@
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
-    log::{ERASURES, Fact, FactKey, GroupSetting, MemberSetting},
+    log::{ERASURES, Fact, FactKey, GroupSetting, MemberSetting, Table},
     model::{Conversation, NodeId, Timestamp, UserId},
-    read::permissions::DEACTIVATED,
     store::Result,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -100,7 +99,7 @@ impl Replica {
         let is_connected = |id: &str| self.sessions.users.contains_key(&UserId::in_app(key.user().app(), id));
         match key {
             FactKey::Banned(user) | FactKey::Conversation(_, user, ..) => is_connected(user.id()),
-            FactKey::Blocked(_, other) | FactKey::Record(DEACTIVATED, _, other) => is_connected(other),
+            FactKey::Blocked(_, other) | FactKey::Record(Table::DEACTIVATED, _, other) => is_connected(other),
             FactKey::Attribute(room, _)
             | FactKey::Group(GroupSetting::Created, room)
             | FactKey::Member(MemberSetting::Banned | MemberSetting::Stays, room, _) => {
@@ -131,7 +130,7 @@ impl Replica {
                     self.sessions.kick(turn, user, Kick::Banned(until));
                 }
             }
-            FactKey::Record(DEACTIVATED, app, id) => {
+            FactKey::Record(Table::DEACTIVATED, app, id) => {
                 if fact.value.is_some() {
                     self.sessions.kick(turn, UserId::in_app(app.app(), id), Kick::Banned(Timestamp::MAX));
                 }

@@ -20,6 +20,7 @@ fn message() -> Message {
         flags: Flags::STORED,
         push: None,
         only: Arc::default(),
+        marks: Default::default(),
     }
 }
 

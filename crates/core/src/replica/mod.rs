@@ -10,6 +10,7 @@
 //! | `sessions` | sends entries to the connected devices |
 //! | `requests` | requests of users and of the server API |
 //! | `sending` | who may send and recall a message |
+//! | `sent` | which ids senders have used recently |
 //! | `facts` | what a stored fact does to sessions |
 //! | `acknowledgements` | when a request is answered: once its item is on disk, and perhaps on another node |
 //! | `replication` | streams of items between nodes, and how a node catches up |
@@ -37,6 +38,7 @@ mod requests;
 mod room_events;
 mod rooms;
 mod sending;
+mod sent;
 mod sessions;
 mod stream;
 mod streaming;
@@ -51,14 +53,14 @@ pub use backlog::Backlog;
 pub use cluster::LEVEL;
 pub use fault::Fault;
 pub(crate) use presence::select;
-pub use query::{Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
+pub use query::{Admission, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};
 pub use streaming::{NewPiece, Piece};
 
 use crate::{
     log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, Recall, Vector},
     model::{Clock, DeviceId, Kind, Message, NodeId, Timestamp, UserId},
-    read::{NotResumed, Position},
+    read::Position,
     store::{Appended, State, StoreError},
 };
 use acknowledgements::Acknowledgements;
@@ -165,6 +167,7 @@ pub struct Replica {
     recent: Recent,
     sessions: Sessions,
     lookups: Lookups,
+    sent: sent::Sent,
     acknowledgements: Acknowledgements,
     replication: Replication,
     online: Online,
@@ -200,6 +203,7 @@ impl Replica {
             recent: Recent::new(state.seq, state.vector.clone()),
             sessions: Sessions::new(node, window, state.vector.clone(), state.seq, fault),
             lookups: Lookups::default(),
+            sent: sent::Sent::new(state.latest),
             // A shared store is a replicated database.
             acknowledgements: Acknowledgements::new(replicated && store.is_none()),
             replication: Replication::new((node, store), founders, state, now, fault),
@@ -359,12 +363,19 @@ impl Replica {
     fn open(&mut self, turn: &mut Turn, open: Open) {
         // Later than the device's sessions on other nodes, as far as these have announced them.
         let at = self.clock.tick(turn.now);
-        let frame = Frame::Session { user: open.user.clone(), device: open.device.clone(), at };
-        for peer in self.replication.linked() {
-            turn.send(peer, frame.clone());
-        }
-        self.end_older(turn, UserId::of(&open.user), &open.device, at);
         self.sessions.open(turn, open, at);
+    }
+
+    /// A session was admitted. Only now does it replace the other sessions of its device.
+    fn admitted(&mut self, turn: &mut Turn, id: SessionId) {
+        let Some(session) = self.sessions.all.get(&id) else { return };
+        let Some(key) = self.sessions.users.get(&session.user).map(|user| user.key.clone()) else { return };
+        let (user, device, at) = (session.user, session.device.clone(), session.opened);
+        for peer in self.replication.linked() {
+            turn.send(peer, Frame::Session { user: key.clone(), device: device.clone(), at });
+        }
+        self.end_older(turn, user, &device, at);
+        self.online.set(turn.steady, user, Some(at));
     }
 
     /// Ends the sessions of a device that began before `at`.
@@ -417,6 +428,10 @@ impl Replica {
 
     /// Applies a newly stored item to facts, chatrooms and streams.
     fn stored(&mut self, turn: &mut Turn, item: &Arc<Item>, sender: Option<SessionId>) {
+        // The ids of this node's sessions were recorded when their requests arrived.
+        if let Some(message) = item.message().filter(|_| sender.is_none()) {
+            self.sent.add(item.concerned().user, message.cid);
+        }
         match &item.body {
             Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
             Body::Message(Message { kind: Kind::Chatroom, .. })
@@ -437,10 +452,8 @@ impl Replica {
     fn found(&mut self, turn: &mut Turn, found: Found) {
         match found {
             Found::Open(session, opened) => {
-                if self.sessions.opened(turn, session, opened)
-                    && let Some(of) = self.sessions.all.get(&session)
-                {
-                    self.online.set(turn.steady, of.user, Some(of.opened));
+                if self.sessions.opened(turn, session, opened) {
+                    self.admitted(turn, session);
                 }
             }
             Found::Page(session, page) => self.sessions.page(turn, session, page, &self.recent),
@@ -507,6 +520,7 @@ impl Replica {
                 self.writer.retry(turn);
             }
             self.read_again(turn);
+            self.sent.tick(turn.now);
             self.streams.tick(turn.steady);
             self.unconfirmed.read(turn);
             self.check_cluster(turn);

@@ -1,7 +1,8 @@
 //! Reads that the state machine needs before it can decide. They run on other threads.
 
-use super::{Caller, NotResumed, SessionId, Source, Target};
+use super::{Caller, SessionId, Source, Target, Welcome};
 use crate::{
+    account::{self, Denied},
     log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
     model::{Conversation, ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
     read::{self, Attribute, CatchUp, GroupLimits, Memberships, Page, View},
@@ -26,6 +27,8 @@ pub enum Query {
         session: SessionId,
         /// Its user.
         user: UserKey,
+        /// When its token was issued.
+        issued: Timestamp,
         /// What the device has.
         cursor: Option<Vector>,
         /// The time.
@@ -123,7 +126,7 @@ pub enum Resume {
 #[derive(Clone, Debug)]
 pub enum Found {
     /// Of [`Query::Open`].
-    Open(SessionId, Result<Box<Opened>>),
+    Open(SessionId, Result<Admission>),
     /// Of [`Query::Page`].
     Page(SessionId, Result<(Box<CatchUp>, Page)>),
     /// Of [`Query::Message`].
@@ -164,17 +167,18 @@ impl Found {
     }
 }
 
+/// Whether a session begins.
+pub type Admission = Result<Box<Opened>, Denied>;
+
 /// What a new session needs.
 #[derive(Clone, Debug)]
 pub struct Opened {
-    /// Facts about the user.
-    pub facts: Vec<(FactKey, Fact)>,
+    /// Its first frame.
+    pub welcome: Welcome,
     /// The user's groups.
     pub groups: Memberships,
     /// What the device lacks.
     pub catch_up: CatchUp,
-    /// Why the device does not get everything.
-    pub why: Option<NotResumed>,
 }
 
 /// What has to be known before a message is sent or recalled.
@@ -194,6 +198,8 @@ pub struct MessageState {
     pub only: Arc<[Arc<str>]>,
     /// All its copies are [interrupted](crate::model::Message::is_interrupted).
     pub interrupted: bool,
+    /// The back end has sent it.
+    pub from_server: bool,
     /// The message that is to be amended, if the user sees it.
     pub target: Option<Box<Target>>,
 }
@@ -249,8 +255,8 @@ impl Query {
     #[must_use]
     pub fn run(self, view: View<'_>, limits: GroupLimits) -> Found {
         match self {
-            Self::Open { session, user, cursor, now } => {
-                Found::Open(session, open(view, &user, cursor, now, limits).map(Box::new))
+            Self::Open { session, user, issued, cursor, now } => {
+                Found::Open(session, open(view, &user, issued, cursor, now, limits))
             }
             Self::Page { session, from, limit, bytes } => {
                 Found::Page(session, page(view, from, limit, bytes, limits))
@@ -290,18 +296,19 @@ impl Query {
 fn open(
     view: View<'_>,
     user: &UserKey,
+    issued: Timestamp,
     cursor: Option<Vector>,
     now: Timestamp,
     limits: GroupLimits,
-) -> Result<Opened> {
-    let own = [FactKey::Banned, FactKey::TokensBefore, FactKey::Name, FactKey::Portrait];
-    let keys: Vec<_> = std::iter::once(read::permissions::deactivation(user))
-        .chain(own.map(|key| key(user.clone())))
-        .collect();
-    let facts = view.store.facts_of(&keys)?;
-    let facts = keys.into_iter().zip(facts).filter_map(|(key, fact)| Some((key, fact?))).collect();
+) -> Result<Admission> {
+    if let Some(denied) = account::denies_token(view, user, issued, now)? {
+        return Ok(Err(denied));
+    }
+    let facts = view.store.facts_of(&[FactKey::Name(user.clone()), FactKey::Portrait(user.clone())])?;
+    let mut texts = facts.iter().map(|fact| fact.as_ref().and_then(Fact::text).cloned());
+    let [name, portrait] = std::array::from_fn(|_| texts.next().flatten().unwrap_or_default());
     let (catch_up, why, groups) = CatchUp::begin_with_groups(view, user, cursor, now, limits)?;
-    Ok(Opened { facts, groups, catch_up, why })
+    Ok(Ok(Box::new(Opened { welcome: Welcome { name, portrait, why }, groups, catch_up })))
 }
 
 fn page(
@@ -346,16 +353,18 @@ fn message(
         }
     }
     let conversation = ConversationId::of(kind, from.app(), from.id(), to);
-    let mut rows = view.store.messages(conversation, id..=id, false, view.end.seq, 16)?;
-    rows.retain(|(_, row)| row.sender == UserId::of(from).short());
-    let accepted = rows.first().map(|(_, row)| (row.item, row.at));
-    let recalled = rows.iter().any(|(_, row)| row.flags.has(Flags::RECALLED));
-    let seqs: Vec<_> = rows.iter().map(|(_, row)| row.seq).collect();
-    let items = if seqs.is_empty() { Vec::new() } else { view.store.items(&seqs)? };
-    let copies = || items.iter().flatten().filter_map(|item| item.message());
-    let only = copies().next().map(|message| message.only.clone()).unwrap_or_default();
-    let interrupted = copies().next().is_some() && copies().all(crate::model::Message::is_interrupted);
-    Ok(MessageState { blocked, muted, stopped, accepted, recalled, only, interrupted, target: None })
+    let sender = UserId::of(from);
+    let mut state = MessageState { blocked, muted, stopped, ..MessageState::default() };
+    if let Some(item) = read::message(view, conversation, id, |item| item.concerned().user == sender)?
+        && let Some(message) = item.message()
+    {
+        state.accepted = Some((item.id, message.at));
+        state.recalled = message.flags.has(Flags::RECALLED);
+        state.only = message.only.clone();
+        state.interrupted = message.is_interrupted();
+        state.from_server = message.flags.has(Flags::FROM_SERVER);
+    }
+    Ok(state)
 }
 
 /// Chatrooms without messages for an hour, and those whose time is over.

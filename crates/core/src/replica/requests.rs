@@ -15,8 +15,8 @@ use super::{
 };
 use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
-    log::{Body, Draft, Fact, FactKey, GroupKey, GroupSetting, Membership, ReadMark, Recall},
-    model::{Kind, UserId, UserKey},
+    log::{Amend, Body, Draft, Fact, FactKey, GroupKey, GroupSetting, Membership, ReadMark, Recall},
+    model::{Flags, Kind, UserId, UserKey},
     store::Result as StoreResult,
 };
 use std::{
@@ -71,7 +71,7 @@ impl Request {
 }
 
 impl Replica {
-    pub(super) fn request(&mut self, turn: &mut Turn, caller: Caller, user: UserKey, request: Request) {
+    pub(super) fn request(&mut self, turn: &mut Turn, caller: Caller, user: UserKey, mut request: Request) {
         // Checked when the message arrives, because it may have to wait until the store can be read.
         if let Request::Send(out) = &request {
             let (ahead, behind) = (out.cid.time().since(turn.now), turn.now.since(out.cid.time()));
@@ -85,6 +85,11 @@ impl Replica {
                 if session.requests.len() >= MAX_REQUESTS {
                     let busy = Refused::Busy(Duration::from_millis(200));
                     return turn.push(Effect::Reply(caller, Err(busy)));
+                }
+                if let Request::Send(out) = &mut request
+                    && !out.flags.has(Flags::STATUS)
+                {
+                    out.again |= !self.sent.add(session.user, out.cid);
                 }
                 session.requests.push_back((r, request));
                 if session.requests.len() == 1 {
@@ -259,7 +264,11 @@ impl Replica {
                 return self.recall(turn, caller, recall, state);
             }
             Request::Amend { conversation, id, change } => {
-                return self.amend(turn, caller, user, (conversation, *id, change), state);
+                return self.amend(turn, caller, user, (conversation, *id, change, false), state);
+            }
+            Request::Lock { conversation, id, content } => {
+                let edit = Amend::Edit(content.clone());
+                return self.amend(turn, caller, user, (conversation, *id, &edit, true), state);
             }
             Request::Piece(piece) => return self.write_piece(turn, caller, user, piece, state),
             Request::Streamed(id) => self.streams.get(user, *id)?,

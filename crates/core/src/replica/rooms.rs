@@ -12,7 +12,7 @@ use crate::{
     access::Reader,
     hash::{Map, map},
     log::{Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Priority},
-    model::{ConversationId, Kind, Message, NodeId, Timestamp, UserKey, check_id},
+    model::{ConversationId, Kind, Message, NodeId, Timestamp, UserId, UserKey, check_id},
     read::{Attribute, Member},
 };
 use std::{
@@ -298,7 +298,10 @@ impl Rooms {
         // The usual case needs no key for each member.
         let sees = |user: &str| {
             message.only.is_empty() && user != message.from.id()
-                || message.from.sibling(user).is_ok_and(|user| Reader::new(&user, None).sees_message(message))
+                || message
+                    .from
+                    .sibling(user)
+                    .is_ok_and(|user| Reader::with_id(&user, UserId::of(&user), None).sees_message(message))
         };
         let members = self.all.get(&room).into_iter().flat_map(|of| &of.here).filter(|(user, _)| sees(user));
         members.flat_map(|(_, member)| member.sessions.iter().copied()).collect()

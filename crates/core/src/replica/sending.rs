@@ -70,7 +70,9 @@ impl Replica {
             }
             let Some(state) = &state else { return look() };
             // The writer's complete text replaces what a node has made of an abandoned stream.
-            let is_replaced = state.interrupted && !out.content.json().starts_with(INTERRUPTED.as_bytes());
+            let is_replaced = state.interrupted
+                && state.from_server == out.flags.has(Flags::FROM_SERVER)
+                && !out.content.json().starts_with(INTERRUPTED.as_bytes());
             if let Some((item, at)) = state.accepted.filter(|_| !is_replaced) {
                 let answer = Answer::Sent { id, at, duplicate: true };
                 self.acknowledgements.wait_stored(turn, item, caller, answer, &self.replication);
@@ -124,6 +126,7 @@ impl Replica {
             flags: out.flags.with(Flags::DIRECTED, !out.only.is_empty()),
             push: out.push.clone(),
             only: out.only.clone(),
+            marks: out.marks,
         }
     }
 

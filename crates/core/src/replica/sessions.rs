@@ -9,14 +9,14 @@
 mod cache;
 
 use super::{
-    Caller, Effect, Fault, Frame, Kick, MessageState, Open, Opened, Query, Request, Resume, SessionId, Turn,
-    Welcome, recent::Recent, rooms::Rooms, user::User,
+    Caller, Effect, Fault, Frame, Kick, MessageState, Open, Query, Request, Resume, SessionId, Turn,
+    query::Admission, recent::Recent, rooms::Rooms, user::User,
 };
 use crate::{
     hash::{Map, map},
-    log::{Body, FactKey, Item, Vector},
+    log::{Body, Item, Vector},
     model::{Conversation, ConversationId, DeviceId, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
-    read::{CatchUp, Entry, Page, permissions::DEACTIVATED},
+    read::{CatchUp, Entry, Page},
     store::{Result, Seq},
 };
 use std::{
@@ -53,8 +53,7 @@ struct Unacked {
 #[derive(Debug)]
 pub(super) struct Session {
     pub user: UserId,
-    device: DeviceId,
-    token_issued: Timestamp,
+    pub device: DeviceId,
     /// When it began, by the hybrid clock: later than older sessions of the device.
     pub opened: Timestamp,
     /// When it began, by [`Turn::steady`].
@@ -131,7 +130,6 @@ impl Sessions {
         let session = Session {
             user,
             device: open.device,
-            token_issued: open.token_issued,
             opened: at,
             started: turn.steady,
             known: Arc::new(open.cursor.clone().unwrap_or_default()),
@@ -148,10 +146,10 @@ impl Sessions {
             watching: Vec::new(),
         };
         self.all.insert(open.session, session);
-        let Open { session, user, cursor, window, .. } = open;
+        let Open { session, user, token_issued: issued, cursor, window, .. } = open;
         // The catch-up of a held session is replaced, so it should cost nothing.
         let cursor = if window == Open::HELD { Some(self.vector.clone()) } else { cursor };
-        turn.push(Effect::Read(Query::Open { session, user, cursor, now: turn.now }));
+        turn.push(Effect::Read(Query::Open { session, user, issued, cursor, now: turn.now }));
     }
 
     /// The user of the calling session.
@@ -196,44 +194,26 @@ impl Sessions {
     }
 
     /// The data for a new session has been read. Returns whether the session begins.
-    pub fn opened(&mut self, turn: &mut Turn, id: SessionId, found: Result<Box<Opened>>) -> bool {
+    pub fn opened(&mut self, turn: &mut Turn, id: SessionId, found: Result<Admission>) -> bool {
         let Some(session) = self.all.get_mut(&id).filter(|of| !of.has_ended()) else { return false };
-        let opened = match found {
+        let opened = match found.map_or(Err(Kick::Failed), |admission| admission.map_err(Kick::from)) {
             Ok(opened) => *opened,
-            Err(_) => {
-                turn.push(Effect::Kick(id, Kick::Failed));
+            Err(why) => {
+                turn.push(Effect::Kick(id, why));
                 turn.ended.push(id);
                 return false;
             }
         };
-        let mut welcome = Welcome { name: "".into(), portrait: "".into(), why: opened.why };
-        for (key, fact) in opened.facts {
-            let refused = match (&key, fact.time()) {
-                (FactKey::Record(DEACTIVATED, ..), _) if fact.value.is_some() => Kick::Banned(Timestamp::MAX),
-                (FactKey::Banned(_), Some(until)) if until > turn.now => Kick::Banned(until),
-                (FactKey::TokensBefore(_), Some(before)) if session.token_issued < before => {
-                    Kick::TokenRevoked
-                }
-                _ => {
-                    match (key, fact.text()) {
-                        (FactKey::Name(_), Some(name)) => welcome.name = name.clone(),
-                        (FactKey::Portrait(_), Some(portrait)) => welcome.portrait = portrait.clone(),
-                        _ => {}
-                    }
-                    continue;
-                }
-            };
-            turn.push(Effect::Kick(id, refused));
-            turn.ended.push(id);
-            return false;
-        }
         let user = session.user;
+        if let Some(of) = self.users.get_mut(&user) {
+            of.erased = of.erased.max(opened.catch_up.erased());
+        }
         session.known = opened.catch_up.known().clone();
         session.stream = Stream::Paused(Resume::Next(Box::new(opened.catch_up)));
         if !self.load_groups(turn, user, &opened.groups) {
             return false;
         }
-        turn.push(Effect::Welcome(id, welcome));
+        turn.push(Effect::Welcome(id, opened.welcome));
         self.advance(turn, id);
         true
     }
@@ -488,7 +468,7 @@ impl Session {
                 let is_reported = |message: &crate::model::Message| {
                     message.kind == Kind::Private && item.concerned().user != self.user
                 };
-                (item.bytes().len(), item.message().is_some_and(is_reported).then(|| item.clone()))
+                (item.weight(), item.message().is_some_and(is_reported).then(|| item.clone()))
             }
             Entry::Gap(_) => (0, None),
         };

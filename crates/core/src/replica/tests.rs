@@ -112,6 +112,7 @@ impl Node {
             flags: Flags::STORED,
             push: None,
             only: std::sync::Arc::default(),
+            marks: Default::default(),
             check_allowed: true,
             again: false,
             follows: None,

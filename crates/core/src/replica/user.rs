@@ -22,6 +22,8 @@ pub const MAX_GROUPS: usize = crate::small_in_tests(100_000, 3);
 pub(super) struct User {
     pub key: UserKey,
     pub sessions: Vec<SessionId>,
+    /// See [`Reader::erased`]. An erasure ends all sessions, so new ones read it again.
+    pub erased: Option<Timestamp>,
     /// The current groups, and those that the user has left recently.
     pub groups: Map<ConversationId, Access>,
     /// The user has left all other groups at or before this time. `None` until the groups have been read.
@@ -50,6 +52,7 @@ impl User {
         Self {
             key,
             sessions: Vec::new(),
+            erased: None,
             groups: map(),
             others_left: None,
             left: 0,
@@ -110,7 +113,11 @@ impl User {
 
     /// The user in a group. `None` if the user has not been in it recently. `id` is the user's id.
     pub fn in_group(&self, id: UserId, group: ConversationId) -> Option<Reader<'_>> {
-        Some(Reader::with_id(&self.key, id, Some(self.groups.get(&group)?)))
+        Some(self.reader(id).in_group(self.groups.get(&group)?))
+    }
+
+    const fn reader(&self, id: UserId) -> Reader<'_> {
+        Reader::with_id(&self.key, id, None).after(self.erased)
     }
 
     /// Whether it is cached that the user can send messages to `to`.
@@ -175,14 +182,13 @@ impl User {
                     reader => reader.is_some_and(|reader| reader.sees(item)),
                 }
             }
-            Body::Message(_) | Body::Recall(_) => {
-                takes_part && Reader::with_id(&self.key, id, None).sees(item)
-            }
+            Body::Message(_) | Body::Recall(_) => takes_part && self.reader(id).sees(item),
             Body::Amendment(of) if of.is_for_group() => {
                 let reader = self.in_group(id, about.conversation);
                 reader.is_some_and(|reader| reader.sees(item) || fault == Some(Fault::AmendmentToAll))
             }
-            Body::Read(_) | Body::Amendment(_) => takes_part,
+            Body::Amendment(_) => takes_part && self.reader(id).sees(item),
+            Body::Read(_) => takes_part,
             Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
         }
     }

@@ -97,7 +97,8 @@ pub fn check(
     if found == expected { Ok(()) } else { Err(format!("{id} has {found:?} instead of {expected:?}")) }
 }
 
-/// Devices have the amendments of their private conversations since their first cursor, and those of groups or a gap.
+/// Devices have the amendments of their private conversations since their first cursor, and those of groups or a gap. They need none of a
+/// message that their user has deleted.
 pub fn check_devices(world: &World, log: &[Stored]) -> Result<(), Failure> {
     for device in world.devices.iter().filter(|device| device.gets_amendments() && !world.retention) {
         for (item, of) in all(log).filter(|(item, _)| !device.amendments.contains(&item.id)) {
@@ -118,7 +119,8 @@ pub fn check_devices(world: &World, log: &[Stored]) -> Result<(), Failure> {
             let is_new =
                 device.since.is_some_and(|since| world.amended.get(&item.id).is_some_and(|at| *at > since));
             let has_gap = device.gaps.iter().any(|(group, since)| *group == conversation && *since <= of.id);
-            if is_for_user && is_new && !has_gap {
+            let is_deleted = !of.change.is_personal() && is_hidden(log, user, item);
+            if is_for_user && is_new && !has_gap && !is_deleted {
                 return Err(format!("{} never got the amendment {:?} of {}", device.name, item.id, of.id));
             }
         }

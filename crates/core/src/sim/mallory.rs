@@ -2,8 +2,8 @@
 
 use super::world::World;
 use crate::{
-    log::{ItemId, Series, Vector},
-    model::{Content, Conversation, Flags, Kind, MessageId, NodeId, UserKey},
+    log::{Amend, Item, ItemId, Series, Vector},
+    model::{Content, Conversation, Flags, INTERRUPTED, Kind, MessageId, NodeId, UserKey},
     replica::{Caller, Input, Open, Outgoing, Request, SessionId},
 };
 use std::sync::Arc;
@@ -17,7 +17,8 @@ impl World {
         let node = self.rng.below(self.nodes.len());
         let session = SessionId(SESSIONS + self.rng.below(4) as u64);
         let victim: Arc<str> = self.users[self.rng.below(self.users.len())].id().into();
-        let caller = Caller::Session(session, self.rng.next());
+        let r = self.rng.next();
+        let caller = Caller::Session(session, r);
         let request = |request| Input::Request(caller, user.clone(), request);
         let input = match self.rng.below(12) {
             0..3 => Input::Open(Open {
@@ -46,16 +47,30 @@ impl World {
                     marks: Default::default(),
                 })
             }
-            7 => request(Request::Watch(self.users.clone())),
+            7 if r.is_multiple_of(2) => request(Request::Watch(self.users.clone())),
+            7 => {
+                // The largest value that JSON can make of a key, for the newest of Mallory's messages.
+                let own = |item: &&Arc<Item>| item.message().is_some_and(|message| message.from == user);
+                let Some(item) = self.numbers.values().filter(own).max_by_key(|item| item.id) else { return };
+                let Some(conversation) = item.message().map(|message| message.conversation(&user)) else {
+                    return;
+                };
+                let change = Amend::Expansion(vec![("key".into(), Some("\u{1}".repeat(4_096).into()))]);
+                request(Request::Amend { conversation, id: item.concerned().message, change })
+            }
             _ => {
                 let kind = [Kind::Private, Kind::Group, Kind::Chatroom][self.rng.below(3)];
+                // The same ids get other texts. Some are marked like interrupted streams, as earlier versions have stored them.
+                let size = if r.is_multiple_of(31) { 20_000 } else { 1 };
+                let start = if r.is_multiple_of(5) { INTERRUPTED } else { "{" };
+                let content = format!(r#"{start}"r":{r},"text":"{}"}}"#, "x".repeat(size));
                 let directed = kind == Kind::Group && self.rng.chance(100);
                 request(Request::Send(Outgoing {
                     cid: if self.rng.chance(500) { self.known_id() } else { MessageId::at(self.now) },
                     kind,
                     to: if self.rng.chance(300) { "g0".into() } else { victim },
                     class: "x".into(),
-                    content: Content::empty(),
+                    content: Content::trusted(content.into()),
                     flags: if self.rng.chance(800) {
                         Flags::COUNTED.with(Flags::STORED, true)
                     } else {
@@ -63,6 +78,7 @@ impl World {
                     },
                     push: None,
                     only: if directed { ["ann".into()].into() } else { Arc::default() },
+                    marks: Default::default(),
                     check_allowed: true,
                     again: self.rng.chance(500),
                     follows: None,

@@ -93,6 +93,7 @@ impl World {
             flags: Flags::STATUS,
             push: None,
             only: only.map(|user| user.id().into()).into_iter().collect(),
+            marks: Default::default(),
             check_allowed: true,
             again: false,
             follows: None,

@@ -114,6 +114,7 @@ impl World {
                     flags: Flags(Flags::COUNTED.0 | Flags::STORED.0),
                     push: None,
                     only: only(&unsent.conversation, unsent.cid),
+                    marks: Default::default(),
                     check_allowed: true,
                     again: std::mem::replace(&mut unsent.again, true),
                     follows: None,

@@ -5,10 +5,9 @@ use super::{
     world::{Failure, Joined, World, messages},
 };
 use crate::{
-    access::Reader,
     hash::{Map, Set, map, set},
-    log::{Body, Changes, FactKey, GroupKey, GroupSetting, Item, RecallKey, Vector},
-    model::{Conversation, Kind, MessageId, Timestamp, UserKey},
+    log::{Body, Changes, FactKey, GroupKey, GroupSetting, Item, ItemId, RecallKey, Vector},
+    model::{Conversation, Kind, Message, MessageId, Timestamp, UserKey},
     read::{
         Direction, ListRequest, Listed, Position, RECENTLY_LEFT, View, access, conversation_page, history,
         unread,
@@ -124,9 +123,10 @@ pub fn verify(world: &World) -> Result<(), Failure> {
         for user in &world.users {
             let groups =
                 world.groups().iter().map(|id| Conversation { kind: Kind::Group, target: (*id).into() });
-            let private = world.users.iter().filter(|other| *other != user);
-            let private =
-                private.map(|other| Conversation { kind: Kind::Private, target: other.id().into() });
+            let others = world.users.iter().filter(|other| *other != user).map(UserKey::id);
+            let private = others
+                .chain(["mallory"])
+                .map(|other| Conversation { kind: Kind::Private, target: other.into() });
             let listed = list(view, user)?;
             for of in private.chain(groups) {
                 let is_in = of.kind == Kind::Private
@@ -146,8 +146,8 @@ pub fn verify(world: &World) -> Result<(), Failure> {
             }
             // Marks and recalls may be deleted, so the rest of the log does not tell the right counts.
             for of in listed.into_iter().filter(|_| !world.retention) {
-                let newest = log.shown(user, &of.conversation).into_iter().next_back().map(|(id, _)| id);
-                if of.last.as_ref().map(|item| item.concerned().message) != newest {
+                let newest = log.shown(user, &of.conversation).into_values().next_back();
+                if of.last.as_ref().map(|item| item.id) != newest.and_then(|copies| first_complete(&copies)) {
                     return Err(format!("node {}: the list of {user:?} has a wrong message", node.id));
                 }
                 if of.unread != log.unread(user, &of.conversation) {
@@ -181,6 +181,12 @@ pub fn verify(world: &World) -> Result<(), Failure> {
     devices(world)
 }
 
+/// The copy that counts as the message.
+fn first_complete(copies: &[&Arc<Item>]) -> Option<ItemId> {
+    let is_interrupted = |item: &Item| item.message().is_some_and(Message::is_interrupted);
+    copies.iter().min_by_key(|item| (is_interrupted(item), item.at(), item.id)).map(|item| item.id)
+}
+
 /// The conversation list, read in small pages.
 fn list(view: View<'_>, user: &UserKey) -> Result<Vec<Listed>, Failure> {
     let (mut listed, mut order, mut next) = (Vec::new(), None, Some(MessageId::MAX));
@@ -204,13 +210,18 @@ fn conversation(
     let id = of.id(user);
     let group = GroupKey::new(of.kind, user.sibling(&of.target).map_err(|error| error.to_string())?);
     let access = access(view, &group, user.id()).map_err(|error| error.to_string())?;
-    let reader = Reader::new(user, (of.kind == Kind::Group).then_some(&access));
-    let mut shown = Vec::new();
+    let reader = view.reader(user).map_err(|error| error.to_string())?;
+    let reader = reader.within((of.kind == Kind::Group).then_some(&access));
+    let (mut shown, expected) = (Vec::new(), log.shown(user, of));
     let mut before = MessageId::MAX;
     loop {
         let page = history(view, id, reader, Direction::Before(before), 3, usize::MAX);
         let page = page.map_err(|error| error.to_string())?;
         for item in page.messages.iter().filter(|_| !world.retention) {
+            let copies = expected.get(&item.concerned().message);
+            if copies.and_then(|copies| first_complete(copies)) != Some(item.id) {
+                return Err(format!("the history has the wrong copy of {}", item.concerned().message));
+            }
             let is_recalled = log.recalled.contains(&item.concerned().recall_key());
             let sees = |at| of.kind == Kind::Private || log.is_member(user, &of.target, at);
             amendments::check(&log.amendments, item, is_recalled, sees)?;
@@ -220,7 +231,7 @@ fn conversation(
         let Some(next) = page.next else { break };
         before = next;
     }
-    let expected: Vec<_> = log.shown(user, of).into_keys().collect();
+    let expected: Vec<_> = expected.into_keys().collect();
     if shown != expected {
         return Err(format!("the history has {shown:?} instead of {expected:?}"));
     }

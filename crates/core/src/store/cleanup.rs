@@ -2,12 +2,12 @@
 //! [`Store::trim`] deletes the beginning of the log.
 //!
 //! Invariant: a fact is deleted only if the store has a strictly later one with the same key. No node deletes the latest one, so every
-//! stream contains it.
+//! stream contains it. The exception is the removal of an attribute that all nodes have stored, see [`forget_attributes`].
 
 use super::{Change, Checkpoint, Indexer, Note, Result, Seq, Store, index::is_superseded};
 use crate::{
-    log::{Body, FactKey, Item},
-    model::Timestamp,
+    log::{Body, FactKey, GroupKey, Item, Vector},
+    model::{Kind, Timestamp, UserKey},
 };
 use std::collections::BTreeMap;
 
@@ -99,6 +99,47 @@ pub fn compact(store: &dyn Store, before: Timestamp, limit: usize) -> Result<boo
     changes.push(Change::Note(Note::compacted(), Some(upto)));
     store.clean(&changes)?;
     Ok(upto < end.seq)
+}
+
+/// Deletes the facts that say that an attribute of a chatroom was removed, because their keys are texts of users. Call it after [`compact`].
+///
+/// * `everywhere`: all nodes have stored these items, and this store has all that they had written by then. No earlier value can arrive.
+///
+/// # Errors
+/// If the store fails.
+pub fn forget_attributes(store: &dyn Store, everywhere: &Vector, limit: usize) -> Result<()> {
+    let mut after = FactKey::Attribute(GroupKey::new(Kind::Chatroom, UserKey::before_all("")), "".into());
+    loop {
+        let mut page = store.facts(&after, limit)?;
+        page.retain(|(key, _)| matches!(key, FactKey::Attribute(..)));
+        let Some((last, _)) = page.last() else { return Ok(()) };
+        after = last.clone();
+        page.retain(|(_, fact)| fact.value.is_none());
+        let notes: Vec<_> = page.iter().map(|(key, _)| Note::kept(key)).collect();
+        let mut removals = Vec::new();
+        for ((key, fact), seq) in page.into_iter().zip(store.notes_of(&notes)?) {
+            let Some(seq) = seq else { continue };
+            let item = store.items(&[seq])?.pop().flatten().filter(|item| everywhere.covers(item.id));
+            if item.is_some_and(|item| matches!(&item.body, Body::Fact(_, kept) if *kept == fact)) {
+                removals.push((key, fact, seq));
+            }
+        }
+        // A user may have set the attribute again during these reads.
+        let keys: Vec<_> = removals.iter().map(|(key, ..)| key.clone()).collect();
+        let mut changes = Vec::new();
+        for ((key, fact, seq), valid) in removals.into_iter().zip(store.facts_of(&keys)?) {
+            if valid == Some(fact) {
+                changes.extend([
+                    Change::LogDeleted(seq),
+                    Change::Note(Note::kept(&key), None),
+                    Change::FactDeleted(key),
+                ]);
+            }
+        }
+        if !changes.is_empty() {
+            store.clean(&changes)?;
+        }
+    }
 }
 
 /// The newest checkpoint that is older than `before`, by binary search.

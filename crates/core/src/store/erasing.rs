@@ -214,6 +214,10 @@ impl Store for Erasing {
         Ok(items)
     }
 
+    fn erasure(&self, user: UserId) -> Result<Option<Timestamp>> {
+        Ok(self.erased_at(user))
+    }
+
     fn cache(&self, commit: bytes::Bytes) {
         self.store.cache(commit);
     }

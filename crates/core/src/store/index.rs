@@ -45,6 +45,8 @@ pub enum Change {
     InboxDeleted(UserId, Seq),
     /// Replaces a fact.
     Fact(FactKey, Fact),
+    /// Deletes the row of a fact.
+    FactDeleted(FactKey),
     /// Records a join or leave.
     Membership(Membership),
     /// Records that a message was recalled.

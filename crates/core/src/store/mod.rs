@@ -32,7 +32,7 @@ mod memory;
 mod notes;
 mod rows;
 
-pub use cleanup::{compact, expire};
+pub use cleanup::{compact, expire, forget_attributes};
 pub use copy::copy;
 pub use erasing::{Erasing, Swept};
 pub use error::{Result, StoreError};
@@ -252,6 +252,11 @@ pub trait Store: Send + Sync + 'static {
     /// The facts with these keys.
     fn facts_of(&self, keys: &[FactKey]) -> Result<Vec<Option<Fact>>> {
         keys.iter().map(|key| self.fact(key)).collect()
+    }
+
+    /// When a user was last erased.
+    fn erasure(&self, user: UserId) -> Result<Option<Timestamp>> {
+        Ok(self.fact(&FactKey::erasure(user))?.map(|fact| fact.at))
     }
 
     /// Users of an app whose [`search_name`] begins with `prefix`. Returns pairs of this name and the user's id, in order,

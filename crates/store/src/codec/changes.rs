@@ -45,6 +45,10 @@ pub(crate) fn rows(
             fact_key(key, about);
             put(FACTS, key, Some(&postcard::to_stdvec(fact)?));
         }
+        Change::FactDeleted(about) => {
+            fact_key(key, about);
+            put(FACTS, key, None);
+        }
         Change::Membership(change) => {
             let [group, member] = membership_keys(change);
             put(GROUPS, &group, Some(&[]));

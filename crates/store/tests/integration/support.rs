@@ -33,6 +33,7 @@ pub fn message(number: u64, size: usize) -> Arc<Item> {
         flags: Flags(3),
         push: None,
         only: std::sync::Arc::default(),
+        marks: Default::default(),
     };
     let id = ItemId { series: Series { node: NodeId(7), epoch: 1, facts: false }, number: number + 1 };
     Item::new(id, Body::Message(message)).unwrap()

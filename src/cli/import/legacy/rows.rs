@@ -95,6 +95,7 @@ impl From<OldMessage<'_>> for Message {
             flags: Flags(old.flags & FLAGS),
             push: old.push.map(|(text, data)| Box::new(Push { text, data, ..Push::default() })),
             only: Arc::new([]),
+            marks: Default::default(),
         }
     }
 }

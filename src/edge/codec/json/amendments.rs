@@ -34,12 +34,12 @@ pub(super) fn frame(out: &mut Vec<u8>, viewer: &UserKey, of: &Amendment) {
             object.text("what", "none");
         }
     }
-    object.end();
+    object.flag("locked", of.locks).end();
 }
 
 /// Adds the result of its amendments to a message.
 pub(super) fn fields(object: &mut Object<'_>, amended: Option<&Amended>) {
-    let Some(Amended { at, edit, reactions, expansion }) = amended else { return };
+    let Some(Amended { at, edit, reactions, expansion, .. }) = amended else { return };
     object.number("amended", at.0);
     if let Some((_, at)) = edit {
         object.number("edited", at.0);

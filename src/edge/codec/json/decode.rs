@@ -10,6 +10,7 @@ use crate::{
     },
     log::{Amend, Vector},
     model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, Timestamp, check_id},
+    notification::Level,
     push::{Registration, Removal, Service},
     search::SearchRequest,
 };
@@ -301,7 +302,7 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         }
         "setting" => ClientRequest::Setting {
             conversation: conversation(&frame)?,
-            do_not_disturb: frame.dnd,
+            level: frame.dnd.map(Level::of_switch),
             pinned: frame.pinned,
         },
         "readers" => {
@@ -388,6 +389,7 @@ fn push_request(frame: RawFrame<'_>) -> Result<PushRequest, ClientError> {
         hide_preview: frame.preview == Some(false),
         language: text(frame.language),
         device: Arc::default(),
+        token_issued: None,
     })))
 }
 

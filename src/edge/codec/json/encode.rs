@@ -11,7 +11,7 @@ use crate::{
         protocol::{Response, ServerFrame, Welcome},
     },
     log::{Body, ConversationSetting, Item},
-    model::{Conversation, Flags, Kind, Message, MessageId, Push, PushOptions, UserKey},
+    model::{Conversation, Flags, Kind, Message, MessageId, Origin, Push, PushOptions, UserKey},
     read::{Attribute, Entry, Gap, Listed, NotResumed, Profile},
     replica::{Answer, RoomEnd},
 };
@@ -34,14 +34,14 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
         ServerFrame::Status(of) => {
             let mut object = Object::frame(out, "msg");
             let id = MessageId::of(&of.from, of.cid);
-            message(object.key("m"), of, id, user).end();
+            unstored(object.key("m"), of, id, user);
             object.end();
         }
         ServerFrame::Piece(piece) => {
             let mut object = Object::frame(out, "piece");
             object.id("id", piece.id).number("seq", piece.seq.into()).text("text", &piece.text);
             if let Some(head) = &piece.head {
-                message(object.key("m"), head, piece.id, user).end();
+                unstored(object.key("m"), head, piece.id, user);
             }
             object.end();
         }
@@ -163,6 +163,10 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
         }
         Response::Answer(Answer::Online(users)) => {
             object.texts("online", users);
+        }
+        Response::Replaced(answer, content) => {
+            fields(object, user, &Response::Answer(answer.clone()));
+            object.key("content").extend_from_slice(content.json());
         }
         Response::PushKey(key) => {
             object.text("key", key);
@@ -287,15 +291,36 @@ pub(super) fn error(out: &mut Vec<u8>, r: Option<u64>, error: &ClientError) {
 
 /// The message of an item, as `viewer` may see it.
 fn item_message(out: &mut Vec<u8>, item: &Item, viewer: &UserKey) {
-    match item.message() {
-        // The item already contains the id, so it is not computed again.
-        Some(message) => {
-            let mut object = self::message(out, message, item.concerned().message, viewer);
-            amendments::fields(&mut object, item.amended());
-            object.end();
-        }
+    match stored(out, item, viewer) {
+        Some(mut object) => object.end(),
         None => out.extend_from_slice(b"null"),
     }
+}
+
+/// The same. The caller ends the object. `None` if the item is not a message.
+fn stored<'a>(out: &'a mut Vec<u8>, item: &Item, viewer: &UserKey) -> Option<Object<'a>> {
+    // The item already contains the id, so it is not computed again.
+    let mut object = message(out, item.message()?, item.concerned().message, viewer);
+    amendments::fields(&mut object, item.amended());
+    origin(&mut object, item.origin());
+    object.flag("locked", item.is_locked());
+    Some(object)
+}
+
+/// A status message, or the head of a stream.
+fn unstored(out: &mut Vec<u8>, of: &Message, id: MessageId, viewer: &UserKey) {
+    let mut object = message(out, of, id, viewer);
+    origin(&mut object, of.origin());
+    object.end();
+}
+
+fn origin(object: &mut Object<'_>, origin: Option<Origin>) {
+    let word = match origin {
+        Some(Origin::Server) => "server",
+        Some(Origin::Client) => "client",
+        None => return,
+    };
+    object.text("origin", word);
 }
 
 /// A message, as `viewer` may see it. The caller ends the object.
@@ -397,13 +422,10 @@ fn item_frame(out: &mut Vec<u8>, viewer: &UserKey, item: &Item) {
 fn conversation(out: &mut Vec<u8>, viewer: &UserKey, listed: &Listed) {
     let mut object = Object::begin(out);
     object.conversation(&listed.conversation).number("unread", listed.unread as u64);
-    match listed.last.as_ref().and_then(|item| Some((item.message()?, item))) {
-        Some((last, item)) => {
-            let mut last = message(object.key("last"), last, item.concerned().message, viewer);
-            amendments::fields(&mut last, item.amended());
-            last.flag("preview", listed.preview).end();
-        }
-        None => object.key("last").extend_from_slice(b"null"),
+    let out = object.key("last");
+    match listed.last.as_ref().and_then(|item| stored(out, item, viewer)) {
+        Some(mut last) => last.flag("preview", listed.preview).end(),
+        None => out.extend_from_slice(b"null"),
     }
     object.flag("unread_partial", listed.unread_partial);
     if let Some(first) = listed.first_unread {
@@ -444,6 +466,7 @@ mod tests {
             flags: Flags::STORED,
             push: Some(Box::new(Push { text: "p\n".into(), ..Push::default() })),
             only: std::sync::Arc::default(),
+            marks: Default::default(),
         }
     }
 

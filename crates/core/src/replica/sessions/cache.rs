@@ -4,12 +4,9 @@
 
 use super::Sessions;
 use crate::{
-    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership},
+    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership, Table},
     model::{Kind, UserId},
-    read::{
-        Memberships,
-        permissions::{DEACTIVATED, WHITE_LISTS},
-    },
+    read::Memberships,
     replica::{Fault, Kick, Turn, rooms::Rooms},
 };
 
@@ -61,9 +58,9 @@ impl Sessions {
     fn fact(&mut self, key: &FactKey, fact: &Fact, rooms: &Rooms) {
         let sibling = |id: &str| UserId::in_app(key.user().app(), id);
         match key {
-            FactKey::Record(WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
-            FactKey::Record(DEACTIVATED, ..) => self.receiver_changes += 1,
-            FactKey::Blocked(owner, other) | FactKey::Record(WHITE_LISTS, owner, other) => {
+            FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
+            FactKey::Record(Table::DEACTIVATED, ..) => self.receiver_changes += 1,
+            FactKey::Blocked(owner, other) | FactKey::Record(Table::WHITE_LISTS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
             }
             FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, user) => {

@@ -83,6 +83,7 @@ impl Author {
             flags,
             push: None,
             only: Arc::default(),
+            marks: Default::default(),
         };
         self.item(Body::Message(message))
     }

@@ -89,6 +89,9 @@ impl Tables {
             Change::InboxDeleted(user, seq) => {
                 self.inbox.remove(&(user, seq));
             }
+            Change::FactDeleted(key) => {
+                self.facts.remove(&key);
+            }
             Change::Fact(key, fact) => {
                 if let FactKey::Name(user) = &key {
                     let entry =

@@ -1,0 +1,107 @@
+//! Who is admitted. Sessions, uploads, sign-in, push notifications and `hongyan why` all ask an [`Account`].
+//!
+//! [`token`](crate::token) checks the signature and the lifetime of a token. This module adds what the facts say.
+
+use crate::{
+    log::{Fact, FactKey, Table},
+    model::{Timestamp, UserKey},
+    read::View,
+    store::Result,
+};
+use sha2::{Digest as _, Sha256};
+
+/// Why a user or a token is not admitted.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Denied {
+    /// The user is deactivated.
+    #[error("the user is deactivated")]
+    Deactivated,
+    /// The user is banned until this time.
+    #[error("the user is banned")]
+    Banned(Timestamp),
+    /// The token was revoked or signed out.
+    #[error("the token was revoked")]
+    Revoked,
+}
+
+/// What the facts say about the admission of a user.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Account {
+    user: UserKey,
+    /// Whether the user is deactivated.
+    pub is_deactivated: bool,
+    /// The end of the user's ban. It can be in the past.
+    pub banned_until: Option<Timestamp>,
+    /// Tokens and invitations from before this time are revoked.
+    pub valid_from: Option<Timestamp>,
+}
+
+impl Account {
+    /// Reads the account of a user, who need not be registered.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, user: &UserKey) -> Result<Self> {
+        let keys = [deactivation(user), FactKey::Banned(user.clone()), FactKey::TokensBefore(user.clone())];
+        let mut facts = view.store.facts_of(&keys)?.into_iter();
+        let [deactivated, ban, revocation] = std::array::from_fn(|_| facts.next().flatten());
+        Ok(Self {
+            user: user.clone(),
+            is_deactivated: deactivated.is_some_and(|fact| fact.value.is_some()),
+            banned_until: ban.as_ref().and_then(Fact::time),
+            valid_from: revocation.as_ref().and_then(Fact::time),
+        })
+    }
+
+    /// Why the user is not admitted at the time `now`, with any token.
+    #[must_use]
+    pub fn denies(&self, now: Timestamp) -> Option<Denied> {
+        if self.is_deactivated {
+            return Some(Denied::Deactivated);
+        }
+        self.banned_until.filter(|until| *until > now).map(Denied::Banned)
+    }
+
+    /// Whether the user's token or invitation with this time of issue was revoked or signed out.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn is_revoked(&self, view: View<'_>, issued: Timestamp) -> Result<bool> {
+        if self.valid_from.is_some_and(|from| issued < from) {
+            return Ok(true);
+        }
+        let name = format!("{:032x}", token_digest(&self.user, issued));
+        let sign_out = FactKey::Record(Table::SIGN_OUTS, UserKey::of_cluster(), name.into());
+        Ok(view.store.fact(&sign_out)?.is_some())
+    }
+}
+
+/// Why the user's token with this time of issue is not admitted at the time `now`.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn denies_token(
+    view: View<'_>,
+    user: &UserKey,
+    issued: Timestamp,
+    now: Timestamp,
+) -> Result<Option<Denied>> {
+    let account = Account::read(view, user)?;
+    match account.denies(now) {
+        None => Ok(account.is_revoked(view, issued)?.then_some(Denied::Revoked)),
+        denied => Ok(denied),
+    }
+}
+
+/// The key of the fact that a user is deactivated.
+#[must_use]
+pub fn deactivation(user: &UserKey) -> FactKey {
+    FactKey::Record(Table::DEACTIVATED, UserKey::of_app(user.app()), user.id().into())
+}
+
+/// Identifies a token or an invitation without revealing its user.
+#[must_use]
+pub fn token_digest(user: &UserKey, issued: Timestamp) -> u128 {
+    let digest = Sha256::new().chain_update(issued.0.to_be_bytes()).chain_update(user.as_str()).finalize();
+    u128::from_be_bytes(std::array::from_fn(|i| digest[i]))
+}

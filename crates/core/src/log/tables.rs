@@ -1,0 +1,120 @@
+//! The registry of all tables of [records](super::FactKey::Record).
+//!
+//! A table can only be declared here, and has to say whether its records are personal data. Erasure and export follow from that.
+//! The numbers are stored and sent between nodes, so a number is never used again.
+
+use serde::{Deserialize, Serialize};
+
+/// A kind of [record](super::FactKey::Record). The module that keeps the records defines the type of their values.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
+pub struct Table(pub u8);
+
+/// Whose data the records of a table are.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Data {
+    /// The owner of each record is a user. An erasure removes the records, and an export has them under this name.
+    Personal(&'static str),
+    /// The records belong to an app or to the cluster, and contain nothing that a user has written.
+    Shared,
+    /// The records concern users. The module that keeps them removes them after an erasure.
+    ErasedByFeature,
+}
+
+macro_rules! tables {
+    ($($(#[$doc:meta])+ $name:ident = $number:literal, $data:expr;)*) => {
+        impl Table {
+            $($(#[$doc])+ pub const $name: Self = Self($number);)*
+        }
+
+        const TABLES: &[(Table, Data)] = &[$((Table::$name, $data)),*];
+    };
+}
+
+tables! {
+    /// Erasures. The owner is the cluster, and the name is the hash of the user.
+    ERASURES = 0, Data::Shared;
+    /// The position of a node as a reader of the log. The name is that of the reader.
+    POSITIONS = 10, Data::Shared;
+    /// The first position of each reader of the log.
+    FIRST_POSITIONS = 11, Data::Shared;
+    /// Webhook events that are set aside. The owner is the app, and the name is the id of the event.
+    EVENTS_SET_ASIDE = 12, Data::ErasedByFeature;
+    /// A user's push registrations.
+    PUSH_REGISTRATIONS = 20, Data::Personal("pushRegistrations");
+    /// For the hash of each push address, the hash of the user who has registered it last. The owner is the app.
+    PUSH_ADDRESSES = 21, Data::Shared;
+    /// A user's push registrations that their service has declared dead.
+    ENDED_REGISTRATIONS = 22, Data::Personal("endedPushRegistrations");
+    /// The cluster's private keys for Web Push, named by their public keys.
+    PUSH_KEYS = 23, Data::Shared;
+    /// A user's tags for push notifications: a list of texts, without a name.
+    USER_TAGS = 24, Data::Personal("tags");
+    /// A user's quiet hours, without a name.
+    QUIET_HOURS = 25, Data::Personal("quietHours");
+    /// A user's own names for other users, by their ids.
+    REMARKS = 26, Data::Personal("remarks");
+    /// A user's [notification levels](crate::notification).
+    NOTIFICATION_LEVELS = 27, Data::Personal("notificationLevels");
+    /// Uploaded files.
+    FILES = 40, Data::ErasedByFeature;
+    /// The positions of a user's browsers that use RongCloud's SDKs.
+    VENDOR_DEVICES = 50, Data::Personal("devices");
+    /// Notification levels that earlier versions have stored for RongCloud's SDKs. They are neither read nor written.
+    FORMER_LEVELS = 51, Data::Personal("conversationLevels");
+    /// Sensitive words. The owner is the app, and the name is the normalised word.
+    WORDS = 60, Data::Shared;
+    /// White lists. The owner is the receiver, and a name is the id of a sender. The record without a name is `true` while the list is on.
+    WHITE_LISTS = 61, Data::Personal("whiteList");
+    /// Deactivated users. The owner is the app, and the name is the user's id.
+    DEACTIVATED = 62, Data::Shared;
+    /// Broadcasts that are not complete. The owner is the app, and the name is the id.
+    BROADCASTS = 64, Data::Shared;
+    /// The progress of all broadcasts, with the same keys.
+    BROADCAST_PROGRESS = 65, Data::Shared;
+    /// When the log of an hour was deleted. The owner is the app, and the name is the start of the hour.
+    DELETED_LOGS = 66, Data::Shared;
+    /// A user's tags for conversations, by id.
+    CONVERSATION_TAGS = 67, Data::Personal("conversationTags");
+    /// The conversations that a user has tagged.
+    TAGGED_CONVERSATIONS = 68, Data::Personal("taggedConversations");
+    /// The apps of the cluster, by key.
+    APPS = 70, Data::Shared;
+    /// The last name that a user has given to each group or discussion. The name of the record is `kind:id`.
+    GROUP_NAMES = 80, Data::Personal("groupNames");
+    /// How often a user has invited an id that was not registered to a discussion. The record has no name.
+    UNREGISTERED_INVITEES = 81, Data::Personal("unregisteredInvitees");
+    /// The use of each invitation to sign in, by a hash.
+    INVITATIONS = 120, Data::Shared;
+    /// Tokens that were signed out, by a hash.
+    SIGN_OUTS = 121, Data::Shared;
+}
+
+impl Table {
+    /// The tables whose records belong to users, and their names in exports.
+    pub fn personal() -> impl Iterator<Item = (Self, &'static str)> {
+        TABLES.iter().filter_map(|(table, data)| match data {
+            Data::Personal(name) => Some((*table, *name)),
+            Data::Shared | Data::ErasedByFeature => None,
+        })
+    }
+
+    /// Whether its records belong to users.
+    #[must_use]
+    pub fn is_personal(self) -> bool {
+        Self::personal().any(|(table, _)| table == self)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::collections::BTreeSet;
+
+    #[test]
+    fn numbers_and_export_names_are_unique() {
+        let numbers: BTreeSet<_> = TABLES.iter().map(|(table, _)| table).collect();
+        assert_eq!(numbers.len(), TABLES.len());
+        let names: BTreeSet<_> = Table::personal().map(|(_, name)| name).collect();
+        assert_eq!(names.len(), Table::personal().count());
+    }
+}

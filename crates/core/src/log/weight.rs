@@ -1,0 +1,54 @@
+//! The weight of an item: about its size in a frame. Pages and windows are limited by weight.
+//!
+//! An encoded item can be much smaller. It lacks the amendments of its message, and JSON needs up to six bytes for a character.
+
+use super::{Amend, Amended, Body, Item};
+use std::sync::Arc;
+
+/// Bytes that JSON adds to a text.
+fn escapes(text: &str) -> usize {
+    let extra = |byte| match byte {
+        ..b' ' => 5,
+        b'"' | b'\\' => 1,
+        _ => 0,
+    };
+    text.bytes().map(extra).sum()
+}
+
+/// The size of a text in a JSON list.
+fn quoted(text: &str) -> usize {
+    text.len() + escapes(text) + 3
+}
+
+impl Amended {
+    /// The weight of its reactions and its expansion.
+    #[must_use]
+    pub fn weight(&self) -> usize {
+        let reactions = self.reactions.iter().flat_map(|(emoji, users)| users.iter().chain([emoji]));
+        let expansion = self.expansion.iter().flat_map(|(key, (value, _))| [key, value]);
+        reactions.chain(expansion).map(|text| quoted(text)).sum()
+    }
+}
+
+impl Item {
+    /// See the module documentation.
+    #[must_use]
+    pub fn weight(&self) -> usize {
+        let of_all = |texts: &[Arc<str>]| texts.iter().map(|text| escapes(text) + 2).sum::<usize>();
+        let extra = match &self.body {
+            Body::Message(message) => {
+                let push = message.push.as_ref().map_or(0, |push| escapes(&push.text) + escapes(&push.data));
+                push + of_all(&message.only) + self.amended().map_or(0, Amended::weight)
+            }
+            Body::Recall(recall) => escapes(&recall.extra),
+            Body::Amendment(amendment) => match &amendment.change {
+                Amend::Expansion(keys) => {
+                    keys.iter().map(|(key, value)| escapes(key) + value.as_deref().map_or(0, escapes)).sum()
+                }
+                Amend::Edit(_) | Amend::Reaction(..) | Amend::Hide | Amend::Clear | Amend::Erased => 0,
+            },
+            Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => 0,
+        };
+        self.bytes().len() + extra
+    }
+}

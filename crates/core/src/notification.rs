@@ -1,0 +1,190 @@
+//! Notification levels: which messages cause push notifications.
+//!
+//! The level of a conversation is stored in its fact [`DoNotDisturb`](ConversationSetting::DoNotDisturb). Clients show every value of
+//! that fact as muted, so [`Level::Always`] is a record instead. Only this module knows both.
+
+use crate::{
+    log::{ConversationSetting, Fact, FactKey, FactValue, Table},
+    model::{Conversation, Timestamp, UserKey},
+    read::{View, records},
+    store::Result,
+};
+use serde::{Deserialize, Serialize};
+
+/// Which messages cause a notification. The numbers are RongCloud's.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(from = "i64", into = "i64")]
+pub enum Level {
+    /// All messages, whatever the level of the conversation's kind.
+    Always = -1,
+    /// The level of the conversation's kind decides. Without one, all messages.
+    #[default]
+    Unset = 0,
+    /// Messages that mention the user or everybody.
+    Mentions = 1,
+    /// Messages that mention the user.
+    UserMentions = 2,
+    /// Messages that mention everybody.
+    GroupMentions = 4,
+    /// No message.
+    Never = 5,
+}
+
+/// Whom a message mentions, as one of its receivers sees it.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Mention {
+    /// It names this user.
+    pub user: bool,
+    /// It mentions all members.
+    pub everybody: bool,
+}
+
+impl Mention {
+    /// Whether it concerns the user in either way.
+    #[must_use]
+    pub const fn any(self) -> bool {
+        self.user || self.everybody
+    }
+}
+
+impl From<i64> for Level {
+    /// Positive numbers without a meaning turn notifications off.
+    fn from(number: i64) -> Self {
+        match number {
+            ..0 => Self::Always,
+            0 => Self::Unset,
+            1 => Self::Mentions,
+            2 => Self::UserMentions,
+            4 => Self::GroupMentions,
+            _ => Self::Never,
+        }
+    }
+}
+
+impl From<Level> for i64 {
+    fn from(level: Level) -> Self {
+        level as Self
+    }
+}
+
+impl Level {
+    /// The level that a switch for do-not-disturb sets.
+    #[must_use]
+    pub const fn of_switch(is_muted: bool) -> Self {
+        if is_muted { Self::Never } else { Self::Unset }
+    }
+
+    /// Whether a switch for do-not-disturb is on at this level.
+    #[must_use]
+    pub const fn is_muted(self) -> bool {
+        !matches!(self, Self::Always | Self::Unset)
+    }
+
+    /// Whether a message with this mention causes a notification.
+    #[must_use]
+    pub const fn notifies(self, mention: Mention) -> bool {
+        match self {
+            Self::Always | Self::Unset => true,
+            Self::Mentions => mention.any(),
+            Self::UserMentions => mention.user,
+            Self::GroupMentions => mention.everybody,
+            Self::Never => false,
+        }
+    }
+}
+
+/// A user's level for all conversations of the kind with this number.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn of_kind(view: View<'_>, user: &UserKey, kind: u8) -> Result<Level> {
+    Ok(recorded(view.store.fact(&kind_key(user, kind))?.as_ref()))
+}
+
+/// The fact that sets it.
+#[must_use]
+pub fn set_kind(user: &UserKey, kind: u8, level: Level) -> (FactKey, Option<FactValue>) {
+    (kind_key(user, kind), (level != Level::Unset).then(|| record(level)))
+}
+
+fn record(level: Level) -> FactValue {
+    FactValue::Text(i64::from(level).to_string().into())
+}
+
+fn kind_key(user: &UserKey, kind: u8) -> FactKey {
+    FactKey::Record(Table::NOTIFICATION_LEVELS, user.clone(), kind.to_string().into())
+}
+
+fn switch_key(user: &UserKey, of: &Conversation) -> FactKey {
+    FactKey::Conversation(ConversationSetting::DoNotDisturb, user.clone(), of.kind, of.target.clone())
+}
+
+fn exemption_key(user: &UserKey, of: &Conversation) -> FactKey {
+    let name = format!("{}:{}", of.kind.number(), of.target);
+    FactKey::Record(Table::NOTIFICATION_LEVELS, user.clone(), name.into())
+}
+
+fn recorded(fact: Option<&Fact>) -> Level {
+    fact.and_then(records::value).unwrap_or_default()
+}
+
+/// A user's levels for one conversation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Levels {
+    /// The level of the conversation itself.
+    pub own: Level,
+    /// The level of all conversations of its kind.
+    pub kind: Level,
+    /// Whether the record for [`Level::Always`] exists. A muted conversation can have one.
+    is_exempt: bool,
+}
+
+impl Levels {
+    /// Reads them.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, user: &UserKey, of: &Conversation) -> Result<Self> {
+        let keys = [switch_key(user, of), exemption_key(user, of), kind_key(user, of.kind.number())];
+        let mut facts = view.store.facts_of(&keys)?.into_iter();
+        let [switch, exemption, kind] = std::array::from_fn(|_| facts.next().flatten());
+        let exemption = recorded(exemption.as_ref());
+        let own = match switch.and_then(|fact| fact.value) {
+            Some(FactValue::Number(number)) => number.cast_signed().into(),
+            Some(_) => Level::Never,
+            None => exemption,
+        };
+        Ok(Self { own, kind: recorded(kind.as_ref()), is_exempt: exemption == Level::Always })
+    }
+
+    /// The level that decides.
+    #[must_use]
+    pub fn effective(self) -> Level {
+        if self.own == Level::Unset { self.kind } else { self.own }
+    }
+
+    /// The facts that give the conversation a new level. The switch is last, because it makes devices read the level again.
+    #[must_use]
+    pub fn change(
+        self,
+        user: &UserKey,
+        of: &Conversation,
+        level: Level,
+        now: Timestamp,
+    ) -> Vec<(FactKey, Option<FactValue>)> {
+        let mut facts = Vec::new();
+        let is_exempt = level == Level::Always;
+        if is_exempt != self.is_exempt {
+            facts.push((exemption_key(user, of), is_exempt.then(|| record(level))));
+        }
+        let switch = match level {
+            Level::Always | Level::Unset => None,
+            Level::Mentions | Level::UserMentions | Level::GroupMentions => {
+                Some(FactValue::Number(i64::from(level).unsigned_abs()))
+            }
+            Level::Never => Some(FactValue::Time(now)),
+        };
+        facts.push((switch_key(user, of), switch));
+        facts
+    }
+}

@@ -1,0 +1,63 @@
+//! Which item is the message. Every reader and every check asks this module.
+//!
+//! A message is identified by its conversation and its id. Its sender chooses the id, so the log can have several items for it, with
+//! any contents. Of those that a reader sees, the message is the one that was accepted first. An interrupted stream counts only while
+//! there is no complete copy. All nodes therefore choose the same item, and a later copy cannot replace a message.
+
+use super::View;
+use crate::{
+    log::Item,
+    model::{ConversationId, Message, MessageId},
+    store::{HistoryRow, Result, Row},
+};
+use std::sync::Arc;
+
+/// The rows of each message in a page.
+pub(super) fn copies(page: &[HistoryRow]) -> impl Iterator<Item = impl Iterator<Item = &Row>> {
+    page.chunk_by(|a, b| a.0 == b.0).map(|copies| copies.iter().map(|(_, row)| row))
+}
+
+/// Sorts the rows of one message by their acceptance.
+pub(super) fn ranked<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<&'a Row> {
+    let mut rows: Vec<_> = rows.collect();
+    rows.sort_unstable_by_key(|row| (row.at, row.item));
+    rows
+}
+
+/// Chooses the message. It holds at most two items at a time.
+///
+/// * `first`: the item of the first [`ranked`] row, unless it was deleted.
+/// * `others`: the remaining rows.
+pub(super) fn choose(
+    view: View<'_>,
+    first: Option<Arc<Item>>,
+    others: &[&Row],
+    sees: impl Fn(&Item) -> bool,
+) -> Result<Option<Arc<Item>>> {
+    let mut fragment = None;
+    for item in std::iter::once(Ok(first)).chain(others.iter().map(|row| view.item(row.seq))) {
+        let Some(item) = item?.filter(|item| sees(item)) else { continue };
+        if !item.message().is_some_and(Message::is_interrupted) {
+            return Ok(Some(item));
+        }
+        fragment.get_or_insert(item);
+    }
+    Ok(fragment)
+}
+
+/// A message without its amendments, among the copies for which `sees` is true.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn message(
+    view: View<'_>,
+    conversation: ConversationId,
+    id: MessageId,
+    sees: impl Fn(&Item) -> bool,
+) -> Result<Option<Arc<Item>>> {
+    let rows = view.rows_of(conversation, id)?;
+    match ranked(rows.iter()).split_first() {
+        Some((first, others)) => choose(view, view.item(first.seq)?, others, sees),
+        None => Ok(None),
+    }
+}

@@ -1,0 +1,72 @@
+//! Logs that earlier versions have accepted from clients who repeat ids.
+
+use super::*;
+use crate::{
+    log::{Body, Item},
+    model::{Content, INTERRUPTED, Kind, Message, Timestamp},
+    store::{
+        Batch, Indexer, Intercepted, MemoryStore,
+        conformance::{Author, user},
+    },
+};
+use std::sync::atomic::{AtomicUsize, Ordering::Relaxed};
+
+/// Another item for the message of `first`, accepted at this time.
+fn copy(author: &mut Author, first: &Item, ms: u64, content: &str) -> Arc<Item> {
+    let message = first.message().unwrap().clone();
+    let content = Content::trusted(content.to_owned().into());
+    author.item(Body::Message(Message { at: Timestamp::from_millis(ms), content, ..message }))
+}
+
+fn store(items: Vec<Arc<Item>>) -> (MemoryStore, Position) {
+    let store = MemoryStore::new(Indexer::default());
+    let state =
+        store.append(&Batch { at: Timestamp::from_millis(5_000), items, ..Batch::default() }).unwrap().state;
+    (store, Position { seq: state.seq, vector: state.vector.into() })
+}
+
+/// The item that each reader takes for a message to Bo.
+fn chosen(view: View<'_>, of: &Item) -> Vec<Arc<Item>> {
+    let (bo, about) = (user("bo"), of.concerned());
+    let reader = view.reader(&bo).unwrap();
+    let mut page =
+        history(view, about.conversation, reader, Direction::Before(MessageId::MAX), 5, 1 << 20).unwrap();
+    let (mut listed, _) = conversations(view, &bo, MessageId::MAX, 5, 1 << 20).unwrap();
+    assert_eq!((page.messages.len(), listed.len()), (1, 1));
+    vec![
+        page.messages.remove(0),
+        listed.remove(0).last.unwrap(),
+        Shown::new(view).message(about.conversation, reader, about.message).unwrap().unwrap(),
+        message(view, about.conversation, about.message, |_| true).unwrap().unwrap(),
+    ]
+}
+
+#[test]
+fn all_readers_choose_the_first_complete_copy_in_any_order_of_arrival() {
+    let (mut east, mut west) = (Author::new(1), Author::new(2));
+    let template = Author::new(3).message("ann", Kind::Private, "bo", 1_000, "hi");
+    let fragment = copy(&mut east, &template, 1_000, &format!(r#"{INTERRUPTED}"content":"h"}}"#));
+    let first = copy(&mut west, &template, 1_001, r#""first""#);
+    // Its item number is lower.
+    let later = copy(&mut east, &template, 1_002, r#""later""#);
+    for items in [[&fragment, &first, &later], [&fragment, &later, &first], [&first, &fragment, &later]] {
+        let (store, end) = store(items.map(Arc::clone).into());
+        assert_eq!(chosen(View { store: &store, end: &end }, &first), vec![first.clone(); 4]);
+    }
+}
+
+#[test]
+fn a_thousand_copies_cost_a_reader_one_item() {
+    static LOADS: AtomicUsize = AtomicUsize::new(0);
+    let mut east = Author::new(1);
+    let first = east.message("ann", Kind::Private, "bo", 1_000, "first");
+    let copies = (1..1_000).map(|n| copy(&mut east, &first, 1_000 + n, r#""other""#));
+    let (store, end) = store(std::iter::once(first.clone()).chain(copies).collect());
+    let store = Intercepted::new(store, |method| {
+        LOADS.fetch_add(usize::from(method == "items"), Relaxed);
+        Ok(())
+    });
+    assert_eq!(chosen(View { store: &store, end: &end }, &first), vec![first; 4]);
+    // One for each reader, and one for the summary of the list. Each call loads at most `ITEMS`.
+    assert_eq!(LOADS.load(Relaxed), 5);
+}

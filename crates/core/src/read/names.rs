@@ -1,0 +1,40 @@
+//! Who has named a group or discussion. The name is a text of this user, so an erasure removes it.
+
+use super::{View, group_setting, records};
+use crate::{
+    log::{FactKey, FactValue, GroupKey, GroupSetting, Table},
+    model::{Kind, UserKey},
+    store::Result,
+};
+use std::sync::Arc;
+
+fn record_name(group: &GroupKey) -> String {
+    format!("{}:{}", group.kind.number(), group.key.id())
+}
+
+/// The fact that records that a user gives this name to a group.
+#[must_use]
+pub fn authorship(user: &UserKey, group: &GroupKey, name: &str) -> (FactKey, Option<FactValue>) {
+    let key = FactKey::Record(Table::GROUP_NAMES, user.clone(), record_name(group).into());
+    (key, Some(FactValue::Text(serde_json::Value::from(name).to_string().into())))
+}
+
+/// The current and former groups of a user whose name the user has chosen.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn named_by(view: View<'_>, user: &UserKey) -> Result<Vec<GroupKey>> {
+    let mut named = Vec::new();
+    for of in view.store.groups(user, usize::MAX)? {
+        let Ok(group) = user.sibling(&of.group).map(|key| GroupKey::new(of.kind, key)) else { continue };
+        let Some(name) = group_setting(view, &group, GroupSetting::Name)? else { continue };
+        let chosen = records::get::<Arc<str>>(view, Table::GROUP_NAMES, user, &record_name(&group))?;
+        // Earlier versions have no records. The creator of a discussion joins one tick of the clock after it is named.
+        let is_creator =
+            of.kind == Kind::Discussion && of.changes.iter().next() == Some((name.at.plus(1), true));
+        if is_creator || chosen.is_some_and(|chosen| name.text() == Some(&chosen)) {
+            named.push(group);
+        }
+    }
+    Ok(named)
+}

@@ -1,0 +1,100 @@
+//! Items as one user sees them: what a [`Reader`] sees, without what the user has hidden or cleared, and with amendments.
+
+use super::{View, amendments::Amendments, copies};
+use crate::{
+    access::Reader,
+    log::{Body, Item},
+    model::{ConversationId, Flags, MessageId},
+    store::Result,
+};
+use std::{
+    collections::{BTreeMap, BTreeSet, btree_map::Entry},
+    sync::Arc,
+};
+
+/// Reads single items for one user. It is quickest from newer messages to older ones, unless [`Self::prepare`] was called.
+pub struct Shown<'a> {
+    view: View<'a>,
+    amendments: BTreeMap<ConversationId, Amendments>,
+}
+
+impl<'a> Shown<'a> {
+    /// Has read nothing yet.
+    #[must_use]
+    pub fn new(view: View<'a>) -> Self {
+        Self { view, amendments: BTreeMap::new() }
+    }
+
+    /// Prepares for these items with one read. They follow in the order of the log.
+    pub(super) fn prepare<'i>(
+        &mut self,
+        reader: Reader<'_>,
+        items: impl Iterator<Item = &'i Arc<Item>>,
+    ) -> Result<()> {
+        let ids = items.filter(|item| has_text(item)).map(|item| item.concerned().conversation);
+        let ids: Vec<_> = ids.collect::<BTreeSet<_>>().into_iter().collect();
+        self.amendments =
+            ids.iter().copied().zip(Amendments::of_all(self.view, &ids, reader, false)?).collect();
+        Ok(())
+    }
+
+    fn amendments(&mut self, conversation: ConversationId, reader: Reader<'_>) -> Result<&mut Amendments> {
+        Ok(match self.amendments.entry(conversation) {
+            Entry::Occupied(known) => known.into_mut(),
+            Entry::Vacant(place) => place.insert(Amendments::of(self.view, conversation, reader, true)?),
+        })
+    }
+
+    /// Whether the user has hidden or cleared the message that an item is or amends.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn is_deleted(&mut self, reader: Reader<'_>, item: &Item) -> Result<bool> {
+        let (view, about) = (self.view, item.concerned());
+        Ok(has_text(item) && self.amendments(about.conversation, reader)?.hides(view, about.message)?)
+    }
+
+    /// Whether the conversation of a message has amendments that concern the user.
+    pub(super) fn has_amendments(&mut self, reader: Reader<'_>, item: &Item) -> Result<bool> {
+        Ok(!self.amendments(item.concerned().conversation, reader)?.is_empty())
+    }
+
+    /// A message with its amendments.
+    pub(super) fn amended(&mut self, reader: Reader<'_>, item: Arc<Item>) -> Result<Arc<Item>> {
+        let view = self.view;
+        Ok(self.amendments(item.concerned().conversation, reader)?.apply(view, reader, item)?.0)
+    }
+
+    /// A message with its amendments. `None` if it is not in the reader's history, or was recalled.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn message(
+        &mut self,
+        conversation: ConversationId,
+        reader: Reader<'_>,
+        id: MessageId,
+    ) -> Result<Option<Arc<Item>>> {
+        let has = |item: &Item, flags| item.message().is_some_and(|message| message.flags.has(flags));
+        if !reader.ids().contains(&id) {
+            return Ok(None);
+        }
+        match copies::message(self.view, conversation, id, |item| {
+            has(item, Flags::STORED) && reader.sees(item)
+        })? {
+            Some(item) if !has(&item, Flags::RECALLED) && !self.is_deleted(reader, &item)? => {
+                self.amended(reader, item).map(Some)
+            }
+            _ => Ok(None),
+        }
+    }
+}
+
+/// Whether an item is a message, or an amendment that all users of the message see.
+fn has_text(item: &Item) -> bool {
+    match &item.body {
+        Body::Message(_) => true,
+        Body::Amendment(amendment) => !amendment.change.is_personal(),
+        Body::Recall(_) | Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => false,
+    }
+}

@@ -1,0 +1,73 @@
+//! The greatest ids that each sender has chosen recently.
+//!
+//! A client that repeats an id should say so, but need not. Almost every new id is greater than the sender's earlier ones, which shows
+//! that it is new without a read of the store. All other messages are looked up like repeated ones.
+
+use crate::{
+    access::MAX_ID_AHEAD,
+    hash::{Map, map},
+    model::{MessageId, Timestamp, UserId},
+};
+
+/// Ids per sender. Up to this number of messages can be out of order without a lookup.
+const IDS: usize = crate::small_in_tests(16, 2);
+
+#[derive(Debug)]
+pub(super) struct Sent {
+    /// In ascending order.
+    ids: Map<UserId, Vec<MessageId>>,
+    /// Smaller ids may have been used before the node started.
+    first: MessageId,
+    pruned: Timestamp,
+}
+
+impl Sent {
+    /// `latest`: the time of the newest stored item.
+    pub fn new(latest: Timestamp) -> Self {
+        Self { ids: map(), first: MessageId::at(latest.plus(999)), pruned: Timestamp::ZERO }
+    }
+
+    /// Records the `cid` of a message. Returns `false` if the sender may have used it before.
+    pub fn add(&mut self, sender: UserId, cid: MessageId) -> bool {
+        let ids = self.ids.entry(sender).or_default();
+        let Err(place) = ids.binary_search(&cid) else { return false };
+        if ids.len() < IDS {
+            ids.insert(place, cid);
+        } else if place > 0 {
+            ids.copy_within(1..place, 0);
+            ids[place - 1] = cid;
+        } else {
+            return false;
+        }
+        cid >= self.first
+    }
+
+    /// Forgets the senders whose ids are too old for new messages.
+    pub fn tick(&mut self, now: Timestamp) {
+        if now.0.abs_diff(self.pruned.0) >= MAX_ID_AHEAD {
+            self.pruned = now;
+            let oldest = MessageId::at(now.minus(2 * MAX_ID_AHEAD));
+            self.ids.retain(|_, ids| ids.last().is_some_and(|newest| *newest >= oldest));
+            self.ids.shrink_to_fit();
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+    use std::collections::BTreeSet;
+
+    proptest! {
+        #[test]
+        fn a_used_id_never_counts_as_new_and_the_greatest_always_does(ids in prop::collection::vec(0..20_u128, 0..60)) {
+            let (mut sent, mut used) = (Sent::new(Timestamp::ZERO), BTreeSet::new());
+            for id in ids {
+                let is_new = sent.add(UserId(1), MessageId(id));
+                prop_assert!(is_new || used.last() >= Some(&id));
+                prop_assert!(used.insert(id) || !is_new);
+            }
+        }
+    }
+}

@@ -1,0 +1,172 @@
+//! Which texts of a request other users can read, and the checks of these texts: sensitive words, and the webhook `before_send`.
+//!
+//! Every request of a client passes [`filter`]. [`texts`] names every kind of request, so a new one has to say which texts it has.
+
+use super::{
+    checks,
+    errors::{ClientError, Code},
+    protocol::{ClientRequest, NewMessage},
+    session::Session,
+};
+use crate::{
+    log::Amend,
+    model::{Content, Conversation, Kind},
+    words::Verdict,
+};
+use std::sync::Arc;
+
+/// A text in a request.
+enum Text<'a> {
+    /// The content and the notification of a message. [`checks`] passes it to `before_send`, in the order of the session's messages.
+    Message(&'a mut NewMessage),
+    /// A text that clients display, and its `msgType` for `before_send`.
+    Plain(&'static str, &'a mut Arc<str>),
+    /// A key that programs compare. A word can block it, but not replace a part of it.
+    Key(&'a str),
+}
+
+/// The texts of a request, and the conversation in which they appear.
+fn texts(request: &mut ClientRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
+    use ClientRequest as Of;
+    let group_name = |name| Text::Plain("hongyan:group_name", name);
+    match request {
+        // `amending::filtered_piece` checks the streamed text, because a word can span pieces.
+        Of::Send(message) | Of::Piece { message, .. } => (None, vec![Text::Message(message)]),
+        Of::Recall { conversation, extra, .. } | Of::MarkedRecall(conversation, _, extra, _) => {
+            (Some(conversation.clone()), vec![Text::Plain("hongyan:recall", extra)])
+        }
+        Of::Amend(conversation, _, change) => (Some(conversation.clone()), of_amendment(change)),
+        Of::CreateGroup { name, .. } => {
+            (Some(Conversation { kind: Kind::Discussion, target: "".into() }), vec![group_name(name)])
+        }
+        Of::AddMembers { group, name, .. } | Of::SetGroup { group, name, .. } => {
+            (Some(group.clone()), name.iter_mut().map(group_name).collect())
+        }
+        Of::SetProfile(name, _) => {
+            (None, name.iter_mut().map(|name| Text::Plain("hongyan:user_name", name)).collect())
+        }
+        Of::SetAttribute { room, key, value: Some(value), .. } => {
+            let room = Conversation { kind: Kind::Chatroom, target: room.clone() };
+            (Some(room), vec![Text::Key(key), Text::Plain("hongyan:attribute", value)])
+        }
+        Of::SetAttribute { value: None, .. }
+        | Of::Read { .. }
+        | Of::Watch(_)
+        | Of::Block(_)
+        | Of::Unblock(_)
+        | Of::Blocks
+        | Of::IsBlocked(_)
+        | Of::History { .. }
+        | Of::HistoryAt { .. }
+        | Of::Conversations { .. }
+        | Of::Conversation(..)
+        | Of::Unread
+        | Of::Users(_)
+        | Of::Groups { .. }
+        | Of::Members { .. }
+        | Of::RemoveMembers(..)
+        | Of::Setting { .. }
+        | Of::Readers(..)
+        | Of::Push(_)
+        | Of::Profile
+        | Of::Find(..)
+        | Of::Search(_)
+        | Of::EnterRoom { .. }
+        | Of::LeaveRoom(_)
+        | Of::RoomInfo { .. } => (None, Vec::new()),
+    }
+}
+
+fn of_amendment(change: &mut Amend) -> Vec<Text<'_>> {
+    match change {
+        Amend::Reaction(emoji, true) => vec![Text::Plain("hongyan:reaction", emoji)],
+        Amend::Reaction(emoji, false) => vec![Text::Key(emoji)],
+        Amend::Expansion(keys) => {
+            let mut texts = Vec::new();
+            for (key, value) in keys {
+                texts.push(Text::Key(key));
+                texts.extend(value.as_mut().map(|value| Text::Plain("hongyan:expansion", value)));
+            }
+            texts
+        }
+        // `amending::edit` checks an edit, because that needs the class of the stored message.
+        Amend::Edit(_) | Amend::Hide | Amend::Clear | Amend::Erased => Vec::new(),
+    }
+}
+
+/// Applies the app's sensitive words to the request `r`.
+pub(super) fn filter(session: &Session, r: u64, request: &mut ClientRequest) -> Result<(), ClientError> {
+    if !session.edge.services.words.has(session.client.user.app()) {
+        return Ok(());
+    }
+    for text in texts(request).1 {
+        match text {
+            Text::Message(message) => {
+                if let Some(push) = &mut message.push {
+                    plain(session, &mut push.text)?;
+                    plain(session, &mut push.options.title)?;
+                }
+                if content(session, &message.class, &mut message.content)? {
+                    session.replaced(r, &message.content);
+                }
+            }
+            Text::Plain(_, text) => drop(plain(session, text)?),
+            Text::Key(text) => key(session, text)?,
+        }
+    }
+    Ok(())
+}
+
+/// Whether the request has to pass [`ask_back_end`].
+pub(super) fn needs_back_end(session: &Session, request: &mut ClientRequest) -> bool {
+    !matches!(request, ClientRequest::Send(_))
+        && session.edge.services.webhooks.checks_texts(session.client.user.app())
+        && texts(request).1.iter().any(|text| matches!(text, Text::Plain(_, text) if !text.is_empty()))
+}
+
+/// Passes the texts other than messages to `before_send`, and applies its changes.
+pub(super) async fn ask_back_end(session: &Session, request: &mut ClientRequest) -> Result<(), ClientError> {
+    let (client, webhooks) = (&session.client, &session.edge.services.webhooks);
+    let (conversation, texts) = texts(request);
+    for text in texts {
+        if let Text::Plain(class, text) = text
+            && !text.is_empty()
+        {
+            let checked =
+                webhooks.before_text(&client.user, client.address, conversation.as_ref(), class, text);
+            *text = checked.await.map_err(|why| checks::refusal(&why))?;
+        }
+    }
+    Ok(())
+}
+
+/// Applies the words to a content. Returns whether something was replaced.
+pub(super) fn content(session: &Session, class: &str, content: &mut Content) -> Result<bool, ClientError> {
+    apply(session.edge.services.words.check(session.client.user.app(), class, content), content)
+}
+
+/// The same for a plain text.
+pub(super) fn plain<T: AsRef<str> + From<String>>(
+    session: &Session,
+    text: &mut T,
+) -> Result<bool, ClientError> {
+    apply(session.edge.services.words.check_text(session.client.user.app(), text.as_ref()), text)
+}
+
+/// Refuses a key or an id with a blocking word.
+pub(super) fn key(session: &Session, key: &str) -> Result<(), ClientError> {
+    plain(session, &mut key.to_owned()).map(drop)
+}
+
+fn apply<T: Into<U>, U>(verdict: Verdict<T>, checked: &mut U) -> Result<bool, ClientError> {
+    match verdict {
+        Verdict::Pass => Ok(false),
+        Verdict::Replaced(new) => {
+            *checked = new.into();
+            Ok(true)
+        }
+        Verdict::Blocked => {
+            Err(ClientError::new(Code::Sensitive, "the message contains a word that is not allowed"))
+        }
+    }
+}
