@@ -90,7 +90,9 @@ describe('webhooks of a cluster', { concurrency: 4 }, () => {
       const all = await stored(nodes, west);
       assert.ok(all.length >= calm.length + acknowledged.length);
       await eventually(() => hasAll(all), 60_000);
-      assert.ok(receiver.requests.every(({ headers, event }) => headers['webhook-id'] === `msg_${event.msgUID}`));
+      const ids = new Map(receiver.requests.map(({ headers, event }) => [event.msgUID, headers['webhook-id']]));
+      assert.ok(receiver.requests.every(({ headers, event }) => headers['webhook-id'] === ids.get(event.msgUID)));
+      assert.ok([...ids].every(([uid, id]) => id.startsWith(`msg_${uid}`)));
       for (const node of [west, north]) assert.match((await node.command('webhooks')).text, /No event is set aside/);
 
       const last = new Map();

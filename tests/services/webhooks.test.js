@@ -92,7 +92,7 @@ describe('webhooks', { concurrency: 4 }, () => {
       msgUID: id, originalMsgUID: id, sensitiveType: '0', source: 'Websocket', busChannel: '',
     });
     assert.ok(Math.abs(msgTimestamp - Date.now()) < 60_000);
-    assert.equal(by('PERSON').headers['webhook-id'], `msg_${id}`);
+    assert.match(by('PERSON').headers['webhook-id'], new RegExp(`^msg_${id}_[0-9a-f]{16}$`));
     assert.deepEqual(new URLSearchParams(by('GROUP').body).getAll('groupUserIds'), ['bo', 'cy']);
     assert.deepEqual([by('NOTIFY').event.source, by('NOTIFY').event.content], ['Server', 'no JSON']);
     await idle(node);

@@ -20,8 +20,8 @@ export class Users {
   #clients = [];
 
   /** A client that has caught up. `events(name)` returns the details of its events. */
-  async connect(node, name, device = 'web') {
-    const one = client(node, { device, node: 'home' });
+  async connect(node, name, device = 'web', options = {}) {
+    const one = client(node, { device, node: 'home', ...options });
     for (const event of ['amended', 'stream']) one.addEventListener(event, ({ detail }) => one.log.push([event, detail]));
     one.events = (wanted) => one.log.filter(([event]) => event === wanted).map(([, detail]) => detail);
     this.#clients.push(one);

@@ -1,0 +1,74 @@
+/** Whatever a node accepts, it can deliver and list. The writer pays for a large item, not its readers. */
+
+import assert from 'node:assert/strict';
+import { existsSync, readFileSync } from 'node:fs';
+import { describe, test } from 'node:test';
+import { start, vendorClient } from './support/features.js';
+import { eventually } from './support/users.js';
+import { device, messages, newId, refused, say, to } from './support/wire.js';
+
+/** Gives a message 300 keys whose values need six bytes of JSON per character: 7.4 MB in all. */
+async function fill(one, id, where) {
+  for (let first = 0; first < 300; first += 10) {
+    const expansion = Object.fromEntries(Array.from({ length: 10 }, (_, n) => [`k${first + n}`, '\u0001'.repeat(4_096)]));
+    await one.ok({ t: 'expand', id, expansion, ...where });
+  }
+}
+
+const keys = (message) => Object.keys(message.expansion ?? {}).length;
+
+describe('large items', { concurrency: true }, () => {
+  test('with full expansions lock nobody out, and are not cut', async (t) => {
+    const { node, node: { backend }, users } = await start(t);
+    await backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
+    const ann = await device(t, node, 'ann');
+    for (const one of [to('bo'), to('club', 3)]) await fill(ann, (await ann.ok(say(one, 'hi'))).id, one);
+    await backend.send('cy', 'bo', 'an ordinary message');
+
+    const bo = await device(t, node, 'bo');
+    assert.deepEqual(bo.frames.filter((frame) => frame.t === 'msg').map(({ m }) => keys(m)), [300, 300, 0]);
+    const { conversations } = await bo.ok({ t: 'conversations', preview: true });
+    assert.deepEqual(conversations.map(({ last }) => [last.preview, keys(last)]), [[undefined, 0], [true, 0], [true, 0]]);
+    const answers = await Promise.all([1, 2, 3, 4].map(() => bo.ask({ t: 'history', ...to('ann') })));
+    assert.deepEqual([...new Set(answers.map((answer) => answer.code ?? keys(answer.messages[0])))].filter((of) => of !== 'busy'), [300]);
+    assert.deepEqual((await messages(bo, to('club', 3))).map(keys), [300]);
+
+    const polling = await users.connect(node, 'bo', 'poll', { transports: ['poll'] });
+    assert.equal(polling.events('message').length, 3);
+    assert.equal((await vendorClient(node, await backend.token('bo'))).messages.length, 3);
+  });
+
+  test('in one millisecond are read a few at a time', { skip: !existsSync('/proc/self/status') && 'needs /proc' }, async (t) => {
+    const { node, node: { backend } } = await start(t, { settings: () => ({ 'store.cache_size': 8 }) });
+    const [writer, time, count] = [await device(t, node, 'ann'), Date.now(), 400];
+    for (let n = 0; n < count; n++) await writer.ok(say(to('bo'), 'large', { id: newId(time), again: true, content: { content: 'large', data: 'x'.repeat(130_000) } }));
+    writer.close();
+    await node.stop('SIGTERM');
+    await node.start();
+    const ann = await device(t, node, 'ann');
+    await eventually(async () => !(await ann.ok({ t: 'search', text: 'nothing' })).indexing);
+    const peak = () => Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${node.process.pid}/status`, 'utf8'))[1]) / 1_024;
+    const before = peak();
+    assert.equal((await ann.ok({ t: 'history', limit: 1, ...to('bo') })).messages.length, 1);
+    assert.equal((await ann.ok({ t: 'search', text: 'large', limit: 1 })).messages.length, 1);
+    const [ids, query] = [new Set(), { userId: 'ann', targetId: 'bo', startTime: time + 1, endTime: 0, pageSize: 1 }];
+    const first = await backend.call('v3/message/private/query', query);
+    assert.ok(peak() - before < 40, `the reads have needed ${peak() - before} MiB`);
+    for (let page = first; page; page = page.pageToken && (await backend.call('v3/message/private/query', { ...query, pageToken: page.pageToken }))) {
+      assert.ok(page.data.length < 20);
+      for (const { messageUID } of page.data) ids.add(messageUID);
+    }
+    assert.equal(ids.size, count);
+  });
+
+  test('such as discussions of invented ids are limited per user', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const ann = await device(t, node, 'ann');
+    const create = (round) => ({ t: 'group_create', name: 'Crowd', users: Array.from({ length: 1_000 }, (_, n) => `nobody-${round}-${n}`) });
+    const answers = await Promise.all([0, 1, 2, 3, 4, 5, 6].map((round) => ann.ask(create(round))));
+    assert.deepEqual(answers.map(({ code }) => code ?? 'ok').sort(), ['full', 'full', 'ok', 'ok', 'ok', 'ok', 'ok']);
+    assert.match((await refused(ann, { t: 'group_create', name: 'One', users: ['bo'] }, 'full')).msg, /not registered/);
+    await backend.token('bo');
+    await ann.ok({ t: 'group_create', name: 'One', users: ['bo'] });
+  });
+});

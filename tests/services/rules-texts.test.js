@@ -1,0 +1,123 @@
+/** Rules apply to every text that a client can make others read, and to every way of reaching a user. */
+
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { start } from './support/features.js';
+import { eventually } from './support/users.js';
+import { device, messages, received, refused, say, texts, to } from './support/wire.js';
+
+/** Ann and Bo share a message, a discussion and a chatroom. `requests` returns each request that shows a text to Bo. */
+async function scene(t, node) {
+  const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+  const { id } = await ann.ok(say(to('bo'), 'hi'));
+  const { target } = await ann.ok({ t: 'group_create', name: 'Trip', users: ['bo'] });
+  for (const one of [ann, bo]) await one.ok({ t: 'room_join', target: 'live' });
+  const requests = async (text) => {
+    const recalled = say(to('bo'), 'oops');
+    await ann.ok(recalled);
+    return [
+      { t: 'group_create', name: text, users: ['bo'] },
+      { t: 'group_set', name: text, ...to(target, 2) },
+      { t: 'recall', cid: recalled.id, extra: text, ...to('bo') },
+      { t: 'react', id, emoji: text, ...to('bo') },
+      { t: 'expand', id, expansion: { key: text }, ...to('bo') },
+      { t: 'room_set', target: 'live', key: 'topic', value: text },
+    ];
+  };
+  return { ann, bo, id, target, requests };
+}
+
+describe('the rules for texts', { concurrency: true }, () => {
+  test('apply sensitive words to every text, and show the sender what was delivered', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    await backend.call('sensitiveword/batch/add', { words: [{ word: 'darn', replaceWord: '***' }] });
+    await backend.call('sensitiveword/add', { word: 'casino' });
+    const { ann, bo, id, target, requests } = await scene(t, node);
+    const others = [
+      { t: 'expand', id, expansion: { casino: 'x' }, ...to('bo') },
+      { t: 'react', id, emoji: 'casino', on: false, ...to('bo') },
+      { t: 'room_set', target: 'live', key: 'casino', value: 'x' },
+      { t: 'group_add', users: ['my-casino'], ...to(target, 2) },
+      say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Bulletin', data: { bulletin: 'casino' } } }),
+      say(to('bo'), '', { type: 'RC:ReferenceMsg', content: { content: 'see', referMsg: { name: 'casino.pdf' } } }),
+    ];
+    for (const frame of [...(await requests('casino')), ...others]) await refused(ann, frame, 'sensitive_word');
+    for (const frame of await requests('darn')) await ann.ok(frame);
+    assert.deepEqual((await ann.ok(say(to('bo'), 'darn it'))).content, { content: '*** it' });
+    assert.equal((await ann.ok(say(to('bo'), 'fine'))).content, undefined);
+    assert.doesNotMatch(await received(bo), /casino|darn/);
+  });
+
+  test('pass other texts than messages to before_send only with before_send_texts', async (t) => {
+    const { node, receiver } = await start(t, { hooks: ['before_send'] });
+    const answers = { casino: { pass: 0 }, darn: { pass: 1, replaceContent: '{"content":"***"}' } };
+    receiver.answer = ({ text }) => answers[text] ?? { pass: 1 };
+    const { ann, bo, requests } = await scene(t, node);
+    const classes = () => [...new Set(receiver.events('before_send').map(({ msgType }) => msgType))].sort();
+    for (const frame of await requests('plain')) await ann.ok(frame);
+    assert.deepEqual(classes(), ['RC:TxtMsg']);
+    assert.deepEqual((await ann.ok(say(to('bo'), 'darn'))).content, { content: '***' });
+
+    node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
+    await eventually(async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && classes().length > 1);
+    for (const frame of await requests('casino')) await refused(ann, frame, 'not_allowed');
+    for (const frame of await requests('darn')) await ann.ok(frame);
+    assert.deepEqual(classes(), ['RC:TxtMsg', ...['attribute', 'expansion', 'group_name', 'reaction', 'recall'].map((name) => `hongyan:${name}`)]);
+    assert.doesNotMatch(await received(bo), /casino|darn/);
+  });
+
+  test('apply blocks, white lists and mutes to invitations', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+    const { target } = await ann.ok({ t: 'group_create', name: 'Alone', users: [] });
+    const cannotInvite = async (user, code) => {
+      await refused(ann, { t: 'group_create', name: 'Trip', users: ['ed', user] }, code);
+      await refused(ann, { t: 'group_add', users: ['ed', user], ...to(target, 2) }, code);
+    };
+    await bo.ok({ t: 'block', user: 'ann' });
+    await cannotInvite('bo', 'blocked');
+    await backend.call('user/whitelist/add', { userId: 'cy', whiteUserId: 'bo' });
+    await cannotInvite('cy', 'blocked');
+    await backend.call('user/chat/fb/set', { userId: 'ann', state: 1, type: 'PERSON' });
+    await cannotInvite('di', 'muted');
+    await backend.call('user/chat/fb/set', { userId: 'ann', state: 0, type: 'PERSON' });
+    await backend.call('group/user/gag/add', { userId: 'ann', minute: 5 });
+    await cannotInvite('di', 'muted');
+    assert.deepEqual((await ann.ok({ t: 'members', ...to(target, 2) })).users, ['ann']);
+  });
+
+  test('tell notices of the server from those of clients, which cannot edit them', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const { ann, bo, target } = await scene(t, node);
+    const [discussion, content] = [to(target, 2), { operation: 'Bulletin', operatorUserId: 'boss' }];
+    await ann.ok(say(discussion, '', { type: 'RC:GrpNtf', content }));
+    await backend.call('message/discussion/publish', { fromUserId: 'ann', toDiscussionId: target, objectName: 'RC:GrpNtf', content, isIncludeSender: 1 });
+    const notices = await messages(bo, discussion);
+    assert.deepEqual(notices.map(({ type, origin }) => `${type} ${origin}`).sort(), ['RC:DizNtf server', 'RC:GrpNtf client', 'RC:GrpNtf server']);
+    for (const { id } of notices.filter(({ origin }) => origin === 'server')) await refused(ann, { t: 'edit', id, content, ...discussion }, 'not_allowed');
+  });
+
+  test('let the back end lock a message that it sends or edits', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+    const paid = await backend.send('ann', 'bo', 'paid 5', { isIncludeSender: 1, locked: 1, pushContent: 'Paid' });
+    const free = await backend.send('ann', 'bo', 'free', { isIncludeSender: 1 });
+    const { id: rude } = await ann.ok(say(to('bo'), 'rude'));
+    const modify = (msgUID, content, more) => backend.call('message/private/modify', { fromUserId: 'ann', targetId: 'bo', msgUID, content: { content }, ...more });
+    await modify(rude, 'removed', { locked: 1 });
+    for (const id of [paid.messageUID, rude]) {
+      await refused(ann, { t: 'edit', id, content: { content: 'mine' }, ...to('bo') }, 'not_allowed');
+      await refused(bo, { t: 'expand', id, expansion: { amount: '500' }, ...to('ann') }, 'not_allowed');
+      await bo.ok({ t: 'react', id, emoji: '👍', ...to('ann') });
+    }
+    for (const { cid } of await messages(ann, to('bo'))) assert.equal((await ann.ok(say(to('bo'), 'mine', { id: cid }))).dup, true);
+    await ann.ok({ t: 'edit', id: free.messageUID, content: { content: 'edited' }, ...to('bo') });
+    await modify(paid.messageUID, 'refunded');
+    await node.stop();
+    await node.start();
+    const later = await device(t, node, 'bo');
+    assert.deepEqual((await texts(later, to('ann'))).sort(), ['edited', 'refunded', 'removed']);
+    const marks = Object.fromEntries((await messages(later, to('ann'))).map(({ content, locked, origin }) => [content.content, [locked, origin]]));
+    assert.deepEqual(marks, { refunded: [true, 'server'], edited: [undefined, undefined], removed: [true, undefined] });
+  });
+});
