@@ -3,6 +3,11 @@
 //! Writes `assets.rs` to `OUT_DIR`: the version of the files, and each file with its compressed forms. Three files are joined from
 //! others. `RongIMLib.js` is one script because pages use it as soon as it has loaded, and copy it to their own sites. `app.js` and
 //! `page.css` are the whole chat page, so that it loads with few round trips.
+//!
+//! Each run of this script recompiles the program, so it watches only what it embeds. Cargo watches a directory with all that it
+//! contains. `web/` and `sdk/js/` also contain tests and the files of npm, so their entries are watched one by one. A new entry
+//! there is noticed through the watched file that names it, which `web/test/embedded.test.js` checks. A file that only the program
+//! names is listed here: `docs.css`.
 
 #[path = "sdk/js/tools/join.rs"]
 mod join;
@@ -31,6 +36,8 @@ const EXCLUDED: &[&str] = &[
     "types",
     "RongIMLib.js",
 ];
+/// The code around the joined modules of `RongIMLib.js`, in `sdk/js`.
+const WRAPPER: &str = "tools/wrapper.js";
 /// Files in which `assets/VERSION/` is replaced with the directory of this version.
 const VERSIONED: &[&str] = &["/index.html", "/sw.js"];
 /// Precedes the joined modules of the page. They keep the addresses that they have as single files.
@@ -49,9 +56,12 @@ fn main() {
     let out = PathBuf::from(env::var_os("OUT_DIR").expect("cargo sets it"));
     let mut files = Files::new();
     for (directory, prefix) in [("web", ""), ("sdk/js", "/sdk")] {
-        println!("cargo:rerun-if-changed={directory}");
+        for entry in embedded_entries(&root.join(directory)) {
+            watch(&root, &entry);
+        }
         collect(&root.join(directory), prefix, &mut files);
     }
+    watch(&root, &root.join("sdk/js").join(WRAPPER));
     for (name, text) in [
         ("/sdk/RongIMLib.js", rong_im_lib(&root.join("sdk/js")).map_err(|error| format!("sdk/js/{error}"))),
         ("/app.js", page_script(&root)),
@@ -66,21 +76,40 @@ fn main() {
         *body =
             String::from_utf8_lossy(body).replace("assets/VERSION/", &format!("assets/{version}/")).into();
     }
-    fs::write(out.join("assets.rs"), table(&out, &version, &files)).expect("OUT_DIR is writable");
+    let code = table(&out, &version, &files);
+    let path = out.join("assets.rs");
+    if !fs::read(&path).is_ok_and(|old| old == code.as_bytes()) {
+        fs::write(path, code).expect("OUT_DIR is writable");
+    }
+}
+
+/// Makes cargo run this script again if a file changes, or anything in a directory.
+fn watch(root: &Path, path: &Path) {
+    println!("cargo:rerun-if-changed={}", path.strip_prefix(root).unwrap_or(path).display());
+}
+
+fn name_of(path: &Path) -> String {
+    path.file_name().unwrap_or_default().to_string_lossy().into_owned()
+}
+
+/// The files and subdirectories of `directory` that are embedded.
+fn embedded_entries(directory: &Path) -> impl Iterator<Item = PathBuf> {
+    let entries = fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
+    entries.flatten().map(|entry| entry.path()).filter(|path| {
+        let name = name_of(path);
+        let has_known_extension =
+            path.extension().is_some_and(|extension| EXTENSIONS.iter().any(|known| extension == *known));
+        !EXCLUDED.contains(&&*name) && !name.starts_with('.') && (has_known_extension || path.is_dir())
+    })
 }
 
 /// Adds all files to embed in `directory` and its subdirectories. `prefix` is the URL path of the directory.
 fn collect(directory: &Path, prefix: &str, files: &mut Files) {
-    let entries = fs::read_dir(directory).unwrap_or_else(|error| panic!("{}: {error}", directory.display()));
-    for path in entries.flatten().map(|entry| entry.path()) {
-        let name = path.file_name().unwrap_or_default().to_string_lossy().into_owned();
-        if EXCLUDED.contains(&&*name) || name.starts_with('.') {
-            continue;
-        }
+    for path in embedded_entries(directory) {
+        let name = name_of(&path);
         if path.is_dir() {
             collect(&path, &format!("{prefix}/{name}"), files);
-        } else if path.extension().is_some_and(|extension| EXTENSIONS.iter().any(|known| extension == *known))
-        {
+        } else {
             let body = fs::read(&path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
             files.insert(format!("{prefix}/{name}"), body);
         }
@@ -97,7 +126,7 @@ fn read_text(directory: &Path, name: &str) -> Result<String, String> {
 /// The text of `RongIMLib.js`.
 fn rong_im_lib(sdk: &Path) -> Result<String, String> {
     let read = |name: &str| read_text(sdk, name);
-    Ok(read("tools/wrapper.js")?.replacen("// MODULES\n", &join::join("rongimlib/index.js", &read)?, 1))
+    Ok(read(WRAPPER)?.replacen("// MODULES\n", &join::join("rongimlib/index.js", &read)?, 1))
 }
 
 /// `web/app.js` with all its imports, as one module.
