@@ -13,7 +13,10 @@ export class TinyWebSocket {
     const key = randomBytes(16).toString('base64');
     const headers = { Connection: 'Upgrade', Upgrade: 'websocket', 'Sec-WebSocket-Version': '13', 'Sec-WebSocket-Key': key };
     this.request = request(url.replace(/^ws/, 'http'), { headers, agent: false });
-    this.request.on('upgrade', (response, socket) => this.opened(socket));
+    this.request.on('upgrade', (response, socket, head) => {
+      socket.unshift(head);
+      this.opened(socket);
+    });
     this.request.on('response', () => this.ended(1006, ''));
     this.request.on('error', () => this.ended(1006, ''));
     this.request.end();
@@ -25,6 +28,7 @@ export class TinyWebSocket {
     this.readyState = 1;
     socket.on('data', frameReader((opcode, payload) => {
       if (opcode === 1) this.onmessage({ data: payload.toString() });
+      if (opcode === 2) this.onmessage({ data: new Uint8Array(payload).buffer });
       if (opcode === 9) socket.write(encodeFrame(10, payload, randomBytes(4)));
       if (opcode === 8) {
         const code = payload.length >= 2 ? payload.readUInt16BE(0) : 1005;
@@ -43,8 +47,9 @@ export class TinyWebSocket {
     this.onclose({ code, reason });
   }
 
-  send(text) {
-    if (this.readyState === 1 && !this.socket.destroyed) this.socket.write(encodeFrame(1, Buffer.from(text), randomBytes(4)));
+  send(data) {
+    const opcode = typeof data === 'string' ? 1 : 2;
+    if (this.readyState === 1 && !this.socket.destroyed) this.socket.write(encodeFrame(opcode, Buffer.from(data), randomBytes(4)));
   }
 
   close(code = 1000) {
