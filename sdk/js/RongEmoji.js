@@ -171,15 +171,24 @@
     characters = new RegExp(`(?:${longestFirst.map(escapeRegExp).join('|')})${VARIATION}?`, 'g');
   }
 
+  /** @param {unknown} value */
+  function toText(value) {
+    try {
+      return String(value);
+    } catch {
+      return ''; // a value from the content of a message can have a field `toString`
+    }
+  }
+
   /**
    * @param {string} text
    * @param {(found: string, emoji: Emoji) => string} replace
    */
   function replaceCharacters(text, replace) {
-    return String(text).replace(characters, (found, ...rest) => {
+    const whole = toText(text);
+    return whole.replace(characters, (found, ...rest) => {
       const one = byCharacter.get(found) ?? byCharacter.get(found.replace(VARIATION, ''));
       const at = /** @type {number} */ (rest.find((value) => typeof value === 'number'));
-      const whole = String(text);
       const partOfSequence = whole[at - 1] === JOINER || whole[at + found.length] === JOINER;
       return one && !partOfSequence ? replace(found, one) : found;
     });

@@ -23,6 +23,9 @@ import { Pieces } from './streams.js';
 /** Frames that become events of the same name. */
 const EVENTS = new Set(['read', 'receipt', 'recall', 'gap', 'setting', 'push_ended']);
 
+/** Interrupted streams that are remembered. Any sender can mark a message as one. */
+const MAX_INTERRUPTED = 1000;
+
 export class Inbox {
   /** @type {string | null} covers all entries that the page has received */
   cursor = null;
@@ -184,6 +187,7 @@ export class Inbox {
     this.#pieces.end(id);
     if (content?.interrupted === true) {
       if (isNew) this.#interrupted.add(id);
+      if (this.#interrupted.size > MAX_INTERRUPTED) this.#interrupted.delete(/** @type {string} */ (this.#interrupted.keys().next().value));
     } else if (this.#interrupted.delete(id)) {
       this.#listener.event('amended', { what: 'complete', kind, target, id, by: from, at, content });
     }

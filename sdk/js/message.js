@@ -14,11 +14,13 @@ export const CHATROOM = 4;
  * @property {string} to
  * @property {string} type message class, such as `RC:TxtMsg`
  * @property {number} at when the server accepted it, microseconds
- * @property {any} content object, array or string, exactly as sent
+ * @property {any} content object, array or string, as the server has delivered it. The sender chooses it, so any field can have any type
  * @property {string} target the other side of the conversation
  * @property {boolean} mine sent by this user
  * @property {number} time `at` in milliseconds, for display
  * @property {string} [cid] the id from `send`; only in the user's own messages
+ * @property {'client' | 'server'} [origin] `server`: the server API or the node has made it; missing in messages that earlier versions have stored
+ * @property {boolean} [locked] the back end has locked it against edits by clients
  * @property {boolean} [counted]
  * @property {boolean} [stored]
  * @property {boolean} [status]
@@ -70,7 +72,8 @@ export function toMessage(m, user) {
  */
 export function sentMessage(frame, ok, user) {
   const { t, id: cid, target, to: receivers, ...rest } = frame;
-  const m = { ...rest, id: ok.id, from: user, to: target, at: ok.at, cid };
+  const m = { ...rest, id: ok.id, from: user, to: target, at: ok.at, cid, origin: 'client' };
+  if (ok.content !== undefined) m.content = ok.content; // the server has changed it
   if (receivers) m.to_users = receivers;
   if (ok.dup) m.dup = true;
   if (ok.dropped) m.dropped = true;

@@ -2,7 +2,11 @@
 
 /** @param {any} value @returns {string} empty: missing */
 export function toId(value) {
-  return String(value ?? '');
+  try {
+    return String(value ?? '');
+  } catch {
+    return ''; // a value from the content of a message can have a field `toString`
+  }
 }
 
 /** @param {any} values a list, or one value @returns {any[]} */

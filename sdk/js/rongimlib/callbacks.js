@@ -3,8 +3,7 @@
 /** @typedef {any} Callbacks an object with `onSuccess`, `onError` and, for some methods, other functions. All are optional */
 
 /**
- * Calls a callback of the page, if it exists. An exception is reported as an uncaught error of the page and
- * does not affect this script.
+ * Calls a callback of the page, if it exists. An exception does not affect this script.
  *
  * @param {any} target callbacks or listener
  * @param {string} name
@@ -12,12 +11,24 @@
  */
 export function call(target, name, ...values) {
   if (typeof target?.[name] !== 'function') return;
+  isolated(() => target[name](...values));
+}
+
+/**
+ * Runs code that can throw. An exception is reported as an uncaught error of the page, and the caller continues.
+ *
+ * @template T
+ * @param {() => T} run
+ * @returns {T | undefined} undefined after an exception
+ */
+export function isolated(run) {
   try {
-    target[name](...values);
+    return run();
   } catch (error) {
     setTimeout(() => {
       throw error;
     });
+    return undefined;
   }
 }
 

@@ -3,7 +3,7 @@
 import { Hongyan } from '../hongyan.js';
 import { memoryStorage } from '../storage.js';
 import { homeUrl, nodeUrls, originInstead } from './addresses.js';
-import { call, listeners, notify } from './callbacks.js';
+import { call, isolated, listeners, notify } from './callbacks.js';
 import { ConnectionState, ConnectionStatus } from './enumerations.js';
 import { ErrorCode, errorNumber } from './error-codes.js';
 import { RESPONSE_TIMEOUT, paced, withTimeout } from './requests.js';
@@ -82,7 +82,7 @@ class Connection {
 
   /** @param {string} name @param {any} [detail] */
   #emit(name, detail) {
-    for (const handle of this.#handlers[name] ?? []) handle(detail);
+    for (const handle of this.#handlers[name] ?? []) isolated(() => handle(detail));
   }
 
   /** @param {() => any} handler is called after `logout`, and when another user connects */

@@ -1,5 +1,7 @@
 /** The message classes of RongIMLib 2.x: fields and encoding of message contents. Pages can register their own classes. */
 
+import { isolated } from './callbacks.js';
+
 export class MessageTag {
   /** @param {boolean} isCounted @param {boolean} isPersited spelled like this in 2.x */
   constructor(isCounted, isPersited) {
@@ -182,7 +184,7 @@ export function registerMessageClass(name, objectName, tag) {
   return Class;
 }
 
-/** A message of a class that is not registered. `message` is `{content, objectName}`. */
+/** A message whose class is not registered, or cannot decode it. `message` is `{content, objectName}`. */
 export const UnknownMessage = messageClass('UnknownMessage');
 
 /**
@@ -192,9 +194,18 @@ export const UnknownMessage = messageClass('UnknownMessage');
  */
 export function decodeContent(objectName, content) {
   const messageType = classNames.get(objectName);
-  if (messageType === undefined) {
-    return { messageType: 'UnknownMessage', content: new UnknownMessage({ message: { content, objectName } }) };
-  }
+  // The constructor can be the page's own, and throw.
+  const decoded = messageType && isolated(() => ({ messageType, content: construct(messageType, content) }));
+  return decoded || unknownContent(objectName, content);
+}
+
+/** @param {string} objectName @param {any} content @returns {{messageType: string, content: any}} */
+export function unknownContent(objectName, content) {
+  return { messageType: 'UnknownMessage', content: new UnknownMessage({ message: { content, objectName } }) };
+}
+
+/** @param {string} messageType @param {any} content @returns {any} an object of this class */
+function construct(messageType, content) {
   const Class = RegisterMessage[messageType] ?? messageClasses[messageType];
   const fields = typeof content === 'object' && content !== null ? { ...content } : { content };
   if (messageType === 'CommandMessage' && typeof fields.data === 'string') {
@@ -204,5 +215,5 @@ export function decodeContent(objectName, content) {
       // not JSON: remains a string
     }
   }
-  return { messageType, content: new Class(fields) };
+  return new Class(fields);
 }

@@ -3,7 +3,7 @@
 import { smallestUlid, ulidTime } from '../ulid.js';
 import { connection } from './connection.js';
 import { MessageDirection, SentStatus } from './enumerations.js';
-import { decodeContent } from './message-classes.js';
+import { decodeContent, unknownContent } from './message-classes.js';
 import { Message } from './objects.js';
 
 /** Number of own messages whose `cid` is remembered. */
@@ -45,7 +45,9 @@ export function toMessage(m, offLineMessage = false) {
   const sentTime = sentTimeOf(m);
   rememberCid(m);
   const raw = recalled ? { conversationType: m.kind, targetId: m.target, messageUId: m.id, sentTime, ...recallMarks(m) } : m.content;
-  const { messageType, content } = decodeContent(objectName, raw);
+  // Pages remove the message that a RecallCommandMessage names, so a client cannot send one.
+  const isForged = objectName === 'RC:RcCmd' && !recalled && m.origin === 'client';
+  const { messageType, content } = isForged ? unknownContent(objectName, raw) : decodeContent(objectName, raw);
   return new Message({
     content,
     conversationType: m.kind,
@@ -62,6 +64,7 @@ export function toMessage(m, offLineMessage = false) {
     extra: typeof content.extra === 'string' ? content.extra : '',
     offLineMessage,
     isStatusMessage: m.status === true,
+    ...(m.origin && !recalled && { origin: m.origin }),
   });
 }
 

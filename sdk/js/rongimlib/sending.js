@@ -6,7 +6,7 @@ import { connection } from './connection.js';
 import { listChanged } from './conversation-events.js';
 import { ConversationType, SentStatus, isGroup } from './enumerations.js';
 import { ErrorCode, errorNumber } from './error-codes.js';
-import { MessageParams, RegisterMessage, contentFields, encodeContent, messageClasses } from './message-classes.js';
+import { MessageParams, RegisterMessage, contentFields, decodeContent, encodeContent, messageClasses } from './message-classes.js';
 import { cids, findMessage, rememberCid, sentTimeOf, toRecallMessage } from './messages.js';
 import { Message } from './objects.js';
 
@@ -75,10 +75,16 @@ export const sendingMethods = {
     if (name === 'TypingStatusMessage' || options?.isStatusMessage) send.status = true;
     if (mentioned) send.mentioned = true;
     if (pushText || appData) send.push = { text: toText(pushText || undefined), data: toText(appData || undefined) };
-    connection.engine().then((engine) => engine.send(send)).then(
+    let json = '';
+    connection.engine().then((engine) => {
+      json = JSON.stringify(send.content);
+      return engine.send(send);
+    }).then(
       (sent) => {
         rememberCid(sent);
         Object.assign(message, { messageUId: sent.id, sentTime: sentTimeOf(sent), senderUserId: sent.from, sentStatus: SentStatus.SENT });
+        // The server has replaced a word, or the back end has rewritten the content.
+        if (JSON.stringify(sent.content) !== json) Object.assign(message, decodeContent(sent.type, sent.content));
         if (sent.dropped) {
           Object.assign(message, { dropped: true });
           console.warn(`RongIMLib: nobody receives a message, because the chatroom ${target} is at its limit (groups.room_rate)`);
@@ -140,5 +146,5 @@ export const sendingMethods = {
 
 /** The server needs the type as a number, and the ids as strings. @param {any} info the page's `mentionedInfo` */
 function toMentionedInfo(info) {
-  return { ...info, type: Number(info.type), ...(info.userIdList && { userIdList: toIds(info.userIdList) }) };
+  return { ...info, type: Number(toId(info.type)), ...(info.userIdList && { userIdList: toIds(info.userIdList) }) };
 }

@@ -48,6 +48,8 @@ export class FakeService {
     this.refuse = () => null;
     /** Returns true if the node that receives a repeated message lacks the first copy. The message is then stored twice. */
     this.unaware = () => false;
+    /** Returns the content that is delivered in place of this one, or undefined. */
+    this.rewrite = () => undefined;
     this.limits = { content: 131072, frame: 262144, window: 256 };
     this.ping = 25;
   }
@@ -289,7 +291,8 @@ export class FakeSession {
     if (known && (repeated || !service.unaware())) return this.answer(frame, { id, at: known.frame.m.at, dup: true });
     const at = service.nextAt();
     const kind = CLASSES[frame.type];
-    const m = { id, kind: frame.kind, from: user.id, to: frame.target, type: frame.type, at, content: frame.content };
+    const content = service.rewrite(frame.content);
+    const m = { id, kind: frame.kind, from: user.id, to: frame.target, type: frame.type, at, content: content ?? frame.content };
     if (frame.status ?? kind === 'status') {
       m.status = true;
       const receivers = service.usersOf(m).filter((one) => one !== user);
@@ -302,7 +305,7 @@ export class FakeSession {
     if (frame.to) m.to_users = frame.to;
     // The response and the cursor that covers the message are in the same transport message.
     const { push } = this;
-    const frames = [{ t: 'ok', r: frame.r, id, at }];
+    const frames = [{ t: 'ok', r: frame.r, id, at, ...(content && { content }) }];
     this.push = (more) => frames.push(...more);
     service.put(m, frame.id, this);
     this.push = push;
