@@ -360,7 +360,9 @@ const en = {
   'files.busy': 'Preparing…',
   'files.progress': 'Upload',
   'files.unreadable': 'This cannot be read. Pack a folder into a ZIP file first.',
-  'files.place': 'Videos, and photos that this browser cannot open, are sent unchanged. They can contain the place where they were taken.',
+  'files.place': 'Videos are sent unchanged. They can contain the place where they were taken.',
+  'files.metadata': 'This browser cannot remove the details of this photo, such as the place where it was taken.',
+  'files.metadata.send': 'Send it with these details',
 
   'record.title': 'Recording a voice message',
   'record.discard': 'Discard',
@@ -730,7 +732,9 @@ const zh = {
   'files.busy': '正在处理…',
   'files.progress': '上传进度',
   'files.unreadable': '无法读取。文件夹请先压缩再发送。',
-  'files.place': '视频和浏览器无法打开的图片将按原文件发送，其中可能包含拍摄地点。',
+  'files.place': '视频将按原文件发送，其中可能包含拍摄地点。',
+  'files.metadata': '此浏览器无法去除这张图片中的拍摄地点等信息。',
+  'files.metadata.send': '仍然发送原文件',
 
   'record.title': '正在录音',
   'record.discard': '取消',

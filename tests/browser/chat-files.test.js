@@ -114,6 +114,23 @@ describe('files in the chat page', () => {
     for (const one of [ann, bo]) await one.leave();
   });
 
+  it('a photo whose place cannot be removed is sent only if the user selects it', async () => {
+    const ed = await Person.login('Ed', PHONE);
+    await ed.begin('fay');
+    const files = [{ name: 'IMG_1.HEIC', mimeType: 'image/heic', buffer: exif(1) }, { name: 'notes.txt', mimeType: 'text/plain', buffer: Buffer.from('notes') }];
+    await ed.page.setInputFiles('#file', files);
+    await ed.page.locator('dialog .primary:enabled').waitFor();
+    await inspect(ed, 'metadata-phone');
+    await confirm(ed.page);
+    await ed.marked('notes.txt', 'Sent');
+    assert.equal(await ed.page.locator('.message').count(), 1);
+    await ed.page.setInputFiles('#file', files[0]);
+    await ed.page.getByRole('checkbox', { name: 'Send it with these details' }).check();
+    await confirm(ed.page);
+    await ed.marked('IMG_1.HEIC', 'Sent');
+    await ed.leave();
+  });
+
   it('dropped and pasted files show their progress, and can be cancelled and repeated', async () => {
     const cy = await Person.login('Cy', { ...DESK, colorScheme: 'dark' });
     await publish('di', 'cy', 'RC:LBSMsg', { latitude: 53.54, longitude: 9.98, poi: 'Harbour' });

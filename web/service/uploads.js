@@ -15,7 +15,8 @@ import { code } from './chat.js';
  * @property {Record<string, any>} content without the link
  * @property {string} field of the content, for the link
  * @property {() => Promise<object>} [inline] a content that needs no upload
- * @property {boolean} [mayHavePlace] the file is sent with its metadata
+ * @property {boolean} [mayHavePlace] it is a video, which is sent with its metadata
+ * @property {boolean} [needsConsent] it is a photo whose metadata cannot be removed. It is sent only if the user selects it
  */
 
 /** The server takes no files. */

@@ -5,6 +5,7 @@ import { test } from 'node:test';
 import { seeded } from '../../sdk/js/test/support/random.js';
 import { Chat } from '../service/chat.js';
 import { Uploads } from '../service/uploads.js';
+import { prepare } from '../view/attachments.js';
 import { withoutMetadata } from '../view/metadata.js';
 import { annsStore, error, FakeClient, settle } from './support/client.js';
 import { exif, jpegSegment, pngChunk, riffChunk } from './support/photos.js';
@@ -92,4 +93,22 @@ test('a failed upload can be repeated, and a photo is sent inline if the server 
   started[2].resolve({ url: 'link' });
   await settle();
   assert.deepEqual(sent(), [{ content: 'small' }, { name: 'a', fileUrl: 'link' }]);
+});
+
+// Node.js decodes no pictures.
+test('a photo that cannot be decoded is sent as a file without its metadata', async () => {
+  for (const [original, expected] of PHOTOS) {
+    const { type, blob, content, needsConsent } = await prepare(new File([original], 'photo'));
+    assert.deepEqual([type, content.size, needsConsent], ['RC:FileMsg', expected.length, undefined]);
+    assert.deepEqual(Buffer.from(await blob.arrayBuffer()), expected);
+  }
+});
+
+test('a photo whose metadata cannot be removed needs the consent of the user', async () => {
+  const cutOff = PHOTOS[0][0].subarray(0, 120);
+  const raw = exif(1);
+  for (const file of [new File([cutOff], 'photo.jpg'), new File([raw], 'IMG_1.HEIC'), new File([raw], 'IMG_1.NEF'), new File([raw], 'scan', { type: 'image/tiff' })]) {
+    assert.equal((await prepare(file)).needsConsent, true, file.name);
+  }
+  assert.equal((await prepare(new File(['text'], 'notes.txt'))).needsConsent, undefined);
 });

@@ -12,32 +12,41 @@ import { imageType } from './sniff.js';
 const THUMBNAIL = { side: 480, limit: 20_000 };
 /** Larger pictures are sent as files, because they would have to be in memory, bytes. */
 const PICTURE_LIMIT = 100_000_000;
+/** Photos for which a browser may not know a media type. */
+const PHOTO_NAME = /\.(?:hei[cf]|hif|avif|jxl|jpe?g|tiff?|dng|cr[23]|nef|arw|raf|orf|rw2)$/iu;
 /** Time for the first frame of a video, ms. */
 const VIDEO_TIMEOUT = 10_000;
 
 /** @param {File} file @returns {Promise<Attachment>} */
 export async function prepare(file) {
   const type = imageType(new Uint8Array(await file.slice(0, 16).arrayBuffer()));
-  const isPicture = type !== '' || /^image\/(?!svg)/u.test(file.type) || /\.(?:hei[cf]|dng)$/iu.test(file.name);
-  const convert = isPicture && file.size <= PICTURE_LIMIT ? (type === 'image/gif' ? animation : photo) : file.type.startsWith('video/') ? video : null;
-  // What the browser cannot decode is sent as it is.
-  const converted = await convert?.(file, type).catch(() => null);
-  if (converted) return { ...converted, mayHavePlace: convert === video };
-  const extension = /\.([^.\s]{1,16})$/u.exec(file.name)?.[1].toLowerCase() ?? '';
-  return {
-    blob: file, name: file.name, type: 'RC:FileMsg', content: { name: file.name, size: file.size, type: extension }, field: 'fileUrl',
-    mayHavePlace: isPicture || file.type.startsWith('video/'),
-  };
+  const isPicture = type !== '' || /^image\/(?!svg)/u.test(file.type) || PHOTO_NAME.test(file.name);
+  if (isPicture) {
+    const converted = file.size <= PICTURE_LIMIT ? await (type === 'image/gif' ? animation : photo)(file, type).catch(() => null) : null;
+    return converted ?? { ...plainFile(file, file.name), needsConsent: true };
+  }
+  if (!file.type.startsWith('video/')) return plainFile(file, file.name);
+  return { ...(await video(file).catch(() => plainFile(file, file.name))), mayHavePlace: true };
 }
 
-/** @param {File} file @param {string} type @returns {Promise<Attachment>} */
+/** @param {Blob} blob @param {string} name @returns {Attachment} */
+function plainFile(blob, name) {
+  const extension = /\.([^.\s]{1,16})$/u.exec(name)?.[1].toLowerCase() ?? '';
+  return { blob, name, type: 'RC:FileMsg', content: { name, size: blob.size, type: extension }, field: 'fileUrl' };
+}
+
+/** Rejects if it cannot remove the metadata. @param {File} file @param {string} type @returns {Promise<Attachment>} */
 async function photo(file, type) {
   const parts = withoutMetadata(new Uint8Array(await file.arrayBuffer()));
-  const blob = parts ? new Blob(parts, { type }) : await redrawn(file, type === 'image/bmp' || type === 'image/png' ? 'image/png' : 'image/jpeg');
+  // Firefox recognises the format by the first part of a Blob, so the parts are joined.
+  const blob = parts
+    ? new Blob([await new Blob(parts).arrayBuffer()], { type })
+    : await redrawn(file, type === 'image/bmp' || type === 'image/png' ? 'image/png' : 'image/jpeg');
   const name = blob.type === type ? file.name : `${file.name.replace(/\.[^.]*$/u, '')}.${blob.type === 'image/png' ? 'png' : 'jpg'}`;
-  const { base64 } = await shrinkPicture(blob, THUMBNAIL);
+  const thumbnail = await shrinkPicture(blob, THUMBNAIL).catch(() => null);
+  if (!thumbnail) return plainFile(blob, name);
   const inline = async () => ({ content: (await shrinkPicture(blob)).base64, imageUri: '' });
-  return { blob, name, type: 'RC:ImgMsg', content: { content: base64 }, field: 'imageUri', inline };
+  return { blob, name, type: 'RC:ImgMsg', content: { content: thumbnail.base64 }, field: 'imageUri', inline };
 }
 
 /** The same picture in a format that all browsers show, without metadata. @param {Blob} file @param {string} type */

@@ -16,6 +16,8 @@ import { pictureSource } from './media.js';
  * @returns {Promise<Attachment[]>} those that the user wants to send
  */
 export function askFiles(files) {
+  /** In the order of `files`. @type {Attachment[]} */
+  const prepared = [];
   /** @type {Set<Attachment>} */
   const chosen = new Set();
   const list = h('ul', { class: files.length === 1 ? 'chosen single' : 'chosen' });
@@ -37,11 +39,17 @@ export function askFiles(files) {
     const remove = () => {
       chosen.delete(one);
       li.remove();
-      if (chosen.size) update();
+      if (chosen.size || list.querySelector('.consent')) update();
       else el.close();
     };
+    const box = h('input', { type: 'checkbox', onchange: () => {
+      if (box.checked) chosen.add(one);
+      else chosen.delete(one);
+      send.disabled = !chosen.size;
+    } });
+    const consent = one.needsConsent && [h('span', { class: 'hint', role: 'alert' }, t('files.metadata')), h('label', { class: 'consent' }, box, t('files.metadata.send'))];
     const li = h('li', {}, still ? h('img', { src: still, alt: '' }) : h('span', { class: 'attachment-icon' }, icon(one.type === 'RC:GIFMsg' ? 'image' : 'file')),
-      words(one.name, h('span', { class: 'attachment-facts' }, bytes(one.blob.size))),
+      words(one.name, h('span', { class: 'attachment-facts' }, bytes(one.blob.size)), consent),
       files.length > 1 && iconButton('close', t('group.unchoose', { name: one.name }), remove));
     return li;
   };
@@ -51,15 +59,16 @@ export function askFiles(files) {
       if (!el.open) return;
       const one = await prepare(file).catch(() => null); // a folder cannot be read
       if (one?.blob.size) {
-        chosen.add(one);
+        prepared.push(one);
+        if (!one.needsConsent) chosen.add(one);
         list.append(row(one));
       } else list.append(h('li', {}, words(file.name, h('span', { class: 'error', role: 'alert' }, one ? errorText('empty_file') : t('files.unreadable')))));
     }
     update();
   })();
 
-  return new Promise((resolve) => el.addEventListener('close', () => resolve(el.returnValue === 'send' ? [...chosen] : [])));
+  return new Promise((resolve) => el.addEventListener('close', () => resolve(el.returnValue === 'send' ? prepared.filter((one) => chosen.has(one)) : [])));
 }
 
-/** @param {string} name @param {HTMLElement} note */
-const words = (name, note) => h('span', { class: 'attachment-text' }, h('span', { class: 'attachment-name' }, name), note);
+/** @param {string} name @param {...import('./dom.js').Child} notes */
+const words = (name, ...notes) => h('span', { class: 'attachment-text' }, h('span', { class: 'attachment-name' }, name), ...notes);
