@@ -17,7 +17,7 @@ import { Page } from './page.js';
 import { registerWorker } from './service/alerts.js';
 import { code } from './service/chat.js';
 import {
-  devLogin, fetchMode, home, lastName, leaveNotice, rememberName, removeLogin, saveLogin, savedLogin, takeNotice, watchLogin,
+  devLogin, fetchMode, home, lastName, leaveNotice, outlasts, rememberName, removeLogin, saveLogin, savedLogin, takeNotice, watchLogin,
 } from './service/login.js';
 import {
   acceptInvitation, beginSignIn, callbackInAddress, clearAddress, finishSignIn, invitationInAddress, readInvitation, signOut,
@@ -26,12 +26,15 @@ import { confirm, endedDialog } from './view/dialogs.js';
 import { applyTexts, toast } from './view/dom.js';
 import { LoginView } from './view/login.js';
 
-/** Errors after which a token is of no use. */
+/** Errors with which the server refuses a token. */
 const REFUSED = new Set(['bad_token', 'token_expired', 'banned']);
 /** Errors after which the same request can succeed. */
 const PASSING = new Set(['network', 'busy', 'not_supported']);
 /** How long a logout waits for each of its requests, ms. */
 const PATIENCE = 2500;
+/** First and longest pause before a refused login is tried again, ms. */
+const FIRST_PAUSE = 2000;
+const MAX_PAUSE = 60_000;
 
 /** The login that is in use or being tried. @type {import('./service/login.js').Login | null} */
 let current = null;
@@ -50,6 +53,7 @@ const login = new LoginView({
   retry: () => begin(),
   // An invited person cannot log in again, so the login stays.
   cancel: () => (current?.via === 'invitation' ? location.reload() : logOut()),
+  logout: askToLogOut,
   signIn,
   accept,
   decline() {
@@ -166,7 +170,7 @@ async function logIn(account) {
   const countdown = setInterval(() => login.render(), 500);
   page = new Page(client, account, {
     accepted: (user) => current === account && saveLogin(Object.assign(account, { user })),
-    logout: async () => (account.via !== 'invitation' || (await confirm(t('logout.invited'), t('logout')))) && logOut(),
+    logout: askToLogOut,
     ended,
   });
   try {
@@ -177,6 +181,7 @@ async function logIn(account) {
   } catch (e) {
     if (current !== account) return; // the user has logged out
     if (isShown) return ended(code(e));
+    if (outlasts(account, code(e))) return await suspend(account, code(e));
     current = null;
     await page.stop({ logout: REFUSED.has(code(e)) && account.user !== undefined });
     if (REFUSED.has(code(e))) forget(account);
@@ -185,6 +190,27 @@ async function logIn(account) {
     login.fail(() => explain(e));
   } finally {
     clearInterval(countdown);
+  }
+}
+
+/** Shows that the server refuses a login which the browser keeps. @param {import('./service/login.js').Login} account @param {string} error */
+async function suspend(account, error) {
+  page?.suspend();
+  await showLogin();
+  if (current !== account) return;
+  login.suspend(() => (error === 'banned' ? errorText(error) : t('login.refused')));
+  reloadWhenAdmitted(account);
+}
+
+/** Tries a refused login with growing pauses, until the user begins another attempt. @param {import('./service/login.js').Login} account */
+async function reloadWhenAdmitted(account) {
+  const client = new Hongyan({ url: home() });
+  for (let pause = FIRST_PAUSE; ; pause = Math.min(2 * pause, MAX_PAUSE)) {
+    await new Promise((resolve) => setTimeout(resolve, pause * (0.5 + Math.random() / 2)));
+    if (current !== account) return;
+    const error = await client.connect(account.token).then(() => '', code);
+    if (current !== account) return client.disconnect();
+    if (!outlasts(account, error)) return location.reload();
   }
 }
 
@@ -201,7 +227,15 @@ function notice(account, error) {
 
 /** The server has ended the session. @param {string} error */
 function ended(error) {
+  if (current && outlasts(current, error)) {
+    page?.suspend();
+    return location.reload(); // without a snapshot, the next page shows the refusal
+  }
   return REFUSED.has(error) ? logOut(error) : endedDialog(errorText(error), () => location.reload());
+}
+
+async function askToLogOut() {
+  if (current?.via !== 'invitation' || (await confirm(t('logout.invited'), t('logout')))) await logOut();
 }
 
 /** Reloads the page, which then shows the login. @param {string} [error] code of an error that the login explains */

@@ -145,12 +145,22 @@ export class Page {
     Memory.forget(account);
   }
 
-  /** @param {{logout?: boolean}} [options] `logout`: also end the notifications */
-  async stop({ logout = false } = {}) {
+  /** The server refuses the user for now. Removes the stored messages. Drafts, unsent messages and notifications stay. */
+  suspend() {
+    this.#stopServices();
+    this.memory.dropSnapshot();
+  }
+
+  #stopServices() {
     this.#stopped = true;
     this.refresher.stop();
     this.presence.stop();
     this.changes.stop();
+  }
+
+  /** @param {{logout?: boolean}} [options] `logout`: also end the notifications */
+  async stop({ logout = false } = {}) {
+    this.#stopServices();
     if (logout) navigator.clearAppBadge?.().catch(() => {});
     if (logout) await this.client.disablePush(); // also if the page has not been connected
     await this.chat.stop();

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { callApi } from '../../sdk/js/test/support/real-node.js';
 import { Machine, nginx, root } from '../services/support/machine.js';
 import { launch } from './support/browser.js';
 import { holds, inspect, storageAfterRestart } from './support/chat-page.js';
@@ -92,6 +93,40 @@ test('an invitation survives a preview and a lost response, works once, and stay
   await second.getByText('You are invited to chat as Ann <b>.').waitFor();
   assert.match(machine.read('access.log'), /sign-in\/accept/);
   assert.ok(!(machine.read('access.log') + machine.log).includes(link.split('=')[1]));
+});
+
+test('a login outlasts a disabled app and a ban, and the user can end it meanwhile', { timeout }, async (t) => {
+  const machine = await start(t);
+  const api = (path, fields) => callApi(machine.url, path, fields);
+  const ann = await accept(await machine.output('invite', '--user', 'ann', '--name', 'Ann'), PHONE);
+  const { page } = ann;
+  const stored = () => page.evaluate('JSON.stringify({ ...localStorage })');
+  await api('message/private/publish', { fromUserId: 'bo', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"a secret message"}' });
+  await ann.open('bo');
+  await page.locator('#input').fill('a draft');
+
+  await machine.output('app', 'disable', 'test');
+  await page.getByText('The server does not accept your login at the moment.').waitFor();
+  assert.doesNotMatch(await stored(), /secret/);
+  await inspect(ann, 'refused-phone');
+  await machine.output('app', 'enable', 'test');
+  await ann.message('a secret message').waitFor({ timeout: 30_000 }); // without a click
+  assert.equal(await page.inputValue('#input'), 'a draft');
+
+  await page.goto('about:blank');
+  await api('user/block', { userId: 'ann', minute: '10' });
+  await page.goto(machine.url);
+  await page.getByText('This account is banned.').waitFor();
+  await api('user/unblock', { userId: 'ann' });
+  await page.reload();
+  await ann.message('a secret message').waitFor();
+
+  await api('user/block', { userId: 'ann', minute: '10' });
+  await page.locator('#login-leave').click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Log out' }).click();
+  await page.getByLabel('Access token').waitFor();
+  assert.doesNotMatch(await stored(), /hongyan\.login|a draft/);
+  await ann.leave();
 });
 
 test('with the keyboard alone: name and picture, reply, edit, react, forward, delete, log out', { timeout }, async (t) => {

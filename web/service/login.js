@@ -94,6 +94,17 @@ export function saveLogin(login) {
   storageOf(login).setItem(scoped(LOGIN), JSON.stringify(login));
 }
 
+/**
+ * Whether a stored login is kept after the server has refused it. A ban can end, and the server also responds with `bad_token` while
+ * an app is disabled. A login by name is not kept, because the user can enter the name again.
+ *
+ * @param {Login} login
+ * @param {string} error its code
+ */
+export function outlasts(login, error) {
+  return (error === 'bad_token' || error === 'banned') && !login.dev && savedLogin()?.token === login.token;
+}
+
 /** Leaves a newer login of another tab. @param {Login} login */
 export function removeLogin({ token }) {
   for (const storage of [session, local]) if (storage.getJson(scoped(LOGIN))?.token === token) storage.removeItem(scoped(LOGIN));

@@ -19,6 +19,7 @@ const DELAY = 5000;
 export class Memory {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
+  #keepsSnapshot = true;
 
   /** @param {import('../model/store.js').Store} store @param {import('./login.js').Login} account */
   constructor(store, account) {
@@ -31,6 +32,12 @@ export class Memory {
   static forget(account) {
     session.removeItem(OPEN);
     for (const key of [DRAFTS, REPLIES, SNAPSHOT]) storageOf(account).removeItem(scoped(key));
+  }
+
+  /** Removes the snapshot, and saves no further one. The drafts stay. */
+  dropSnapshot() {
+    this.#keepsSnapshot = false;
+    this.storage.removeItem(scoped(SNAPSHOT));
   }
 
   /** Fills the store with the last state. @returns {boolean} false: there is none */
@@ -100,6 +107,6 @@ export class Memory {
   #save() {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#isLoggedIn()) this.storage.setItem(scoped(SNAPSHOT), JSON.stringify(takeSnapshot(this.store)));
+    if (this.#keepsSnapshot && this.#isLoggedIn()) this.storage.setItem(scoped(SNAPSHOT), JSON.stringify(takeSnapshot(this.store)));
   }
 }

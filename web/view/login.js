@@ -10,8 +10,10 @@ export class LoginView {
   #mode = '';
   /** @type {{provider: import('../service/login.js').Provider, button: HTMLButtonElement}[]} */
   #providers = [];
-  /** Whether the form for a token is behind a link, because there are providers. */
+  /** Whether the form for a token is behind a link, because there are providers or a login. */
   #isFolded = false;
+  /** Whether the browser has a login that the server refuses at the moment. */
+  #isSuspended = false;
   /** Who is invited, and whose login that would end. @type {{name: string, current: string} | null} */
   #invitation = null;
   /** Functions, because the language can change. @type {() => string} */
@@ -24,6 +26,7 @@ export class LoginView {
    * @param {(value: string) => void} actions.submit
    * @param {() => void} actions.retry the server was unreachable
    * @param {() => void} actions.cancel
+   * @param {() => void} actions.logout
    * @param {(app: string) => void} actions.signIn
    * @param {() => void} actions.accept the invitation
    * @param {() => void} actions.decline
@@ -38,6 +41,8 @@ export class LoginView {
     this.button = byId('login-go', HTMLButtonElement);
     this.retry = byId('login-retry', HTMLButtonElement);
     this.cancel = byId('login-cancel', HTMLButtonElement);
+    this.leave = byId('login-leave', HTMLButtonElement);
+    this.leave.addEventListener('click', () => actions.logout());
     this.form.addEventListener('submit', (e) => {
       e.preventDefault();
       if (!this.#mode || this.root.classList.contains('busy')) return;
@@ -66,6 +71,7 @@ export class LoginView {
    */
   show(mode, value = '', providers = []) {
     this.#invitation = null;
+    this.#isSuspended = false;
     this.#isFolded = mode === 'token' && providers.length > 0;
     this.#providers = providers.map((provider) => ({
       provider, button: h('button', { type: 'button', class: 'button primary wide', onclick: () => this.actions.signIn(provider.app) }),
@@ -92,9 +98,16 @@ export class LoginView {
     this.#focus();
   }
 
+  /** Explains why the server refuses the stored login. The other ways to log in stay available. @param {() => string} text */
+  suspend(text) {
+    this.#isSuspended = true;
+    this.#isFolded = this.#mode === 'token';
+    this.fail(text);
+  }
+
   #focus() {
     if (this.#invitation) this.accept.focus();
-    else if (this.#isFolded) this.#providers[0].button.focus();
+    else if (this.#isFolded) (this.#isSuspended ? this.retry : this.#providers[0].button).focus();
     else if (this.#mode) this.input.focus();
   }
 
@@ -127,14 +140,16 @@ export class LoginView {
     const error = this.#error();
     this.#renderChoices(busy);
     this.form.hidden = !mode || this.#isFolded || (busy && this.#status() !== t('login.busy'));
-    this.retry.hidden = Boolean(mode || this.#invitation) || busy || !error;
+    const suspended = this.#isSuspended && !busy;
+    this.retry.hidden = !suspended && (Boolean(mode || this.#invitation) || busy || !error);
+    this.leave.hidden = !suspended;
     this.cancel.hidden = !busy;
     this.input.readOnly = busy;
     this.input.setAttribute('aria-invalid', String(Boolean(error && mode)));
     this.button.disabled = busy;
     setText(byId('login-status', HTMLElement), this.#status());
     setText(byId('login-error', HTMLElement), error);
-    setText(byId('login-note', HTMLElement), mode === 'name' && !busy ? t('login.local') : '');
+    setText(byId('login-note', HTMLElement), suspended ? t('login.kept') : mode === 'name' && !busy ? t('login.local') : '');
     if (!mode) return;
     setText(byId('login-label', HTMLElement), t(`login.${mode}`));
     setText(byId('login-hint', HTMLElement), t(`login.${mode}.hint`));
