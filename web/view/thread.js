@@ -259,7 +259,8 @@ export class ThreadView {
     this.stuck = false;
     this.render(id);
     const li = this.#element(id);
-    li?.scrollIntoView({ block: 'center' });
+    // `scrollIntoView` would also scroll the elements around the log.
+    if (li) this.log.scrollTop = li.offsetTop - Math.max(0, this.log.clientHeight - li.offsetHeight) / 2;
     li?.focus({ preventScroll: true });
     li?.animate({ backgroundColor: ['rgb(39 106 126 / 35%)', 'transparent'] }, { duration: 1800, easing: 'ease-in' });
     this.#scrolled();

@@ -92,7 +92,7 @@ export class Person {
     await this.page.screenshot({ path: join(shots, `${name}.png`) });
   }
 
-  /** Checks that no element extends beyond the right edge of the page. */
+  /** Checks that no element extends beyond the right edge of the page, and that the page as a whole cannot scroll. */
   async fits() {
     const wide = await this.page.evaluate(() => {
       const width = document.documentElement.clientWidth;
@@ -101,6 +101,8 @@ export class Person {
         .map((el) => `${el.tagName}.${el.className}`);
     });
     assert.deepEqual(wide, [], `${this.name}: elements beyond the right edge`);
+    const excess = await this.page.evaluate(() => document.scrollingElement.scrollHeight - document.scrollingElement.clientHeight);
+    assert.equal(excess, 0, `${this.name}: the page is higher than the window`);
   }
 
   async leave() {
