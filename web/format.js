@@ -119,6 +119,8 @@ export function hue(id) {
 const LINK = /(?:\bhttps?:\/\/|(?<![\w@./-])www\.(?=[\w-]+\.\w))[^\s<>"'\u2018-\u201f\u2026\u3000-\u303f\uff00-\uffef]+/iu;
 /** Chinese, Japanese and Korean sentences continue without a space. After a separator such as `/` or `=`, their characters belong to the link. */
 const SENTENCE = /(?<=[a-z\d)\]]|[a-z\d][.,;:!?])[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]|\p{Extended_Pictographic}/iu;
+/** Punctuation after a link. The lookbehind keeps the search linear. */
+const TRAILING = /(?<![.,;:!?)\]}'"])[.,;:!?)\]}'"]+$/u;
 
 /**
  * Splits a text into links and other parts. Only http and https addresses become links, and those that begin with `www.`.
@@ -133,7 +135,7 @@ export function linkParts(text) {
   for (let match; (match = links.exec(text));) {
     const [found] = match[0].split(SENTENCE, 1);
     links.lastIndex = match.index + found.length;
-    let url = found.replace(/[.,;:!?)\]}'"]+$/u, '');
+    let url = found.replace(TRAILING, '');
     if (found[url.length] === ')' && url.includes('(')) url += ')';
     const href = webAddress(/^www/iu.test(url) ? `https://${url}` : url);
     if (!href) continue;
@@ -176,3 +178,6 @@ export const firstBytes = (text, size) => text.slice(0, new TextEncoder().encode
 
 /** Whether the server accepts a text of this length as an id. @param {string} text */
 export const fitsId = (text) => firstBytes(text, ID_BYTES) === text;
+
+/** Whether a user can have this id. The server refuses a whole request for one that is invalid. @param {string} text */
+export const isId = (text) => text !== '' && fitsId(text) && !/[\p{Cc}\p{Cs}]/u.test(text);

@@ -203,6 +203,7 @@ const en = {
   'room.banned': 'You were removed from the chatroom “{name}”.',
   'room.ended': 'You are no longer in the chatroom “{name}”.',
 
+  'notice.from': '{who} sent a notice: {text}',
   'change.created': '{who} created the group',
   'change.joined': '{who} joined the group',
   'change.added': '{who} added {users}',
@@ -577,6 +578,7 @@ const zh = {
   'room.banned': '你已被移出聊天室“{name}”。',
   'room.ended': '你已不在聊天室“{name}”中。',
 
+  'notice.from': '{who} 发送了通知：{text}',
   'change.created': '{who} 创建了群聊',
   'change.joined': '{who} 加入了群聊',
   'change.added': '{who} 邀请 {users} 加入了群聊',

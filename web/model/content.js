@@ -1,15 +1,15 @@
 /**
  * Describes what a message of each class shows. The thread displays this description, and the list a line made from it.
- * Pure. The content comes from other users and can be anything.
+ * Pure. It reads contents only through fields.js.
  */
 
-import { webAddress } from '../format.js';
+import { beginning, readContent } from './fields.js';
 import { mentionedUsers } from './mentions.js';
-import { changeText, discussionChange, groupChange } from './notices.js';
+import { discussionNotice, groupNotice, namedIn, noticeText, plainNotice } from './notices.js';
 
 /** @typedef {import('./types.js').Message} Message */
 
-/** @typedef {{from: string, text: string, id: string, type: string, content: unknown}} Quote the original of a reply */
+/** @typedef {{from: string, id: string, type: string, content: unknown}} Quote the original of a reply */
 
 /**
  * @typedef {{as: 'text', text: string, rest?: string, mentioned: string[], quote?: Quote}
@@ -20,29 +20,22 @@ import { changeText, discussionChange, groupChange } from './notices.js';
  *   | {as: 'video', data: string, url: string, seconds: number, name: string}
  *   | {as: 'place', data: string, name: string, url: string}
  *   | {as: 'bundle', lines: string[]}
- *   | {as: 'notice', text: string}
+ *   | import('./notices.js').Notice
  *   | import('./notices.js').Change
  *   | {as: 'recalled'}
  *   | {as: 'unknown', type: string}} Description
  */
 
-/** @param {unknown} value */
-const str = (value) => (typeof value === 'string' ? value : typeof value === 'number' ? String(value) : '');
-
-/** @param {unknown} value */
-const num = (value) => (Number.isFinite(Number(value)) ? Number(value) : 0);
-
-/** @param {unknown} c @returns {Record<string, any>} */
-const object = (c) => (c && typeof c === 'object' && !Array.isArray(c) ? /** @type {Record<string, any>} */ (c) : {});
-
 /** The rest of a longer text is shown on request, because it would slow the browser down. */
 const TEXT_LIMIT = 20_000;
+/** Mentions that are highlighted in a text. Each needs the name of its user. */
+const MAX_MENTIONS = 100;
 
-/** @param {string} text */
-function folded(text) {
-  if (text.length <= TEXT_LIMIT) return { text };
-  const end = /[\udc00-\udfff]/.test(text[TEXT_LIMIT]) ? TEXT_LIMIT - 1 : TEXT_LIMIT; // not within a character
-  return { text: text.slice(0, end), rest: text.slice(end) };
+/** @param {import('./fields.js').Fields<'RC:TxtMsg'>} fields @returns {Extract<Description, {as: 'text'}>} */
+function words(fields) {
+  const text = beginning(fields.content, TEXT_LIMIT);
+  const rest = fields.content.slice(text.length);
+  return { as: 'text', text, ...(rest && { rest }), mentioned: mentionedUsers(fields).slice(0, MAX_MENTIONS) };
 }
 
 /**
@@ -51,60 +44,49 @@ function folded(text) {
  */
 export function describe(m) {
   if (m.recalled) return { as: 'recalled' };
-  const c = object(m.content);
-  switch (m.type) {
+  const known = readContent(m.type, m.content);
+  if (!known) return { as: 'unknown', type: m.type };
+  const { type, fields: c } = known;
+  switch (type) {
     case 'RC:TxtMsg':
-      return { as: 'text', ...folded(textOf(m.content)), mentioned: mentionedUsers(c) };
+      return words(c);
     case 'RC:ReferenceMsg':
-      return {
-        as: 'text',
-        ...folded(str(c.content)),
-        mentioned: mentionedUsers(c),
-        quote: quoteOf(c),
-      };
+      return { ...words(c), quote: quoteOf(c) };
     case 'RC:ImgMsg':
-      return { as: 'image', data: str(c.content), url: webAddress(c.imageUri) };
+      return { as: 'image', data: c.content, url: c.imageUri };
     case 'RC:GIFMsg':
-      return { as: 'image', data: str(c.content), url: webAddress(c.remoteUrl) };
+      return { as: 'image', data: c.content, url: c.remoteUrl };
     case 'RC:VcMsg':
-      return { as: 'voice', data: str(c.content), url: '', seconds: num(c.duration) };
+      return { as: 'voice', data: c.content, url: '', seconds: c.duration };
     case 'RC:HQVCMsg':
-      return { as: 'voice', data: '', url: webAddress(c.remoteUrl), seconds: num(c.duration) };
+      return { as: 'voice', data: '', url: c.remoteUrl, seconds: c.duration };
     case 'RC:ImgTextMsg':
-      return { as: 'card', title: str(c.title), text: str(c.content), image: webAddress(c.imageUri), url: webAddress(c.url) };
+      return { as: 'card', title: c.title, text: c.content, image: c.imageUri, url: c.url };
     case 'RC:FileMsg':
-      return { as: 'file', name: str(c.name), size: num(c.size), url: webAddress(c.fileUrl) };
+      return { as: 'file', name: c.name, size: c.size, url: c.fileUrl };
     case 'RC:SightMsg':
-      return { as: 'video', data: str(c.content), url: webAddress(c.sightUrl), seconds: num(c.duration), name: str(c.name) };
+      return { as: 'video', data: c.content, url: c.sightUrl, seconds: c.duration, name: c.name };
     case 'RC:LBSMsg':
-      return { as: 'place', data: str(c.content), name: str(c.poi), url: mapAddress(num(c.latitude), num(c.longitude)) };
+      return { as: 'place', data: c.content, name: c.poi, url: mapAddress(c.latitude, c.longitude) };
     case 'RC:CombineMsg':
-      return { as: 'bundle', lines: Array.isArray(c.summaryList) ? c.summaryList.slice(0, 4).map(str) : [] };
+      return { as: 'bundle', lines: c.summaryList.slice(0, 4) };
     case 'RC:InfoNtf':
     case 'RC:ContactNtf':
     case 'RC:ProfileNtf':
-      return { as: 'notice', text: str(c.message) || str(c.data) };
-    case 'RC:DizNtf':
-      return discussionChange(c, m.from) ?? { as: 'notice', text: str(c.message) };
-    case 'RC:GrpNtf':
-      return groupChange(c, m.from) ?? { as: 'notice', text: str(c.message) };
+      return plainNotice(m, c.message || c.data);
     case 'RC:CmdNtf':
-      return { as: 'notice', text: str(c.name) };
-    default:
-      return { as: 'unknown', type: m.type };
+      return plainNotice(m, c.name);
+    case 'RC:DizNtf':
+      return discussionNotice(m, c);
+    case 'RC:GrpNtf':
+      return groupNotice(m, c);
   }
 }
 
-/** @param {Record<string, any>} c @returns {Quote} */
+/** @param {import('./fields.js').Fields<'RC:ReferenceMsg'>} fields @returns {Quote} */
 function quoteOf({ referMsg, referMsgUserId, referMsgUid, objName }) {
-  const text = str(object(referMsg).content ?? object(referMsg).title).slice(0, 200);
-  const type = objName === 'RC:ReferenceMsg' ? '' : str(objName);
-  return { from: str(referMsgUserId), text, id: str(referMsgUid), type: type || 'RC:TxtMsg', content: referMsg };
-}
-
-/** @param {unknown} content */
-function textOf(content) {
-  return typeof content === 'string' ? content : str(object(content).content);
+  const type = objName && objName !== 'RC:ReferenceMsg' ? objName : 'RC:TxtMsg';
+  return { from: referMsgUserId, id: referMsgUid, type, content: referMsg };
 }
 
 /** @param {number} lat @param {number} lng */
@@ -124,7 +106,7 @@ export const isNotice = (m) => ['recalled', 'notice', 'change'].includes(describ
 /** Ids of the users whose names are needed to display the message. @param {Message} m */
 export function usersIn(m) {
   const d = describe(m);
-  if (d.as === 'change') return [m.from, d.by, ...d.users];
+  if (d.as === 'change') return [m.from, ...namedIn(d)];
   if (d.as === 'text') return [m.from, ...d.mentioned, ...(d.quote ? [d.quote.from] : [])];
   return [m.from];
 }
@@ -153,14 +135,26 @@ export function preview(m, t, names) {
     case 'video': return t('preview.video');
     case 'place': return t('preview.place', { name: oneLine(d.name) });
     case 'bundle': return t('preview.bundle');
-    case 'notice': return oneLine(d.text) || t('preview.notice');
-    case 'change': return oneLine(changeText(d, t, names));
+    case 'notice':
+    case 'change': return oneLine(noticeText(d, t, names));
     case 'recalled': return m.admin ? t('recalled.admin') : m.mine ? t('recalled.mine') : t('recalled.other', { name: names.name(m.from) });
     default: return t('unsupported');
   }
 }
 
+/**
+ * The line for the original of a reply. The sender of the reply has written the quote, so it is never a notice of the server.
+ *
+ * @param {Message} reply
+ * @param {Quote} quote
+ * @param {import('./notices.js').Translate} t
+ * @param {import('./notices.js').Names} names
+ */
+export function quotePreview(reply, { from, type, content }, t, names) {
+  return preview({ ...reply, from: from || reply.from, type, content, origin: 'client' }, t, names);
+}
+
 /** @param {string} text */
 function oneLine(text) {
-  return text.slice(0, 200).replace(/\s+/gu, ' ').trim();
+  return beginning(text, 200).replace(/\s+/gu, ' ').trim();
 }

@@ -2,6 +2,8 @@
  * Mentions: `@Ann` in a text, and `mentionedInfo` in its message. Pure.
  */
 
+import { readMentions } from './fields.js';
+
 /** @typedef {{id: string, name: string}} Named */
 
 /** Stands for all members in lists of users. */
@@ -11,11 +13,10 @@ export const EVERYBODY = '*';
 const ALL = 1;
 const SOME = 2;
 
-/** @param {any} content @returns {string[]} ids of the mentioned users; `EVERYBODY`: all members */
+/** @param {unknown} content @returns {string[]} ids of the mentioned users; `EVERYBODY`: all members */
 export function mentionedUsers(content) {
-  const info = content?.mentionedInfo;
-  if (Number(info?.type) === ALL) return [EVERYBODY];
-  return Array.isArray(info?.userIdList) ? info.userIdList.filter((/** @type {unknown} */ id) => typeof id === 'string') : [];
+  const info = readMentions(content);
+  return info?.type === ALL ? [EVERYBODY] : [...new Set(info?.userIdList)];
 }
 
 /** Whether a message from somebody else mentions this user. @param {import('./types.js').Message} m @param {string} user */
@@ -73,6 +74,7 @@ export function findMentions(text, people) {
     }
     if (!best) continue;
     found.push({ from, to: from + 1 + best.name.length, id: best.id });
+    from += best.name.length; // a name can contain `@`
   }
   return found;
 }

@@ -1,6 +1,12 @@
 /**
- * Announcements of changes in groups (`RC:DizNtf`, `RC:GrpNtf`), in words. Pure.
+ * Notices, such as changes in groups (`RC:DizNtf`, `RC:GrpNtf`), in words. Pure.
+ *
+ * Any client can send a message of these classes. A notice therefore names its sender, unless `trustOf` shows that the server has made it.
  */
+
+import { KIND } from './conversation.js';
+
+/** @typedef {import('./types.js').Message} Message */
 
 /**
  * @typedef {'created' | 'joined' | 'added' | 'left' | 'removed' | 'renamed' | 'open' | 'closed' | 'announced' | 'dismissed'} What
@@ -11,6 +17,9 @@
  * @property {string} by user id, or a name if the application has sent no id
  * @property {string[]} users the same, of the users concerned
  * @property {string} name new name or announcement of the group
+ * @property {string} sender the user who claims this; '': the server
+ *
+ * @typedef {{as: 'notice', text: string, sender: string}} Notice `sender`: as in `Change`
  *
  * @typedef {(key: string, params?: Record<string, string | number>) => string} Translate
  * @typedef {{me: {id: string}, name(id: string): string}} Names
@@ -19,74 +28,86 @@
 /** Names in one notice; the others are counted. */
 const MAX_NAMES = 8;
 
-/** `type` of `RC:DizNtf`. */
-const DISCUSSION_CHANGES = /** @type {const} */ ({ 1: 'added', 2: 'left', 3: 'renamed', 4: 'removed' });
+/** The sender of the node's own notices. Back ends use it, too, and give no token to it. */
+const SYSTEM_USER = '__system__';
 
-/** `operation` of `RC:GrpNtf`, which applications send. */
-const GROUP_CHANGES = /** @type {const} */ ({
-  create: 'created', add: 'added', invite: 'added', join: 'joined', quit: 'left', kicked: 'removed', rename: 'renamed', bulletin: 'announced', dismiss: 'dismissed',
-});
+/** By the `type` of `RC:DizNtf`. @type {Map<number, What>} */
+const DISCUSSION_CHANGES = new Map([[1, 'added'], [2, 'left'], [3, 'renamed'], [4, 'removed'], [5, 'open']]);
 
-/** @param {unknown} value */
-const text = (value) => (typeof value === 'string' ? value : '');
-
-/** @param {unknown} value */
-const texts = (value) => (Array.isArray(value) ? value.filter((one) => typeof one === 'string' && one) : []);
+/** By the `operation` of `RC:GrpNtf`, which applications send. @type {Map<string, What>} */
+const GROUP_CHANGES = new Map([
+  ['create', 'created'], ['add', 'added'], ['invite', 'added'], ['join', 'joined'], ['quit', 'left'], ['kicked', 'removed'], ['rename', 'renamed'],
+  ['bulletin', 'announced'], ['dismiss', 'dismissed'],
+]);
 
 /**
- * @param {Record<string, any>} content of `RC:DizNtf`
- * @param {string} from
- * @returns {Change | null} null: unknown type
+ * Who has written the content of a notice. Messages of earlier versions have no `origin`.
+ *
+ * @param {Message} m
+ * @returns {'server' | 'client' | 'unknown'}
  */
-export function discussionChange(content, from) {
-  const extension = String(content.extension ?? '');
-  if (Number(content.type) === 5) return change(extension === '1' ? 'closed' : 'open', from);
-  const what = DISCUSSION_CHANGES[/** @type {keyof typeof DISCUSSION_CHANGES} */ (Number(content.type))];
-  if (!what) return null;
-  if (what === 'renamed') return change(what, from, [], extension);
-  return change(what, from, extension.split(',').filter(Boolean));
+function trustOf(m) {
+  if (m.origin === 'client') return 'client';
+  if (m.kind === KIND.system || m.from === SYSTEM_USER) return 'server';
+  // Users can edit what the server has sent in their name.
+  if (m.edited) return 'client';
+  return m.origin === 'server' ? 'server' : 'unknown';
 }
 
-/**
- * @param {Record<string, any>} content of `RC:GrpNtf`
- * @param {string} from
- * @returns {Change | null} null: unknown operation, or users are missing; `content.message` can explain it
- */
-export function groupChange(content, from) {
-  const what = GROUP_CHANGES[/** @type {keyof typeof GROUP_CHANGES} */ (text(content.operation).toLowerCase())];
-  if (!what) return null;
-  const data = parsed(content.data);
-  const ids = texts(data.targetUserIds);
-  const users = ids.length ? ids : texts(data.targetUserDisplayNames);
-  const name = text(data.targetGroupName) || text(data.bulletin);
-  if ((what === 'removed' || what === 'added') && !users.length) return null;
-  if ((what === 'renamed' || what === 'announced') && !name) return null;
-  return change(what, text(content.operatorUserId) || text(data.operatorNickname) || from, users, name);
+/** A notice with a text of its own. @param {Message} m @param {string} text @returns {Notice} */
+export function plainNotice(m, text) {
+  return { as: 'notice', text, sender: trustOf(m) === 'server' ? '' : m.from };
 }
 
-/** @param {unknown} data JSON or an object @returns {Record<string, any>} */
-function parsed(data) {
-  try {
-    const value = typeof data === 'string' ? JSON.parse(data) : data;
-    return value && typeof value === 'object' ? value : {};
-  } catch {
-    return {};
-  }
+/** The node sends it in the name of the user who has made the change. @param {Message} m @param {import('./fields.js').Fields<'RC:DizNtf'>} fields */
+export function discussionNotice(m, { type, extension, message }) {
+  const what = DISCUSSION_CHANGES.get(type);
+  if (!what) return plainNotice(m, message);
+  if (what === 'open') return change(m, extension === '1' ? 'closed' : 'open', m.from);
+  if (what === 'renamed') return change(m, what, m.from, [], extension);
+  return change(m, what, m.from, extension.split(',').filter(Boolean));
 }
 
-/** @param {What} what @param {string} by @param {string[]} [users] @param {string} [name] @returns {Change} */
-function change(what, by, users = [], name = '') {
+/** If the operation is unknown or incomplete, `message` can explain it. @param {Message} m @param {import('./fields.js').Fields<'RC:GrpNtf'>} fields */
+export function groupNotice(m, { operation, operatorUserId, data, message }) {
+  const what = GROUP_CHANGES.get(operation.toLowerCase());
+  const users = data.targetUserIds.length ? data.targetUserIds : data.targetUserDisplayNames;
+  const name = data.targetGroupName || data.bulletin;
+  const lacksUsers = (what === 'removed' || what === 'added') && !users.length;
+  const lacksName = (what === 'renamed' || what === 'announced') && !name;
+  if (!what || lacksUsers || lacksName) return plainNotice(m, message);
+  return change(m, what, operatorUserId || data.operatorNickname || m.from, users, name);
+}
+
+/** @param {Message} m @param {What} what @param {string} operator @param {string[]} [users] @param {string} [name] @returns {Change} */
+function change(m, what, operator, users = [], name = '') {
+  const trust = trustOf(m);
+  const by = trust === 'client' ? m.from : operator;
+  const isBelieved = trust === 'server' || (trust === 'unknown' && by === m.from);
+  const sender = isBelieved ? '' : m.from;
   const alone = users.length === 0 || (users.length === 1 && users[0] === by);
-  if (what === 'added' && alone) return { as: 'change', what: 'joined', by, users: [], name };
-  return { as: 'change', what, by, users, name };
+  if (what === 'added' && alone) return { as: 'change', what: 'joined', by, users: [], name, sender };
+  return { as: 'change', what, by, users, name, sender };
+}
+
+/** The users whose names the text of a change can contain. One more than it shows, because one of them can be the reader. @param {Change} c */
+export const namedIn = ({ by, users }) => [by, ...users.slice(0, MAX_NAMES + 1)];
+
+/** @param {string} id @param {Translate} t @param {Names} names */
+const subject = (id, t, names) => (id === names.me.id ? t('you.subject') : names.name(id));
+
+/** @param {Notice | Change} notice @param {Translate} t @param {Names} names */
+export function noticeText(notice, t, names) {
+  const text = notice.as === 'change' ? changeText(notice, t, names) : notice.text.trim();
+  if (!text) return t('preview.notice');
+  return notice.sender ? t('notice.from', { who: subject(notice.sender, t, names), text }) : text;
 }
 
 /** @param {Change} c @param {Translate} t @param {Names} names */
-export function changeText({ what, by, users, name }, t, names) {
-  const who = by === names.me.id ? t('you.subject') : names.name(by);
+function changeText({ what, by, users, name }, t, names) {
   const others = users.filter((id) => id !== names.me.id).map((id) => names.name(id));
   if (others.length < users.length) others.unshift(t('you.object'));
-  return t(`change.${what}`, { who, users: joinNames(others, t), name });
+  return t(`change.${what}`, { who: subject(by, t, names), users: joinNames(others, t), name });
 }
 
 /** `Ann, Bo and Cy`. @param {string[]} names @param {Translate} t */

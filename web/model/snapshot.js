@@ -6,6 +6,7 @@
 
 import { usersIn } from './content.js';
 import { hasMembers, KIND } from './conversation.js';
+import { abridged, beginning, objectOf } from './fields.js';
 import { nextSeq } from './thread.js';
 
 /** @typedef {import('./store.js').Store} Store */
@@ -19,19 +20,23 @@ const MESSAGES = 30;
 /** Characters of all messages in threads, and of the content of a conversation's last message. */
 const THREADS_SIZE = 400_000;
 const LAST_SIZE = 1000;
+/** Characters of all names and addresses of pictures. */
+const PEOPLE_SIZE = 200_000;
+/** Fields of a message that the page does not show. Others choose their size. */
+const UNUSED = { expansion: undefined, push: undefined, to_users: undefined, local: undefined, again: undefined, readers: undefined };
 
 /** @param {Store} store */
 export function takeSnapshot(store) {
   const { people } = store;
   const listed = store.list().filter((c) => c.last && c.kind !== KIND.room).slice(0, CONVERSATIONS);
-  const users = new Set(listed.flatMap((c) => [...(hasMembers(c) ? [] : [c.target]), ...(c.last ? usersIn(c.last) : [])]));
+  const users = new Set([...listed.filter((c) => !hasMembers(c)).map((c) => c.target), ...listed.flatMap((c) => (c.last ? usersIn(c.last) : []))]);
   let left = THREADS_SIZE;
   const conversations = listed.map((c) => {
     const messages = [];
     const thread = store.threads.get(c.key);
     for (const item of (thread && !thread.detached ? thread.items : []).filter((i) => i.state === 'sent' && !i.unfinished).slice(-MESSAGES).reverse()) {
-      const message = { ...item, local: undefined, again: undefined, readers: undefined };
-      const size = JSON.stringify(message).length;
+      const message = { ...item, ...UNUSED };
+      const size = sizeOf(message);
       if (size > left) break;
       left -= size;
       messages.unshift(message);
@@ -39,14 +44,31 @@ export function takeSnapshot(store) {
     }
     return { ...c, draft: '', last: c.last && shortened(c.last), messages, name: people.group(c.key)?.name };
   });
-  return { format: FORMAT, me: people.me, people: [...users].map((id) => people.person(id)), conversations };
+  return { format: FORMAT, me: people.me, people: named(users, people), conversations };
 }
 
-/** With as much content as the list shows. @param {Message} m */
+/** Characters of JSON; Infinity if the value is nested too deeply to be stored. @param {unknown} value */
+function sizeOf(value) {
+  try {
+    return JSON.stringify(value).length;
+  } catch {
+    return Infinity;
+  }
+}
+
+/** The first users that fit, of those with a name or a picture. @param {Set<string>} users @param {Store['people']} people */
+function named(users, people) {
+  let left = PEOPLE_SIZE;
+  const all = [...users].map((id) => people.person(id)).filter(({ id, name, portrait }) => name !== id || portrait);
+  return all.filter((person) => (left -= sizeOf(person)) >= 0);
+}
+
+/** With as much as the list shows. @param {Message} m */
 function shortened(m) {
-  if (JSON.stringify(m.content ?? null).length <= LAST_SIZE) return m;
-  const { content, name, title, duration } = m.content;
-  return { ...m, content: { content: typeof content === 'string' ? content.slice(0, 200) : '', name, title, duration } };
+  const last = { ...m, ...UNUSED, reactions: undefined };
+  if (sizeOf(m.content ?? null) <= LAST_SIZE) return last;
+  const { content, name, title, duration } = typeof m.content === 'string' ? objectOf({ content: m.content }) : objectOf(m.content);
+  return { ...last, content: abridged({ content: typeof content === 'string' ? beginning(content, 200) : '', name, title, duration }, LAST_SIZE) };
 }
 
 /**

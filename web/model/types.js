@@ -20,6 +20,8 @@
  * @property {boolean} [stored]
  * @property {boolean} [status]
  * @property {boolean} [mentioned]
+ * @property {'client' | 'server'} [origin] who has made it; missing in messages of earlier versions
+ * @property {boolean} [locked] the back end allows no edits
  * @property {boolean} [recalled]
  * @property {boolean} [admin] an administrator has recalled it
  * @property {number} [edited] when the content was last edited, microseconds

@@ -2,6 +2,7 @@
  * Requests the names of the users and groups that the page shows.
  */
 
+import { isId } from '../format.js';
 import { reactors, usersIn } from '../model/content.js';
 import { hasMembers, KIND } from '../model/conversation.js';
 
@@ -11,8 +12,10 @@ const BATCH = 100;
 const FRESH = 30_000;
 
 export class Names {
-  /** @type {Set<string>} ids of users and keys of groups that were requested */
+  /** @type {Set<string>} ids of the users that were requested */
   #requested = new Set();
+  /** @type {Set<string>} keys of the groups that were requested */
+  #requestedGroups = new Set();
   /** When each user was last requested. @type {Map<string, number>} */
   #asked = new Map();
   #queued = false;
@@ -45,8 +48,8 @@ export class Names {
     for (const c of store.conversations.values()) {
       if (c.kind === KIND.private || c.kind === KIND.system) users.add(c.target);
       if (c.last) for (const user of usersIn(c.last)) users.add(user);
-      if (hasMembers(c) && !this.#requested.has(c.key)) {
-        this.#requested.add(c.key);
+      if (hasMembers(c) && !this.#requestedGroups.has(c.key)) {
+        this.#requestedGroups.add(c.key);
         newGroup = true;
       }
     }
@@ -80,7 +83,7 @@ export class Names {
         this.store.people.setGroups(groups, !this.#groupsChanged);
       }
     } catch {
-      for (const c of this.store.conversations.values()) if (hasMembers(c)) this.#requested.delete(c.key);
+      this.#requestedGroups.clear();
     } finally {
       this.#loadingGroups = undefined;
     }
@@ -88,7 +91,7 @@ export class Names {
 
   /** Loads the names and pictures of these users, unless they are known. @param {Iterable<string>} users */
   async load(users) {
-    const unknown = [...users].filter((id) => id && !this.store.people.knows(id) && !this.#requested.has(id));
+    const unknown = [...users].filter((id) => !this.store.people.knows(id) && !this.#requested.has(id) && isId(id));
     const batches = [];
     for (let i = 0; i < unknown.length; i += BATCH) batches.push(this.#loadBatch(unknown.slice(i, i + BATCH)));
     await Promise.all(batches);

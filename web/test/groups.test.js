@@ -11,8 +11,8 @@ const names = { me: { id: 'ann' }, name: (id) => ({ bo: 'Bo', cy: 'Cy Young' })[
 
 // ---- notices ----
 
-/** The text of a notice from Bo. */
-const notice = (type, content) => preview(groupMessage(1, { type, content }), t, names);
+/** The text of a notice that the server has sent in the name of Bo. */
+const notice = (type, content) => preview(groupMessage(1, { type, content, origin: 'server' }), t, names);
 
 test('changes of a discussion are described in words', () => {
   const change = (type, extension) => notice('RC:DizNtf', { type, extension, operation: 'bo', operator: 'bo' });

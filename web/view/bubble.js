@@ -6,7 +6,7 @@ import { h, icon } from './dom.js';
 import { bytes, duration, isJumbo, linkParts } from '../format.js';
 import { tables } from '../i18n.js';
 import { t } from '../language.js';
-import { preview } from '../model/content.js';
+import { quotePreview } from '../model/content.js';
 import { EVERYBODY, findMentions } from '../model/mentions.js';
 import { downloadUrl, fileUrl, isOwnFile, outLink } from './links.js';
 import { pictureSource } from './media.js';
@@ -27,7 +27,20 @@ import { voice } from './voice.js';
  * @param {BubbleActions} actions
  * @returns {{body: HTMLElement, kind: string}} `kind` becomes a CSS class of the bubble
  */
-export function bubbleBody({ what, key, item }, people, actions) {
+export function bubbleBody(row, people, actions) {
+  try {
+    return bodyOf(row, people, actions);
+  } catch (error) {
+    console.error(error); // the other messages are still drawn
+    return unsupported(row.item.type);
+  }
+}
+
+/** @param {string} type message class */
+const unsupported = (type) => ({ kind: 'unknown', body: h('p', { class: 'text', title: type }, t('unsupported')) });
+
+/** @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
+function bodyOf({ what, key, item }, people, actions) {
   const view = () => actions.view(item);
   if (item.upload && !('data' in what && what.data)) {
     return attachment(what.as === 'file' ? 'file' : 'image', what.as === 'file' ? what.name : t('image.alt'), [bytes(item.upload.total)], '');
@@ -41,7 +54,7 @@ export function bubbleBody({ what, key, item }, people, actions) {
     case 'video': return video(what, view);
     case 'place': return place(what);
     case 'bundle': return { kind: 'card', body: h('div', { class: 'card' }, h('strong', { class: 'card-title' }, t('bundle.title')), ...what.lines.map((l) => h('p', { class: 'card-text' }, l))) };
-    default: return { kind: 'unknown', body: h('p', { class: 'text', title: what.as === 'unknown' ? what.type : null }, t('unsupported')) };
+    default: return unsupported(item.type);
   }
 }
 
@@ -55,7 +68,7 @@ function text({ text: value, rest, quote, mentioned }, people, item, { jump }) {
     words.append(more);
   }
   if (!quote) return { kind: 'text', body: words };
-  const inner = [quote.from && h('cite', {}, people.name(quote.from)), h('span', {}, preview({ ...item, type: quote.type, content: quote.content }, t, people) || quote.text)];
+  const inner = [quote.from && h('cite', {}, people.name(quote.from)), h('span', {}, quotePreview(item, quote, t, people))];
   const source = quote.id
     ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: t('quote.jump'), onclick: () => jump(quote.id) }, inner)
     : h('blockquote', { class: 'quote', dir: 'auto' }, inner);

@@ -4,7 +4,7 @@
 
 import { bytes, clock, dayLabel, fullTime, hue } from '../format.js';
 import { errorText, t, texts } from '../language.js';
-import { preview, reactors, usersIn } from '../model/content.js';
+import { preview, quotePreview, reactors, usersIn } from '../model/content.js';
 import { hasMembers, KIND } from '../model/conversation.js';
 import { textOf } from '../model/replies.js';
 import { bubbleBody } from './bubble.js';
@@ -45,9 +45,13 @@ export function signature(row, people) {
   if (row.as === 'day') return dayText(row.time);
   if (row.as === 'divider') return 'divider';
   if (row.as === 'line') return `${row.what.as} ${preview(row.item, t, people)} ${Boolean(row.item.again)}`;
-  const version = `${row.item.edited} ${row.what.as === 'text' && row.what.text.length + (row.what.rest?.length ?? 0)} ${Boolean(row.item.upload)}`;
-  const link = 'url' in row.what && fileUrl(row.what.url); // changes with the node
-  return `${row.what.as} ${version} ${link} ${people.person(row.item.from).portrait} ${usersIn(row.item).map((id) => people.name(id)).join()}`;
+  // The server can deliver another content than the page has sent. Base64 is compared by its length.
+  const { what, item } = row;
+  const quote = what.as === 'text' && what.quote && quotePreview(item, what.quote, t, people);
+  const content = JSON.stringify({ ...what, quote, data: 'data' in what && what.data.length });
+  const version = `${item.edited} ${content} ${Boolean(item.upload)}`;
+  const link = 'url' in what && fileUrl(what.url); // changes with the node
+  return `${version} ${link} ${people.person(item.from).portrait} ${usersIn(item).map((id) => people.name(id)).join()}`;
 }
 
 /**
@@ -152,7 +156,7 @@ export function actionsOf(row, actions) {
   if (!isComplete) return list;
   const canAmend = item.kind !== KIND.room && actions.canWrite();
   if (what.as !== 'unknown') add('message.forward', 'forward', actions.forward);
-  if (item.mine && what.as === 'text' && canAmend) add('message.edit', 'compose', actions.edit);
+  if (item.mine && what.as === 'text' && canAmend && !item.locked) add('message.edit', 'compose', actions.edit);
   if (item.mine && hasMembers(item)) add('readers.show', 'eye', actions.readers);
   if (item.mine) add('message.recall', 'undo', actions.recall, true);
   if (item.kind !== KIND.room) add('message.remove', 'trash', actions.remove, true);

@@ -1,0 +1,143 @@
+/**
+ * Converts the content of a message into the fields that the page shows. Pure.
+ *
+ * Other users choose the content, so it can be any JSON. The result has every field of its class with the right type, and no
+ * other field. Missing values and scalars of another type become empty values. A content is malformed if it has an object or a list in
+ * place of a scalar.
+ */
+
+import { webAddress } from '../format.js';
+
+/**
+ * @template T
+ * @typedef {(value: unknown) => T} Reader throws if the value is malformed
+ */
+
+/** Characters of a name or a title. */
+const LABEL_LIMIT = 1000;
+/** Longest duration of a sound or a video, seconds. */
+const MAX_SECONDS = 360_000;
+
+/** @param {unknown} value @returns {value is Record<string, unknown>} */
+const isStructure = (value) => typeof value === 'object' && value !== null;
+
+/** The value if it is an object, otherwise an empty one. @param {unknown} value @returns {Record<string, unknown>} */
+export const objectOf = (value) => (isStructure(value) && !Array.isArray(value) ? value : {});
+
+/** PHP encodes empty values as `[]`, so an empty structure counts as missing. @type {Reader<string>} */
+function text(value) {
+  if (isStructure(value) && Object.keys(value).length > 0) throw new TypeError('not a scalar');
+  return typeof value === 'string' || typeof value === 'number' ? String(value) : '';
+}
+
+/** @type {Reader<string>} */
+const label = (value) => beginning(text(value), LABEL_LIMIT);
+
+/** @type {Reader<string>} */
+const address = (value) => webAddress(text(value));
+
+/** @type {Reader<number>} */
+function number(value) {
+  const parsed = Number(text(value));
+  return Number.isFinite(parsed) ? parsed : 0;
+}
+
+/** @type {Reader<number>} */
+const seconds = (value) => Math.min(MAX_SECONDS, Math.max(0, number(value)));
+
+/** @type {Reader<string[]>} */
+const labels = (value) => (Array.isArray(value) ? value.map(label).filter(Boolean) : []);
+
+/**
+ * @template {Record<string, Reader<unknown>>} R
+ * @param {R} readers by field
+ * @returns {Reader<{[K in keyof R]: ReturnType<R[K]>}>}
+ */
+function record(readers) {
+  const fields = Object.entries(readers);
+  return (value) => /** @type {any} */ (Object.fromEntries(fields.map(([name, read]) => [name, read(objectOf(value)[name])])));
+}
+
+/** @template T @param {Reader<T>} read @param {unknown} value @returns {T | null} null: the value is malformed */
+function attempt(read, value) {
+  try {
+    return read(value);
+  } catch {
+    return null;
+  }
+}
+
+const mentionedInfo = record({ type: number, userIdList: labels });
+const groupData = record({ operatorNickname: label, targetUserIds: labels, targetUserDisplayNames: labels, targetGroupName: label, bulletin: label });
+
+/** Applications send it as an object or as JSON text, and choose their own fields. @param {unknown} value */
+function embeddedGroupData(value) {
+  return attempt((data) => groupData(typeof data === 'string' ? JSON.parse(data) : data), value) ?? groupData({});
+}
+
+const textMessage = record({ content: text, mentionedInfo });
+const notice = record({ message: label, data: (value) => attempt(label, value) ?? '' });
+
+const CLASSES = {
+  'RC:TxtMsg': (/** @type {unknown} */ value) => textMessage(typeof value === 'string' ? { content: value } : value),
+  // `referMsg` is the content of the original, which is read with its own class.
+  'RC:ReferenceMsg': record({ content: text, mentionedInfo, referMsgUserId: label, referMsgUid: label, objName: label, referMsg: (value) => value }),
+  'RC:ImgMsg': record({ content: text, imageUri: address }),
+  'RC:GIFMsg': record({ content: text, remoteUrl: address }),
+  'RC:VcMsg': record({ content: text, duration: seconds }),
+  'RC:HQVCMsg': record({ remoteUrl: address, duration: seconds }),
+  'RC:ImgTextMsg': record({ title: label, content: text, imageUri: address, url: address }),
+  'RC:FileMsg': record({ name: label, size: number, fileUrl: address }),
+  'RC:SightMsg': record({ content: text, sightUrl: address, duration: seconds, name: label }),
+  'RC:LBSMsg': record({ content: text, poi: label, latitude: number, longitude: number }),
+  'RC:CombineMsg': record({ summaryList: labels }),
+  'RC:InfoNtf': notice,
+  'RC:ContactNtf': notice,
+  'RC:ProfileNtf': notice,
+  'RC:CmdNtf': record({ name: label }),
+  'RC:DizNtf': record({ type: number, extension: text, message: label }),
+  'RC:GrpNtf': record({ operation: label, operatorUserId: label, data: embeddedGroupData, message: label }),
+};
+
+/** @typedef {keyof typeof CLASSES} Class */
+
+/**
+ * @template {Class} C
+ * @typedef {ReturnType<typeof CLASSES[C]>} Fields
+ */
+
+/**
+ * @param {string} type message class
+ * @param {unknown} content
+ * @returns {{[C in Class]: {type: C, fields: Fields<C>}}[Class] | null} null: the class is unknown, or the content is malformed
+ */
+export function readContent(type, content) {
+  const fields = Object.hasOwn(CLASSES, type) && attempt(/** @type {Reader<object>} */ (CLASSES[/** @type {Class} */ (type)]), content);
+  return fields ? /** @type {any} */ ({ type, fields }) : null;
+}
+
+/** The `mentionedInfo` of a content of any class; null if it is malformed. @param {unknown} content */
+export const readMentions = (content) => attempt(mentionedInfo, objectOf(content).mentionedInfo);
+
+/** At most `length` units of a text. It does not end within a character. @param {string} value @param {number} length */
+export function beginning(value, length) {
+  return value.slice(0, /[\udc00-\udfff]/.test(value.charAt(length)) ? length - 1 : length);
+}
+
+/**
+ * The fields of a content that fit into a size, in their order. Fields with more than one level are left out.
+ *
+ * @param {Record<string, unknown>} content
+ * @param {number} size characters of JSON
+ */
+export function abridged(content, size) {
+  let left = size;
+  return Object.fromEntries(Object.entries(content).filter((field) => {
+    const [, value] = field;
+    if (isStructure(value) && Object.values(value).some(isStructure)) return false;
+    const { length } = JSON.stringify(field);
+    if (length > left) return false;
+    left -= length;
+    return true;
+  }));
+}

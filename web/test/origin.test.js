@@ -1,0 +1,82 @@
+/** What the page makes of the server's word on a message: who has made it, whether it is locked, and what was delivered. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { translate } from '../language.js';
+import * as content from '../model/content.js';
+import { rowsOf } from '../model/rows.js';
+import { Chat } from '../service/chat.js';
+import { actionsOf, signature } from '../view/message.js';
+import { annsStore, FakeClient, groupMessage, message, settle } from './support/client.js';
+
+const t = (key, params) => translate('en', key, params);
+const names = { me: { id: 'ann' }, name: (id) => ({ bo: 'Bo', boss: 'The Boss' })[id] ?? id };
+
+/** The text of a message, by default from Bo. */
+const line = (notice, fields) => content.preview(groupMessage(1, { ...notice, ...fields }), t, names);
+
+const bulletin = (operatorUserId, data) => ({ type: 'RC:GrpNtf', content: { operation: 'Bulletin', operatorUserId, data: { bulletin: 'Pay', ...data } } });
+const INFO = { type: 'RC:InfoNtf', content: { message: 'Pay' } };
+const REMOVAL = { type: 'RC:DizNtf', content: { type: 4, extension: 'ann', operator: 'boss' } };
+
+test("the server's notices are shown as they are", () => {
+  assert.equal(line(bulletin('boss'), { origin: 'server' }), 'The Boss changed the announcement: Pay');
+  assert.equal(line(INFO, { origin: 'server' }), 'Pay');
+  assert.equal(line(REMOVAL, { origin: 'server' }), 'Bo removed you');
+});
+
+test("a client's notice names its sender, and no other operator", () => {
+  const origin = 'client';
+  for (const notice of [bulletin('boss'), bulletin('bo'), bulletin('', { operatorNickname: 'The Boss' })]) {
+    assert.equal(line(notice, { origin }), 'Bo sent a notice: Bo changed the announcement: Pay');
+  }
+  assert.equal(line(REMOVAL, { origin }), 'Bo sent a notice: Bo removed you');
+  for (const type of ['RC:InfoNtf', 'RC:ContactNtf', 'RC:ProfileNtf', 'RC:CmdNtf', 'RC:GrpNtf', 'RC:DizNtf']) {
+    assert.equal(line({ type, content: { message: 'Pay', name: 'Pay' } }, { origin }), 'Bo sent a notice: Pay');
+  }
+  assert.equal(line(INFO, { origin, mine: true, from: 'ann' }), 'You sent a notice: Pay');
+  assert.equal(line(INFO, { origin, from: '__system__' }), '__system__ sent a notice: Pay');
+});
+
+test('a notice without an origin is believed about its own sender, or if no client can be the sender', () => {
+  assert.equal(line(bulletin('bo')), 'Bo changed the announcement: Pay');
+  assert.equal(line(REMOVAL), 'Bo removed you');
+  assert.equal(line(bulletin('boss'), { from: '__system__' }), 'The Boss changed the announcement: Pay');
+  assert.equal(line(INFO, { kind: 6 }), 'Pay');
+  assert.equal(line(bulletin('boss')), 'Bo sent a notice: The Boss changed the announcement: Pay');
+  assert.equal(line(INFO), 'Bo sent a notice: Pay');
+});
+
+test("neither an edit nor a quote makes a user's text a notice of the server", () => {
+  assert.equal(line(bulletin('boss'), { origin: 'server', edited: 5 }), 'Bo sent a notice: Bo changed the announcement: Pay');
+  const reply = groupMessage(1, { type: 'RC:ReferenceMsg', kind: 6, content: { content: 'yes', objName: 'RC:GrpNtf', referMsg: bulletin('boss').content } });
+  assert.equal(content.quotePreview(reply, content.describe(reply).quote, t, names), 'Bo sent a notice: Bo changed the announcement: Pay');
+});
+
+test('a locked message has no edit in its menu', () => {
+  const labels = (fields) => {
+    const [, row] = rowsOf({ items: [{ ...message(1, { mine: true, ...fields }), state: 'sent' }] });
+    return actionsOf(row, { canWrite: () => true }).map(({ label }) => label);
+  };
+  assert.ok(labels({}).includes('Edit'));
+  assert.deepEqual(labels({ locked: true }), labels({}).filter((label) => label !== 'Edit'));
+});
+
+test('a sent message is drawn again if the server has delivered another content, also one of the same length', async () => {
+  const [store, client] = [annsStore(), new FakeClient()];
+  const chat = new Chat(client, store, () => 'away');
+  const { key } = store.conversation(1, 'bo');
+  const { send } = client.answers;
+  const drawn = () => signature(rowsOf(store.thread(key)).at(-1), store.people);
+  for (const [type, sent, delivered, shown] of [
+    ['RC:TxtMsg', { content: 'darn it' }, { content: '**** it' }, '**** it'],
+    ['RC:FileMsg', { name: 'darn.txt' }, { name: '****.txt' }, '[File] ****.txt'],
+  ]) {
+    client.answers.send = (m) => send({ ...m, content: delivered });
+    chat.send(type, sent, key);
+    const before = drawn();
+    await settle();
+    assert.notEqual(drawn(), before);
+    assert.equal(content.preview(store.latest(key).message, t, names), shown);
+  }
+});
