@@ -1,6 +1,6 @@
 /**
  * Tests of the chat page on a desktop and on a phone. All tests use one server, so each has its own users.
- * The screenshots in `shots/` are for visual checks.
+ * TEST_SHOTS=1 saves screenshots in `shots/`, for visual checks.
  */
 
 import assert from 'node:assert/strict';
@@ -235,6 +235,7 @@ describe('the chat page', () => {
     const load = ann.page.getByRole('button', { name: 'Show photo' });
     await until('both messages', async () => (await load.count()) === 2);
     await ann.shot('remote-picture-desk');
+    await sleep(350); // a request would arrive now
     assert.equal(requests, 0);
     await load.first().click();
     await ann.page.locator('.photo img').waitFor();

@@ -8,6 +8,16 @@ import { chromium } from 'playwright-core';
 const found = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 const executablePath = found.find((path) => path && existsSync(path));
 
+/** Each window would load the pop-ups of its address bar, which takes a second of CPU time. */
+const ADDRESS_BAR = ['WebUIOmniboxPopup', 'WebUIOmniboxAimPopup'];
+
+/** Playwright disables these features. Chromium reads only the last `--disable-features`, so they are named again. */
+const AS_IN_PLAYWRIGHT = [
+  'AimEnabled', 'AutoDeElevate', 'AvoidCorsURLLoaderRestartOnRedirect', 'AvoidUnnecessaryBeforeUnloadCheckSync', 'BlockOriginHeaderModificationOnRedirect',
+  'DestroyProfileOnBrowserClose', 'DialMediaRouteProvider', 'GlobalMediaControls', 'HttpsUpgrades', 'LensOverlay', 'MediaRouter', 'NetworkTimeServiceQuerying',
+  'OptimizationHints', 'PaintHolding', 'ThirdPartyStoragePartitioning', 'Translate',
+];
+
 /** @param {string[]} [flags] additional arguments of Chromium */
 export function launch(flags = []) {
   if (!executablePath) throw new Error('Chromium not found. Install it, or set CHROMIUM to its path');
@@ -15,7 +25,8 @@ export function launch(flags = []) {
     executablePath,
     args: [
       '--no-sandbox', '--disable-gpu', '--disable-quic', '--no-first-run',
-      '--disable-background-networking', '--disable-component-update', '--disable-sync', ...flags,
+      '--disable-background-networking', '--disable-component-update', '--disable-sync',
+      `--disable-features=${[...ADDRESS_BAR, ...AS_IN_PLAYWRIGHT]}`, ...flags,
     ],
   });
 }

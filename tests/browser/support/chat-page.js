@@ -40,7 +40,7 @@ export async function act(message, name) {
   await message.page().getByRole('menuitem', { name, exact: true }).click();
 }
 
-/** Takes a screenshot, and checks that axe-core finds nothing and that the page fits. @param {Person} person @param {string} name */
+/** Calls `shot`, and checks that axe-core finds nothing and that the page fits. @param {Person} person @param {string} name */
 export async function inspect(person, name) {
   await person.shot(name);
   if (!(await person.page.evaluate('Boolean(window.axe)'))) await person.page.evaluate(axe.source);

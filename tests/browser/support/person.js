@@ -6,11 +6,16 @@ import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CONNECTION_ERRORS, collectErrors } from './browser.js';
-import { sleep } from './wait.js';
 
 const shots = join(import.meta.dirname, '../shots');
 export const DESK = { viewport: { width: 1280, height: 800 } };
 export const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true, deviceScaleFactor: 2 };
+
+/** Runs in the page: waits for its next rendering, which follows a change after 10 ms, and for the end of all transitions. */
+async function settled() {
+  await new Promise((done) => setTimeout(() => requestAnimationFrame(done), 20));
+  await Promise.allSettled(document.getAnimations().filter((one) => one instanceof CSSTransition).map((one) => one.finished));
+}
 
 export class Person {
   /** @type {import('playwright-core').Browser} */
@@ -85,10 +90,11 @@ export class Person {
     return this.page.locator('.message .text').allTextContents();
   }
 
-  /** @param {string} name of the file */
+  /** Waits until the page has drawn its changes. With TEST_SHOTS=1, it then saves a screenshot in `shots/`. @param {string} name of the file */
   async shot(name) {
+    await this.page.evaluate(settled);
+    if (!process.env.TEST_SHOTS) return;
     await mkdir(shots, { recursive: true });
-    await sleep(350); // transitions
     await this.page.screenshot({ path: join(shots, `${name}.png`) });
   }
 
