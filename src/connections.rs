@@ -10,6 +10,7 @@ mod account;
 
 use crate::{config::Limits, metrics::Metrics};
 use account::Account;
+use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
@@ -19,7 +20,7 @@ use std::{
         Arc,
         atomic::{AtomicBool, AtomicUsize, Ordering::Relaxed},
     },
-    time::{Duration, Instant},
+    time::Duration,
 };
 
 /// The first bytes of a request do not count towards `limits.incoming`, so small requests are accepted even if others have used it
@@ -27,8 +28,6 @@ use std::{
 const FREE: usize = 16 * 1_024;
 /// An address can use this fraction of `limits.incoming`.
 const SHARE: usize = 4;
-/// Shortest time between two warnings in the log.
-const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
 /// A request that arrives at least this fast does not time out, in bytes per second (2 kbit/s).
 const MIN_RATE: u64 = 250;
@@ -88,7 +87,7 @@ pub struct Connections {
     metrics: Arc<Metrics>,
     total: Usage,
     addresses: Mutex<HashMap<IpAddr, Arc<Usage>>>,
-    warned: Mutex<Option<Instant>>,
+    warnings: Throttle,
 }
 
 impl Connections {
@@ -100,7 +99,7 @@ impl Connections {
             metrics: metrics.clone(),
             total: Usage::default(),
             addresses: Mutex::default(),
-            warned: Mutex::default(),
+            warnings: Throttle::new(),
         })
     }
 
@@ -149,9 +148,7 @@ impl Connections {
 
     fn refused(&self, limit: LimitReached, address: IpAddr) {
         self.metrics.connections_refused.get(limit.word()).inc();
-        let mut warned = self.warned.lock();
-        if warned.is_none_or(|at| at.elapsed() > WARN_INTERVAL) {
-            *warned = Some(Instant::now());
+        if self.warnings.allows() {
             tracing::warn!(%limit, %address, "client connections are refused because a limit is reached. If the address is a reverse proxy, add it to proxy.trusted");
         }
     }

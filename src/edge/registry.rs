@@ -2,16 +2,9 @@
 
 use super::session::Session;
 use crate::{config::Limits, connections::network, model::UserKey, replica::SessionId};
+use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
-use std::{
-    collections::HashMap,
-    net::IpAddr,
-    sync::Arc,
-    time::{Duration, Instant},
-};
-
-/// Shortest time between two warnings in the log.
-const WARN_INTERVAL: Duration = Duration::from_secs(60);
+use std::{collections::HashMap, net::IpAddr, sync::Arc};
 
 /// Which limit a new session would exceed.
 #[derive(Debug, PartialEq, Eq, thiserror::Error)]
@@ -29,7 +22,7 @@ struct Sessions {
     all: HashMap<SessionId, Arc<Session>>,
     per_user: HashMap<UserKey, usize>,
     per_network: HashMap<IpAddr, usize>,
-    warned: Option<Instant>,
+    warnings: Throttle,
 }
 
 /// See the module documentation.
@@ -64,8 +57,7 @@ impl SessionRegistry {
         }
         let of_network = sessions.per_network.get(&network).copied().unwrap_or_default();
         if self.max_per_address > 0 && of_network >= self.max_per_address {
-            if sessions.warned.is_none_or(|at| at.elapsed() > WARN_INTERVAL) {
-                sessions.warned = Some(Instant::now());
+            if sessions.warnings.allows() {
                 tracing::warn!(
                     address = %network,
                     "sessions are refused because of limits.sessions_per_address. If this is a reverse proxy, it has to be in proxy.trusted and to set proxy.header"

@@ -8,6 +8,7 @@ use hongyan_http::{
     Client, Options,
     http::{Method, Request, Response, StatusCode, header},
 };
+use hongyan_support::throttle::Throttle;
 use http_body_util::{BodyExt as _, StreamBody};
 use hyper::body::Frame;
 use parking_lot::Mutex;
@@ -19,7 +20,7 @@ use std::{
     collections::BTreeMap,
     io,
     task::Context,
-    time::{Duration, Instant, UNIX_EPOCH},
+    time::{Duration, UNIX_EPOCH},
 };
 use url::Url;
 
@@ -30,8 +31,6 @@ const MAX_RESPONSE: usize = 4 << 20;
 /// How long a signed link is valid, in seconds. That for a download is valid for one to two times this.
 pub(super) const LINK_LIFETIME: u64 = 3_600;
 const VALID: Duration = Duration::from_secs(LINK_LIFETIME);
-/// Shortest time between two warnings in the log.
-const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
 /// Why a request to the bucket has failed. The text is for operators.
 #[derive(Debug, thiserror::Error)]
@@ -54,13 +53,11 @@ impl Failure {
 
 impl From<Failure> for FileError {
     fn from(failure: Failure) -> Self {
-        static WARNED: Mutex<Option<Instant>> = Mutex::new(None);
+        static WARNINGS: Throttle = Throttle::new();
         if failure.is_absent() {
             return Self::not_found();
         }
-        let mut warned = WARNED.lock();
-        if warned.is_none_or(|at| at.elapsed() > WARN_INTERVAL) {
-            *warned = Some(Instant::now());
+        if WARNINGS.allows() {
             tracing::warn!(error = %failure, "cannot use the bucket of files.s3_url. Run hongyan check");
         }
         Self::new(Code::Unavailable, "the bucket for files is not available. Try again later")

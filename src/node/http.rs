@@ -23,6 +23,7 @@ use axum::{
     http::{Method, StatusCode, Uri, header},
     response::{IntoResponse as _, Redirect, Response},
 };
+use hongyan_support::throttle::Throttle;
 use hyper::{
     body::{Body, Frame, Incoming, SizeHint},
     server::conn::http1,
@@ -41,7 +42,7 @@ use std::{
 use tokio::{
     io::{AsyncRead, AsyncWrite},
     net::{TcpListener, TcpStream},
-    time::{Instant, Sleep, sleep},
+    time::{Sleep, sleep},
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tower::ServiceExt as _;
@@ -53,8 +54,6 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(30);
 const MAX_HEADER: usize = 16 * 1_024;
 /// Pause after a failed `accept`.
 const ACCEPT_RETRY: Duration = Duration::from_millis(50);
-/// Shortest time between two warnings that `accept` has failed.
-const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
 /// The routes for clients and those of the server API.
 pub(super) struct Routes {
@@ -118,7 +117,7 @@ impl HttpServer {
     /// Accepts connections until `stop`. Open connections continue until their sessions end.
     pub async fn run(self, listener: TcpListener, stop: CancellationToken) {
         let server = Arc::new(Self { stop: stop.clone(), ..self });
-        let mut warned: Option<Instant> = None;
+        let warnings = Throttle::new();
         loop {
             let accepted = tokio::select! {
                 () = stop.cancelled() => return,
@@ -127,8 +126,7 @@ impl HttpServer {
             let (socket, address) = match accepted {
                 Ok(accepted) => accepted,
                 Err(error) => {
-                    if warned.is_none_or(|at| at.elapsed() > WARN_INTERVAL) {
-                        warned = Some(Instant::now());
+                    if warnings.allows() {
                         // Usually, the process has too many open files.
                         tracing::warn!(%error, "cannot accept connections");
                     }
