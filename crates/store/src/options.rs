@@ -20,9 +20,9 @@ pub struct Options {
     /// exceed eight times this size. A keyspace keeps the value with which it was created. Default 16 MiB. Larger memtables
     /// need more memory and save no CPU time: there are fewer merges, but more cache misses.
     pub memtable: u64,
-    /// Free disk space below which appends fail with [`StoreError::Full`], in bytes. The engine needs space for the tables
-    /// that it writes in the background, and does not recover from a write that fails. Deleting old items may use half of
-    /// it. Default 1 GiB.
+    /// Free disk space that messages leave, in bytes. Below half of it, appends fail with [`StoreError::Full`]. The engine needs space
+    /// for the tables that it writes in the background, and does not recover from a write that fails. Deleting old items may use three
+    /// quarters of it. Default 1 GiB.
     ///
     /// [`StoreError::Full`]: hongyan_core::store::StoreError::Full
     pub reserve: u64,

@@ -218,6 +218,10 @@ impl Store for Erasing {
         self.store.cache(commit);
     }
 
+    fn space(&self) -> super::Space {
+        self.store.space()
+    }
+
     forward! {
         state() -> State;
         begin() -> ();

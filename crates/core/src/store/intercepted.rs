@@ -34,6 +34,10 @@ macro_rules! intercept {
             fn cache(&self, commit: bytes::Bytes) {
                 self.store.cache(commit);
             }
+
+            fn space(&self) -> super::Space {
+                self.store.space()
+            }
         }
     };
 }

@@ -152,6 +152,20 @@ pub struct Checkpoint {
     pub at: Timestamp,
 }
 
+/// How much space a store has left.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Space {
+    /// Enough for messages.
+    #[default]
+    Free,
+    /// Only its reserve. Appends succeed, and the state machine decides which items may use it.
+    Reserve,
+    /// Appends fail.
+    Exhausted,
+    /// The disk has not responded to a probe for several seconds, so an append would hang.
+    Unresponsive,
+}
+
 /// An item and its position.
 pub type Stored = (Seq, Arc<Item>);
 
@@ -160,6 +174,11 @@ pub type Stored = (Seq, Arc<Item>);
 pub trait Store: Send + Sync + 'static {
     /// The end of the log, as the last call of [`append`](Self::append) has returned it.
     fn state(&self) -> Result<State>;
+
+    /// The space that was left when it was last measured. Does not block.
+    fn space(&self) -> Space {
+        Space::Free
+    }
 
     /// Acquires the write lock of a shared store. The next [`append`](Self::append) releases it.
     ///

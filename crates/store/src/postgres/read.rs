@@ -130,6 +130,10 @@ impl Store for Postgres {
         Ok(self.state.read().clone())
     }
 
+    fn space(&self) -> hongyan_core::store::Space {
+        self.space_left()
+    }
+
     fn begin(&self) -> Result<()> {
         self.begin_batch()
     }
