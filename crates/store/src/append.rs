@@ -222,6 +222,7 @@ impl<'a> Rows<'a> {
         if let Some(observer) = self.store.commits.get() {
             observer(started.elapsed());
         }
+        self.store.space.responded();
         writer.failed = done.is_err();
         done.map_err(|error| self.store.write_error(error))?;
         self.store.complete.store(self.store.db.visible_seqno(), Ordering::Release);
@@ -247,7 +248,7 @@ impl Embedded {
         let mut rows = Rows::new(self, &writer, batch.at, state.seq, changes.len());
         rows.state(state)?;
         rows.changes(&tables.view, &changes)?;
-        rows.commit(&mut writer, Purpose::Store)?;
+        rows.commit(&mut writer, Purpose::Append)?;
         writer.written(&changes);
         *self.state.write() = state.clone();
         Ok(appended)

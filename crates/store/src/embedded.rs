@@ -145,6 +145,7 @@ impl Embedded {
             format::rebuilt(&store.path)?;
         }
         store.index_readable()?;
+        store.measure()?;
         Ok(store)
     }
 }
@@ -212,6 +213,10 @@ impl Drop for Embedded {
 impl Store for Embedded {
     fn state(&self) -> Result<State> {
         Ok(self.state.read().clone())
+    }
+
+    fn space(&self) -> hongyan_core::store::Space {
+        self.space.left()
     }
 
     fn append(&self, batch: &Batch) -> Result<Appended> {

@@ -2,9 +2,12 @@
 //!
 //! The engine does not recover from a write that fails for lack of space, neither in the journal nor in its background
 //! thread. So the space is checked before each write.
+//!
+//! The state machine refuses messages below the reserve, before it accepts them. The store therefore lets appends use a part of it.
 
 use crate::{Embedded, error::io_error};
-use hongyan_core::store::{Result, StoreError};
+use hongyan_core::store::{self, Result, StoreError};
+use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::{
     fs::{self, File},
@@ -12,6 +15,7 @@ use std::{
     os::unix::fs::MetadataExt,
     path::{Path, PathBuf},
     sync::atomic::{AtomicU64, Ordering},
+    time::{Duration, Instant},
 };
 
 /// Size of the engine's tables and journals, in bytes.
@@ -19,13 +23,17 @@ const TABLE: u64 = 64 << 20;
 
 /// Name of the file that [`Embedded::probe`] writes.
 const PROBE: &str = "probe";
+/// After this time without an answer to the probe or to any write, the disk counts as unresponsive.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// What the space is needed for.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Purpose {
-    /// New data.
+    /// Data that can wait, such as summaries. It leaves the whole reserve.
     Store,
-    /// Deletion of old data. It may use half of the reserve, because it frees space.
+    /// Items of the log. They may use half of the reserve.
+    Append,
+    /// Deletion of old data. It may use three quarters of the reserve, because it frees space.
     Delete,
 }
 
@@ -33,18 +41,56 @@ pub(crate) enum Purpose {
 pub(crate) struct Space {
     directory: PathBuf,
     reserve: AtomicU64,
+    /// The last result of [`Self::free`].
+    measured: AtomicU64,
+    /// When the probe began, unless it or a write has finished since then.
+    probing: Mutex<Option<Instant>>,
 }
 
 impl Space {
     pub(crate) fn new(directory: &Path, reserve: u64) -> Self {
-        Self { directory: directory.into(), reserve: AtomicU64::new(reserve) }
+        Self {
+            directory: directory.into(),
+            reserve: AtomicU64::new(reserve),
+            measured: AtomicU64::new(u64::MAX),
+            probing: Mutex::default(),
+        }
     }
 
     /// Free disk space in bytes.
     pub(crate) fn free(&self) -> Result<u64> {
         let stat =
             rustix::fs::statvfs(&self.directory).map_err(|error| io_error(&self.directory)(error.into()))?;
-        Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
+        let free = stat.f_bavail.saturating_mul(stat.f_frsize);
+        self.measured.store(free, Ordering::Relaxed);
+        Ok(free)
+    }
+
+    /// The bytes that a write has to leave free.
+    fn floor(&self, purpose: Purpose) -> u64 {
+        let reserve = self.reserve.load(Ordering::Relaxed);
+        match purpose {
+            Purpose::Store => reserve,
+            Purpose::Append => reserve / 2,
+            Purpose::Delete => reserve / 4,
+        }
+    }
+
+    /// What was left at the last measurement.
+    pub(crate) fn left(&self) -> store::Space {
+        match self.measured.load(Ordering::Relaxed) {
+            _ if self.probing.lock().is_some_and(|since| since.elapsed() >= PROBE_TIMEOUT) => {
+                store::Space::Unresponsive
+            }
+            free if free >= self.floor(Purpose::Store) => store::Space::Free,
+            free if free >= self.floor(Purpose::Append) => store::Space::Reserve,
+            _ => store::Space::Exhausted,
+        }
+    }
+
+    /// The disk has finished a write.
+    pub(crate) fn responded(&self) {
+        *self.probing.lock() = None;
     }
 
     /// Whether there is too little space for a table or a journal.
@@ -52,12 +98,9 @@ impl Space {
         self.free().is_ok_and(|free| free < TABLE)
     }
 
-    /// Fails if less than the reserve would be free after writing `bytes`.
+    /// Fails if too little would be free after writing `bytes`.
     pub(crate) fn check(&self, bytes: u64, purpose: Purpose) -> Result<()> {
-        let free = self.free()?;
-        let reserve = self.reserve.load(Ordering::Relaxed);
-        let reserve = if purpose == Purpose::Delete { reserve / 2 } else { reserve };
-        if free < reserve.saturating_add(bytes) { Err(StoreError::Full) } else { Ok(()) }
+        if self.free()? < self.floor(purpose).saturating_add(bytes) { Err(StoreError::Full) } else { Ok(()) }
     }
 
     #[cfg(test)]
@@ -89,13 +132,24 @@ pub struct Standbys {
 }
 
 impl Embedded {
+    /// Measures the free space for [`Store::space`](store::Store::space). Each write does this, too.
+    ///
+    /// # Errors
+    /// If the file system does not report it.
+    pub fn measure(&self) -> Result<()> {
+        self.space.free().map(drop)
+    }
+
     /// Writes a small file to find out whether the disk responds.
     ///
     /// # Errors
     /// If the file cannot be written.
     pub fn probe(&self) -> Result<()> {
         let path = self.path.join(PROBE);
-        File::create(&path).and_then(|file| file.sync_all()).map_err(io_error(&path))
+        *self.space.probing.lock() = Some(Instant::now());
+        let written = File::create(&path).and_then(|file| file.sync_all());
+        self.space.responded();
+        written.map_err(io_error(&path))
     }
 
     /// The disk space of the store. Reads the sizes of all files.
@@ -134,7 +188,7 @@ mod tests {
         model::{Kind, MessageId, Timestamp, UserId},
         read::{Position, View, conversations},
         store::{
-            Batch, Store, StoreError,
+            Batch, Space, Store, StoreError,
             conformance::{Author, user},
         },
     };
@@ -153,6 +207,31 @@ mod tests {
         assert_eq!(store.append(&batch).unwrap().state.seq, 1);
         drop(store);
         assert_eq!(Embedded::open(directory.path(), &options).unwrap().state().unwrap().seq, 1);
+    }
+
+    #[test]
+    fn appends_use_half_of_the_reserve() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = Embedded::open(directory.path(), &Options { reserve: 0, ..Options::default() }).unwrap();
+        let (free, mut east) = (store.space.free().unwrap(), Author::new(1));
+        for (reserve, space) in
+            [(free / 2, Space::Free), (free / 2 * 3, Space::Reserve), (free * 3, Space::Exhausted)]
+        {
+            store.space.set_reserve(reserve);
+            assert_eq!(store.space(), space);
+            let items = vec![east.message("ann", Kind::Private, "bo", 1_000, "hi")];
+            assert_eq!(store.append(&Batch { items, ..Batch::default() }).is_ok(), space != Space::Exhausted);
+        }
+    }
+
+    #[test]
+    fn a_disk_is_unresponsive_while_a_probe_hangs() {
+        let directory = tempfile::tempdir().unwrap();
+        let store = Embedded::open(directory.path(), &Options { reserve: 0, ..Options::default() }).unwrap();
+        *store.space.probing.lock() = std::time::Instant::now().checked_sub(super::PROBE_TIMEOUT);
+        assert_eq!(store.space(), Space::Unresponsive);
+        store.probe().unwrap();
+        assert_eq!(store.space(), Space::Free);
     }
 
     #[test]

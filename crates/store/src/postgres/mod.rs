@@ -36,7 +36,7 @@ use crate::{Standbys, Usage, codec::KEYSPACES, embedded::CommitObserver};
 use append::Writer;
 use connect::Connector;
 use error::explain;
-use hongyan_core::store::{Indexer, Result, State, StoreError};
+use hongyan_core::store::{Indexer, Result, Space, State, StoreError};
 use parking_lot::{Mutex, RwLock};
 use session::Session;
 use std::{
@@ -44,7 +44,7 @@ use std::{
     path::Path,
     sync::{
         OnceLock,
-        atomic::{AtomicBool, AtomicU64, Ordering},
+        atomic::{AtomicU64, Ordering},
     },
     time::Duration,
 };
@@ -52,6 +52,8 @@ use tokio::runtime::{Builder, Runtime};
 
 /// A server that hangs may have been replaced by another one, so the request is repeated on a new connection.
 const RESPONSE_TIMEOUT: Duration = Duration::from_secs(15);
+/// Appends succeed until the database exceeds its largest size by this many bytes, see [`Space::Reserve`].
+const RESERVE: u64 = 512 << 20;
 
 /// The state of a standby is hidden from users without the role `pg_monitor`.
 const USAGE: &str = "select pg_database_size(current_database()), count(pid), count(state), \
@@ -83,8 +85,8 @@ pub struct Postgres {
     maintenance: Mutex<Option<Session>>,
     /// Largest size of the database in bytes. 0: no limit.
     max_size: AtomicU64,
-    /// Whether it is larger.
-    is_full: AtomicBool,
+    /// Its size at the last call of [`Self::usage`].
+    size: AtomicU64,
     commits: OnceLock<Box<CommitObserver>>,
     /// Drives the connections. `None` only while the store is dropped.
     runtime: Option<Runtime>,
@@ -143,7 +145,7 @@ impl Postgres {
             readers,
             maintenance: Mutex::default(),
             max_size: AtomicU64::new(0),
-            is_full: AtomicBool::new(false),
+            size: AtomicU64::new(0),
             commits: OnceLock::new(),
             runtime: Some(runtime),
         })
@@ -174,7 +176,7 @@ impl Postgres {
         self.id
     }
 
-    /// Refuses new items while the database is larger than `bytes`. 0: no limit. A server that has no space left for its journal stops.
+    /// Leaves only a reserve of 512 MiB while the database is larger than `bytes`. 0: no limit. A server that has no space left for its journal stops.
     pub fn set_max_size(&self, bytes: u64) {
         self.max_size.store(bytes, Ordering::Relaxed);
     }
@@ -190,14 +192,23 @@ impl Postgres {
     /// If the database does not respond.
     pub fn usage(&self) -> Result<Usage> {
         let usage = decode_usage(&self.query(USAGE, &[])?);
-        let max = self.max_size.load(Ordering::Relaxed);
-        self.is_full.store(max > 0 && usage.used > max, Ordering::Relaxed);
+        self.size.store(usage.used, Ordering::Relaxed);
         Ok(usage)
     }
 
-    /// Fails if the last call of [`Self::usage`] has found the database too large.
+    /// The space that was left at the last call of [`Self::usage`].
+    fn space_left(&self) -> Space {
+        let max = self.max_size.load(Ordering::Relaxed);
+        match self.size.load(Ordering::Relaxed) {
+            size if max == 0 || size <= max => Space::Free,
+            size if size - max <= RESERVE => Space::Reserve,
+            _ => Space::Exhausted,
+        }
+    }
+
+    /// Fails if the reserve is used up.
     fn check_size(&self) -> Result<()> {
-        if self.is_full.load(Ordering::Relaxed) { Err(StoreError::TooLarge) } else { Ok(()) }
+        if self.space_left() == Space::Exhausted { Err(StoreError::TooLarge) } else { Ok(()) }
     }
 
     /// See [`run`].
