@@ -76,6 +76,8 @@ pub enum Input {
     NotAppended(StoreError),
     /// The store has been writing the batch for several seconds. Until it has finished, requests are refused.
     Stalled,
+    /// The space of the store has changed. At first, it is free.
+    Space(crate::store::Space),
     /// The result of an [`Effect::Read`].
     Found(Found),
     /// Another node supports this feature level. Follows [`Self::LinkUp`]; without it, the level is 0.

@@ -13,6 +13,8 @@
 //! | `facts` | what a stored fact does to sessions |
 //! | `acknowledgements` | when a request is answered: once its item is on disk, and perhaps on another node |
 //! | `replication` | streams of items between nodes, and how a node catches up |
+//! | `reserve` | what a full node still accepts |
+//! | `suspension` | when a node refuses to serve, and which nodes can work |
 //! | `presence` | who is online |
 //! | `rooms` | who is in which chatroom |
 //! | `recent` | the newest items |
@@ -34,12 +36,14 @@ mod query;
 mod recent;
 mod replication;
 mod requests;
+mod reserve;
 mod room_events;
 mod rooms;
 mod sending;
 mod sessions;
 mod stream;
 mod streaming;
+mod suspension;
 #[cfg(test)]
 mod tests;
 mod user;
@@ -181,6 +185,8 @@ pub struct Replica {
     refused: Option<StoreError>,
     /// The batch has to be written again.
     retry: bool,
+    reserve: reserve::Reserve,
+    is_suspended: bool,
     checked: Timestamp,
     /// Number of timestamps of other nodes that the clock has ignored, because they were too far ahead.
     skewed: u64,
@@ -213,6 +219,8 @@ impl Replica {
             leavers: VecDeque::new(),
             refused: None,
             retry: false,
+            reserve: reserve::Reserve::default(),
+            is_suspended: false,
             checked: now,
             skewed: 0,
         }
@@ -235,12 +243,14 @@ impl Replica {
                 self.refused = Some(StoreError::Stalled);
                 self.writer.refused = true;
             }
+            Input::Space(space) => self.set_space(space),
             Input::Found(found) => self.found(turn, found),
             Input::LinkUp(peer) => {
                 self.replication.up(turn, peer, &mut self.writer);
                 let silent = self.options.fault == Some(Fault::SilentRooms);
                 let members = if silent { Vec::new() } else { self.rooms.members_on(self.options.node) };
                 self.online.link_up(peer, members);
+                self.streams.link_up(peer);
             }
             Input::Level(peer, level) => self.cluster.announced(turn, peer, level),
             Input::Founders(count) => self.replication.set_founders(turn, count, &mut self.writer),
@@ -257,11 +267,13 @@ impl Replica {
 
     /// Ends a batch of inputs: starts the next write, and sends items to peers.
     pub fn finish(&mut self, turn: &mut Turn) {
+        self.check_suspension(turn);
         for session in std::mem::take(&mut turn.ended) {
             self.close(turn, session);
         }
         turn.room_events.extend(std::mem::take(&mut self.rooms.events));
         self.show_streams(turn);
+        self.hand_over_streams(turn);
         if self.refused.is_none() {
             self.writer.advance(turn, self.replication.met());
         }
@@ -284,10 +296,10 @@ impl Replica {
         Position { seq: self.sessions.seq, vector: Arc::new(self.sessions.vector.clone()) }
     }
 
-    /// Whether this node may serve users. A new node, or one that was down, has to catch up first.
+    /// Whether this node may serve users. A new node, or one that was down, has to catch up first. See also [`Self::is_suspended`].
     #[must_use]
     pub const fn is_ready(&self) -> bool {
-        self.replication.is_ready()
+        self.replication.is_ready() && !self.is_suspended
     }
 
     /// An operator has decided that the cluster continues with the data of this node.
@@ -307,10 +319,10 @@ impl Replica {
         self.replication.has_copy_of(self.writer.accepted())
     }
 
-    /// Why the store does not accept writes at the moment.
+    /// Why the store does not accept messages at the moment.
     #[must_use]
-    pub const fn store_error(&self) -> Option<&StoreError> {
-        self.refused.as_ref()
+    pub fn store_error(&self) -> Option<&StoreError> {
+        self.refused.as_ref().or(self.reserve.error.as_ref())
     }
 
     /// What each linked node has on disk.
@@ -512,6 +524,7 @@ impl Replica {
             self.check_cluster(turn);
             self.samples.add(turn.now, &self.writer.stored);
             self.replication.tick(turn, &mut self.writer);
+            self.online.unable = self.unable();
             let linked: Vec<_> = self.replication.linked().collect();
             let at = self.clock.tick(turn.now);
             for node in self.online.find_lost(turn, &linked) {

@@ -79,6 +79,8 @@ struct Watched {
 #[derive(Debug)]
 pub(super) struct Online {
     node: NodeId,
+    /// The nodes that cannot work. They own no users.
+    pub unable: Vec<NodeId>,
     /// Users with a session on this node, and when the latest one began.
     here: BTreeMap<UserId, Timestamp>,
     remote: BTreeMap<NodeId, Remote>,
@@ -101,6 +103,7 @@ impl Online {
     pub fn new(node: NodeId) -> Self {
         Self {
             node,
+            unable: Vec::new(),
             here: BTreeMap::new(),
             remote: BTreeMap::new(),
             changed: BTreeSet::new(),
@@ -133,12 +136,14 @@ impl Online {
     pub fn owner(&self, user: UserId) -> NodeId {
         let here = self.here.get(&user).map(|at| (*at, self.node));
         let there = self.remote.iter().filter_map(|(node, of)| Some((*of.online.get(&user)?, *node)));
-        here.into_iter().chain(there).max().map_or_else(|| self.rendezvous(user), |(_, node)| node)
+        let able = here.into_iter().chain(there).filter(|(_, node)| !self.unable.contains(node));
+        able.max().map_or_else(|| self.rendezvous(user), |(_, node)| node)
     }
 
     fn rendezvous(&self, user: UserId) -> NodeId {
         let live = self.remote.iter().filter(|(_, remote)| remote.lost.is_none()).map(|(node, _)| *node);
-        select(user.short(), live.chain([self.node])).unwrap_or(self.node)
+        select(user.short(), live.chain([self.node]).filter(|node| !self.unable.contains(node)))
+            .unwrap_or(self.node)
     }
 
     fn touch(&mut self, user: UserId, due: Timestamp) {

@@ -262,7 +262,7 @@ impl Replica {
                 return self.amend(turn, caller, user, (conversation, *id, change), state);
             }
             Request::Piece(piece) => return self.write_piece(turn, caller, user, piece, state),
-            Request::Streamed(id) => self.streams.get(user, *id)?,
+            Request::Streamed(id) => self.streamed(turn, user, *id)?,
             Request::Abandoned(all) => Answer::Streams(self.streams.abandoned(turn.steady, *all)),
             Request::Read { conversation, upto, newest, removed } => {
                 // The client can send any cursor. Nodes that do not exist would only take space.
@@ -359,8 +359,9 @@ impl Replica {
     ) -> Attempt {
         let full = self.writer.pending_bytes() > self.options.pending
             || self.acknowledgements.replicating() > MAX_REPLICATING;
+        let draft = draft.into();
         // Before the node is ready, it may continue an epoch of which its disk has lost items.
-        if full || self.refused.is_some() || !self.is_ready() {
+        if full || !self.is_ready() || !self.has_space_for(draft.body()) {
             return Attempt::Busy;
         }
         match self.writer.accept(draft) {

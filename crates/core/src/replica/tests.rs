@@ -7,6 +7,7 @@ mod order;
 mod rooms;
 mod runs;
 mod shared_store;
+mod trouble;
 
 use super::{
     Answer, Caller, Effect, Frame, Have, Input, Kick, Open, Options, Outgoing, Presence, Problem, Query,
