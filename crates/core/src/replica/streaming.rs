@@ -2,6 +2,8 @@
 //!
 //! Every node keeps the text of each open stream in memory. It can thus take the next piece, show the text so far to a device that connects,
 //! and end the stream if its writer has gone. A stream ends when an ordinary message with its id is stored.
+//!
+//! A node sends all its streams to a peer whose link comes up, so they survive a rolling restart.
 
 use super::{
     Answer, Caller, Effect, Frame, MessageState, Outgoing, Query, Refused, Replica, SessionId, Turn,
@@ -13,7 +15,7 @@ use crate::{
     model::{ConversationId, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, ops::Bound, sync::Arc};
 
 /// A stream without a piece for this long is ended by the node that took its last piece, in microseconds.
 const SILENT: u64 = 30_000_000;
@@ -30,6 +32,9 @@ const MAX_STREAMS: usize = 10_000;
 const MAX_OWN: usize = 16;
 /// Maximum size of all texts, in bytes.
 const MAX_BYTES: usize = 256 << 20;
+/// A new peer is sent about this many bytes of streams at a time, with this pause. More would overflow the lane, which drops frames.
+const HANDOVER_BYTES: usize = 256 << 10;
+const HANDOVER_EVERY: u64 = 20_000;
 const ENDED: Refused = Refused::NotAllowed("the stream has ended");
 
 /// A part of a streamed message.
@@ -84,6 +89,8 @@ pub(super) struct Streams {
     ended: BTreeMap<MessageId, (Timestamp, bool)>,
     /// Streams whose whole text was requested, and when.
     asked: BTreeMap<MessageId, Timestamp>,
+    /// New peers that have not been sent all streams: where to continue, and when.
+    handovers: BTreeMap<NodeId, (Bound<MessageId>, Timestamp)>,
 }
 
 /// The size of a text in JSON, without the quotes.
@@ -168,6 +175,13 @@ impl Streams {
         }
     }
 
+    /// The link to a peer is up. It may have restarted, or missed pieces.
+    pub fn link_up(&mut self, peer: NodeId) {
+        if !self.open.is_empty() {
+            self.handovers.insert(peer, (Bound::Unbounded, Timestamp::ZERO));
+        }
+    }
+
     pub fn tick(&mut self, now: Timestamp) {
         self.ended.retain(|_, (at, _)| now.since(*at) < GIVE_UP);
         self.asked.retain(|_, at| now.since(*at) < ASK_EVERY);
@@ -177,8 +191,16 @@ impl Streams {
         }
     }
 
-    /// The answer to [`Request::Streamed`](super::Request::Streamed).
-    pub fn get(&self, user: &UserKey, id: MessageId) -> Result<Answer, Refused> {
+    /// Whether to request the whole text of a stream now. If so, it counts as requested.
+    fn ask(&mut self, now: Timestamp, id: MessageId) -> bool {
+        let is_due = self.asked.len() < MAX_STREAMS && !self.asked.contains_key(&id);
+        if is_due {
+            self.asked.insert(id, now);
+        }
+        is_due
+    }
+
+    fn get(&self, user: &UserKey, id: MessageId) -> Result<Answer, Refused> {
         match (self.open.get(&id).filter(|stream| stream.head.from == *user), self.ended.get(&id)) {
             (Some(stream), _) => Ok(Answer::Streams(vec![stream.whole(id)])),
             (None, Some((_, true))) => Ok(Answer::Done),
@@ -221,7 +243,7 @@ impl Replica {
             }
             (Some(stream), _) => stream.head.clone(),
             (None, Some(out)) if new.whole || new.seq == 1 => self.head(turn, caller, user, out, new.id)?,
-            (None, _) => return Err(Refused::OutOfOrder),
+            (None, _) => return Err(self.lacks_pieces(turn, caller, new.id)),
         };
         let known = self.streams.open.get(&new.id).map(|stream| (stream.seq, stream.escaped));
         let is_session = matches!(caller, Caller::Session(..));
@@ -240,7 +262,7 @@ impl Replica {
         if new.seq > seq {
             let whole = new.whole || known.is_none();
             if !whole && new.seq != seq + 1 {
-                return Err(Refused::OutOfOrder);
+                return Err(self.lacks_pieces(turn, caller, new.id));
             }
             if head.content.json().len() + if whole { 0 } else { size } + escaped(&new.text) > new.max_content
             {
@@ -256,6 +278,50 @@ impl Replica {
         }
         turn.push(Effect::Reply(caller, Ok(Answer::Done)));
         Ok(Attempt::Answered)
+    }
+
+    /// The answer to [`Request::Streamed`](super::Request::Streamed).
+    pub(super) fn streamed(
+        &mut self,
+        turn: &mut Turn,
+        user: &UserKey,
+        id: MessageId,
+    ) -> Result<Answer, Refused> {
+        match self.streams.get(user, id) {
+            Err(Refused::OutOfOrder) => Err(self.lacks_pieces(turn, Caller::Api(0), id)),
+            answer => answer,
+        }
+    }
+
+    /// Refuses a request for which this node lacks pieces. A client then sends the whole text. A back end cannot, so the peers are asked.
+    fn lacks_pieces(&mut self, turn: &mut Turn, caller: Caller, id: MessageId) -> Refused {
+        if matches!(caller, Caller::Api(_)) && self.streams.ask(turn.steady, id) {
+            for peer in self.replication.linked() {
+                self.send_piece(turn, peer, Frame::WantText(id));
+            }
+        }
+        Refused::OutOfOrder
+    }
+
+    /// Sends the next streams to new peers.
+    pub(super) fn hand_over_streams(&mut self, turn: &mut Turn) {
+        let Streams { open, handovers, .. } = &mut self.streams;
+        handovers.retain(|peer, (after, due)| {
+            if turn.steady < *due || !self.cluster.supports(*peer, 2) {
+                return self.replication.linked().any(|linked| linked == *peer);
+            }
+            *due = turn.steady.plus(HANDOVER_EVERY);
+            let mut bytes = 0;
+            for (id, stream) in open.range((*after, Bound::Unbounded)) {
+                if bytes >= HANDOVER_BYTES {
+                    return true;
+                }
+                turn.send(*peer, Frame::Piece(stream.whole(*id)));
+                *after = Bound::Excluded(*id);
+                bytes += stream.size() + size_of::<Message>();
+            }
+            false
+        });
     }
 
     /// The message of a new stream.
@@ -299,8 +365,7 @@ impl Replica {
             if self.streams.add(turn.steady, &piece, false).is_ok() {
                 self.show_piece(turn, piece, Caller::Api(0));
             }
-        } else if self.streams.asked.len() < MAX_STREAMS && !self.streams.asked.contains_key(&piece.id) {
-            self.streams.asked.insert(piece.id, turn.steady);
+        } else if self.streams.ask(turn.steady, piece.id) {
             self.send_piece(turn, from, Frame::WantText(piece.id));
         }
     }
