@@ -51,4 +51,10 @@ pub enum Fault {
     ImpatientRetention,
     /// Sends an amendment to members who do not see its message.
     AmendmentToAll,
+    /// Sends frames that were meant for a link on the one that replaces it.
+    StaleFrames,
+    /// A node that refuses messages does not request the facts of its peers.
+    NoFactStream,
+    /// A node that cannot store a revocation continues to serve.
+    NeverSuspend,
 }

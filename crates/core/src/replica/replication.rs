@@ -10,6 +10,7 @@
 //! Invariant: a peer gets an item only after all facts that were stored before it here (rule 2), because every stream
 //! contains the facts of all nodes in the order of the log.
 
+mod facts_only;
 mod known;
 
 use super::{
@@ -24,7 +25,7 @@ use crate::{
     hash::{Map, map},
     log::{Item, ItemId, MAX_ENTRIES, Series, Vector},
     model::{NodeId, Timestamp},
-    store::{Appended, State},
+    store::{Appended, Space, State},
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -33,7 +34,7 @@ use std::{
 
 /// After this time, an item that this node still lacks is requested from another peer that has it. In microseconds.
 const STALLED: u64 = 2_000_000;
-/// How often this node reports changes of its state to a peer, in microseconds. Items of the peer are acknowledged at once.
+/// How often this node reports new items to a peer, in microseconds. Items of the peer are acknowledged at once.
 const REPORT_EVERY: u64 = 1_000_000;
 /// Streams that a peer can request per second. Each costs a read.
 const MAX_WANTS: u32 = 100;
@@ -113,6 +114,8 @@ pub(super) struct Replication {
     /// Per series: since when this node has lacked items, and up to which number.
     lacking: Map<Series, (Timestamp, u64)>,
     new_epochs: NewEpochs,
+    /// Whether this node requests only facts, because it refuses messages.
+    facts_only: bool,
 }
 
 impl Replication {
@@ -141,6 +144,7 @@ impl Replication {
             founders: founders.unwrap_or(0),
             lacking: map(),
             new_epochs: NewEpochs::default(),
+            facts_only: false,
         }
     }
 
@@ -191,7 +195,15 @@ impl Replication {
         self.links.values().filter(|link| link.reported).map(|link| &link.have)
     }
 
+    /// A link is up. Drops the effects of this turn that were meant for the previous one.
+    ///
+    /// The driver carries them out after the turn, on the new link. The numbers of streams begin at 1 again there, so the peer would take
+    /// a page from the middle of the old stream for the beginning of the new one, and skip the items before it.
     pub fn up(&mut self, turn: &mut Turn, peer: NodeId, writer: &mut Writer) {
+        let is_stale = |effect: &Effect| matches!(effect, Effect::Send(to, _) | Effect::Disconnect(to, _) if *to == peer);
+        if self.fault != Some(Fault::StaleFrames) {
+            turn.effects.retain(|effect| !is_stale(effect));
+        }
         self.links.insert(peer, Link::default());
         self.known.insert(peer);
         self.met.insert(peer);
@@ -209,8 +221,8 @@ impl Replication {
 
     /// Whether this node requests the items of `author` from `peer`, and no other node with the same store does.
     fn is_responsible(&self, author: NodeId, peer: NodeId) -> bool {
-        if self.store.is_none() {
-            return true;
+        if self.facts_only || self.store.is_none() {
+            return !self.facts_only;
         }
         // Until the first report, it is not known whether the peer uses the same store.
         let is_elsewhere = self.links.get(&peer).is_some_and(|link| link.reported && !link.shares_store);
@@ -239,6 +251,7 @@ impl Replication {
                 turn.send(*peer, Frame::Stop);
             }
         }
+        self.request_facts(turn, writer);
     }
 
     /// The peer no longer needs this node's own items.
@@ -401,7 +414,10 @@ impl Replication {
     /// Lets this node serve users once it has caught up, has found no complete peer after a restart, or starts a new cluster.
     fn join(&mut self, turn: &Turn, writer: &mut Writer) {
         let Joining::Behind { goals, heard, complete } = &self.joining else { return };
-        let caught_up = goals.values().any(|goal| writer.stored.includes(goal));
+        // A full node cannot get the messages. With a complete disk, it is merely behind.
+        let skips_messages = *complete && writer.space != Space::Free;
+        let is_reached = |item: ItemId| writer.stored.covers(item) || skips_messages && !item.series.facts;
+        let caught_up = goals.values().any(|goal| goal.items().all(is_reached));
         let alone = *complete && goals.is_empty() && turn.steady.since(*heard) > ALONE_AFTER;
         let is_new = |link: &Link| link.reported && !link.complete && link.have.is_empty();
         let founds = !complete
@@ -488,7 +504,7 @@ impl Replication {
     }
 
     fn report(&mut self, turn: &mut Turn, peer: NodeId, writer: &Writer) {
-        let (complete, refuses) = (self.is_ready(), writer.refused);
+        let (complete, refuses) = (self.is_ready(), writer.refuses());
         let linked: BTreeSet<_> = self.links.keys().copied().collect();
         let Some(link) = self.links.get_mut(&peer) else { return };
         link.owes = false;
@@ -502,9 +518,12 @@ impl Replication {
     /// Periodic work: sends reports that are due and requests missing items from other peers.
     pub fn tick(&mut self, turn: &mut Turn, writer: &mut Writer) {
         self.join(turn, writer);
-        let now = (writer.stored.clone(), self.is_ready(), writer.refused);
+        self.follow_store(turn, writer);
         let is_due = |link: &Link| {
-            link.told.as_ref().is_none_or(|(at, told)| turn.steady.since(*at) >= REPORT_EVERY && *told != now)
+            link.told.as_ref().is_none_or(|(at, (stored, complete, refuses))| {
+                (*complete, *refuses) != (self.is_ready(), writer.refuses())
+                    || turn.steady.since(*at) >= REPORT_EVERY && *stored != writer.stored
+            })
         };
         let due: Vec<_> = self.links.iter().filter(|(_, link)| is_due(link)).map(|(peer, _)| *peer).collect();
         due.into_iter().for_each(|peer| self.report(turn, peer, writer));

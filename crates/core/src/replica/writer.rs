@@ -9,12 +9,12 @@
 //!
 //! Invariant: a number is never given to two items, even if the disk is an old copy (R3).
 
-use super::{Effect, Fault, Problem, Source, Turn};
+use super::{Effect, Fault, Problem, Source, Turn, suspension::is_revocation};
 use crate::{
     hash::{Map, map},
     log::{Body, Draft, Item, ItemId, Series, Vector},
     model::{MessageId, NodeId, Timestamp},
-    store::{Appended, Batch, State},
+    store::{Appended, Batch, Space, State},
 };
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
@@ -62,6 +62,10 @@ pub(super) struct Writer {
     skipped: Vector,
     /// The store refuses writes at the moment.
     pub refused: bool,
+    /// The space that the store has left.
+    pub space: Space,
+    /// Covers the revocations that this node has accepted or received, and not stored.
+    pub revocations: Vector,
     /// See [`Self::request_read`].
     is_behind: bool,
     /// When the store last returned what is new.
@@ -134,6 +138,8 @@ impl Writer {
             pending: map(),
             skipped: Vector::new(),
             refused: false,
+            space: Space::Free,
+            revocations: Vector::new(),
             is_behind: false,
             read_at: now,
             progress: if state.complete { Progress::Recorded } else { Progress::Behind },
@@ -175,9 +181,21 @@ impl Writer {
         self.bytes += item.bytes().len();
         if matches!(item.body, Body::Message(_) | Body::Recall(_)) {
             self.pending.insert(item.concerned().message, item.id);
+        } else if is_revocation(&item.body) {
+            self.revocations.add(item.id);
         }
         self.next.push(item.clone());
         Some(item)
+    }
+
+    /// Whether this node stores no messages at the moment.
+    pub fn refuses(&self) -> bool {
+        self.refused || self.space != Space::Free
+    }
+
+    /// Whether it stores nothing at all.
+    pub fn is_blocked(&self) -> bool {
+        self.refused || matches!(self.space, Space::Exhausted | Space::Unresponsive)
     }
 
     /// Whether a message or its recall is on its way to the disk.
@@ -214,6 +232,9 @@ impl Writer {
         let queue = self.waiting.entry(from).or_default();
         // Others may already have arrived from another peer.
         for item in items.into_iter().filter(|item| !self.accepted.covers(item.id)) {
+            if is_revocation(&item.body) {
+                self.revocations.add(item.id);
+            }
             queue.bytes += item.bytes().len();
             queue.received.push_back(Received::Item(item));
         }
@@ -262,7 +283,10 @@ impl Writer {
     }
 
     /// Accepts queued items of peers, a limited number of each stream. Drops those that have already arrived from another peer.
+    /// Without space for messages, a stream waits at the first item that is not a fact.
     fn accept_waiting(&mut self, items: &mut Vec<Arc<Item>>) {
+        let space = self.space;
+        let fits = |item: &Item| space == Space::Free || space == Space::Reserve && item.id.series.facts;
         for queue in self.waiting.values_mut() {
             let (mut count, mut bytes) = (0, 0);
             while let Some(received) = queue.received.pop_front() {
@@ -270,7 +294,7 @@ impl Writer {
                     Received::Item(item) if self.accepted.covers(item.id) => {
                         queue.bytes -= item.bytes().len();
                     }
-                    Received::Item(item) if count == PER_PEER || bytes >= BYTES_PER_PEER => {
+                    Received::Item(item) if count == PER_PEER || bytes >= BYTES_PER_PEER || !fits(&item) => {
                         queue.received.push_front(Received::Item(item));
                         break;
                     }
@@ -326,6 +350,9 @@ impl Writer {
         self.learn(turn, new.items.iter().map(|item| item.id));
         self.accepted.merge(&new.state.vector);
         self.stored = Arc::new(new.state.vector.clone());
+        if !self.revocations.is_empty() {
+            self.revocations.retain(|item| !new.state.vector.covers(item));
+        }
         let written = match self.offered.take() {
             Some(offered) if self.fault == Some(Fault::TrustExtension) => offered,
             _ => self.next.iter().take_while(|item| self.stored.covers(item.id)).count(),

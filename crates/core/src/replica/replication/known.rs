@@ -24,6 +24,14 @@ impl Replication {
         self.links.get(&node).is_some_and(|link| link.reported)
     }
 
+    /// The linked nodes that have reported that they are starting or refuse messages.
+    pub fn unable(&self) -> impl Iterator<Item = NodeId> {
+        self.links
+            .iter()
+            .filter(|(_, link)| link.reported && (link.refuses || !link.complete))
+            .map(|(peer, _)| *peer)
+    }
+
     /// What a node has last reported to have, and whether it uses the same store.
     pub fn last_report(&self, node: NodeId) -> Option<(&Vector, bool)> {
         match self.links.get(&node) {

@@ -1,0 +1,132 @@
+//! What a node with a full store still accepts.
+//!
+//! It accepts what takes something away: bans, revocations, erasures and deletions. It refuses messages and everything else that adds
+//! data. Removals that clients can request share an allowance, so that no client can use up the reserve.
+//!
+//! The facts of other nodes are all stored, because a series has no gaps. Their messages wait (`replication/facts_only.rs`).
+
+use super::Replica;
+use crate::{
+    log::{Body, Fact, FactKey, FactValue, GroupSetting, MemberSetting, Table},
+    model::UserId,
+    store::{Space, StoreError},
+};
+use std::collections::BTreeSet;
+
+/// The size of the removals that clients can request until the store has space again, in bytes.
+const ALLOWANCE: usize = crate::small_in_tests(1 << 20, 2_000);
+/// Maximum number of users in [`Reserve::erased`].
+const MAX_ERASED: usize = 10_000;
+/// Clients write its records, but they belong to the app.
+const PUSH_ADDRESSES: Table = Table(21);
+
+/// The right of an item to the reserve.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Claim {
+    /// It restricts users, or only back ends, operators and the node itself write it.
+    Always,
+    /// It removes something of this user, and a client can request it.
+    Removal(UserId),
+    /// It adds data.
+    Never,
+}
+
+fn claim(body: &Body) -> Claim {
+    match body {
+        Body::Fact(key, fact) => claim_of_fact(key, fact),
+        Body::Recall(recall) => Claim::Removal(UserId::of(&recall.from)),
+        Body::Membership(change) if !change.joined => Claim::Removal(UserId::of(&change.user)),
+        Body::Amendment(amendment) if amendment.change.is_personal() => {
+            Claim::Removal(UserId::of(&amendment.by))
+        }
+        Body::Read(mark) if mark.removed => Claim::Removal(UserId::of(&mark.user)),
+        Body::Message(_) | Body::Membership(_) | Body::Amendment(_) | Body::Read(_) | Body::Unreadable => {
+            Claim::Never
+        }
+    }
+}
+
+fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
+    let removal = Claim::Removal(UserId::of(key.user()));
+    // Also for a removal, which has no value.
+    let is_personal = || key.person(&Fact { at: fact.at, value: Some(FactValue::Number(0)) }).is_some();
+    match key {
+        FactKey::Banned(_)
+        | FactKey::TokensBefore(_)
+        | FactKey::MutedInAll(..)
+        | FactKey::Member(MemberSetting::Banned | MemberSetting::Muted, ..)
+        | FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed, _)
+        | FactKey::Level(_)
+        | FactKey::Forgotten(_) => Claim::Always,
+        FactKey::Record(table, ..) if *table != PUSH_ADDRESSES && !is_personal() => Claim::Always,
+        FactKey::Blocked(..) => removal,
+        FactKey::Name(_)
+        | FactKey::Portrait(_)
+        | FactKey::Registered(_)
+        | FactKey::Group(..)
+        | FactKey::Member(..)
+        | FactKey::Conversation(..)
+        | FactKey::Attribute(..)
+        | FactKey::Class(..)
+        | FactKey::ReadUpto(..)
+        | FactKey::Invited(..)
+        | FactKey::Record(..) => {
+            if fact.value.is_none() {
+                removal
+            } else {
+                Claim::Never
+            }
+        }
+    }
+}
+
+/// The use of the reserve since the store has become full.
+#[derive(Debug, Default)]
+pub(super) struct Reserve {
+    /// Why the store cannot take messages.
+    pub error: Option<StoreError>,
+    /// The used part of [`ALLOWANCE`].
+    spent: usize,
+    /// The users whom this node has erased. The removals that complete an erasure need no allowance.
+    erased: BTreeSet<UserId>,
+}
+
+impl Reserve {
+    /// Whether a new item may use the reserve. If so, it counts as written.
+    fn admit(&mut self, body: &Body) -> bool {
+        match claim(body) {
+            Claim::Always => {
+                if let Body::Fact(key, _) = body
+                    && self.erased.len() < MAX_ERASED
+                {
+                    self.erased.extend(key.erases());
+                }
+                true
+            }
+            Claim::Removal(user) if self.erased.contains(&user) => true,
+            Claim::Removal(_) if self.spent < ALLOWANCE => {
+                self.spent += postcard::to_extend(body, Vec::new()).map_or(0, |bytes| bytes.len());
+                true
+            }
+            Claim::Removal(_) | Claim::Never => false,
+        }
+    }
+}
+
+impl Replica {
+    /// The space of the store has changed.
+    pub(super) fn set_space(&mut self, space: Space) {
+        self.writer.space = space;
+        match (space, self.options.store) {
+            (Space::Free, _) => self.reserve = Reserve::default(),
+            (Space::Unresponsive, _) => self.reserve.error = Some(StoreError::Stalled),
+            (Space::Reserve | Space::Exhausted, None) => self.reserve.error = Some(StoreError::Full),
+            (Space::Reserve | Space::Exhausted, Some(_)) => self.reserve.error = Some(StoreError::TooLarge),
+        }
+    }
+
+    /// Whether the store can take a new item of this node. If so, the caller accepts it.
+    pub(super) fn has_space_for(&mut self, body: &Body) -> bool {
+        !self.writer.is_blocked() && (self.writer.space == Space::Free || self.reserve.admit(body))
+    }
+}

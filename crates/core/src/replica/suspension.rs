@@ -1,0 +1,74 @@
+//! When a node that has started refuses to serve, and which nodes do the work of those in trouble.
+//!
+//! A node is *suspended* if it knows of a revocation and cannot store it, because its reserve is used up or its store does not respond.
+//! It would admit banned users and show erased data, so it ends all sessions and is not ready until the revocation is stored.
+//! A node that is cut off or behind knows of none, and serves.
+
+use super::{Fault, Kick, Replica, Turn};
+use crate::{
+    log::{Body, ERASURES, FactKey, MemberSetting, Table},
+    model::NodeId,
+    read::permissions::DEACTIVATED,
+};
+
+/// Removing a record deletes the file.
+const FILES: Table = Table(40);
+/// A change can disable an app or end a secret.
+const APPS: Table = Table(70);
+/// Tokens that were signed out.
+const SIGN_OUTS: Table = Table(121);
+
+/// Whether an item is a revocation: a fact that ends somebody's access, or deletes data.
+pub(super) fn is_revocation(body: &Body) -> bool {
+    let Body::Fact(key, fact) = body else { return false };
+    match key {
+        FactKey::Banned(_)
+        | FactKey::TokensBefore(_)
+        | FactKey::Member(MemberSetting::Banned, ..)
+        | FactKey::Record(ERASURES | DEACTIVATED | SIGN_OUTS, ..) => fact.value.is_some(),
+        FactKey::Record(FILES, ..) => fact.value.is_none(),
+        FactKey::Record(APPS, ..) => true,
+        _ => false,
+    }
+}
+
+impl Replica {
+    /// Whether this node serves nobody, because it cannot store a revocation.
+    #[must_use]
+    pub const fn is_suspended(&self) -> bool {
+        self.is_suspended
+    }
+
+    /// Begins or ends the suspension. Call it in each turn, before ended sessions are removed.
+    pub(super) fn check_suspension(&mut self, turn: &mut Turn) {
+        if !self.is_suspended && !self.writer.is_blocked() || self.options.fault == Some(Fault::NeverSuspend)
+        {
+            return;
+        }
+        self.is_suspended = !self.writer.revocations.is_empty() || self.replication.is_clogged(&self.writer);
+        if self.is_suspended {
+            let mut users: Vec<_> = self.sessions.users.keys().copied().collect();
+            users.sort_unstable();
+            users.into_iter().for_each(|user| self.sessions.kick(turn, user, Kick::Stale));
+        }
+    }
+
+    /// The nodes that can work, among this one and its peers. They do the work of all others.
+    #[must_use]
+    pub fn workers(&self) -> Vec<NodeId> {
+        let unable = self.unable();
+        self.replication.linked().chain([self.options.node]).filter(|node| !unable.contains(node)).collect()
+    }
+
+    /// Those that cannot work, because they are starting or refuse messages. If this is true of all, each does what it can.
+    pub(super) fn unable(&self) -> Vec<NodeId> {
+        let mut unable: Vec<_> = self.replication.unable().collect();
+        if !self.is_ready() || self.writer.refuses() {
+            unable.push(self.options.node);
+        }
+        if unable.len() > self.replication.linked().count() {
+            unable.clear();
+        }
+        unable
+    }
+}
