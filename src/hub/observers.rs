@@ -6,7 +6,10 @@ use crate::{
     model::{NodeId, UserId},
     replica::{Replica, RoomEvent},
 };
-use std::sync::OnceLock;
+use std::sync::{
+    OnceLock,
+    atomic::{AtomicBool, Ordering},
+};
 use tokio::sync::oneshot;
 
 /// A question to the state machine. It runs in the driver, so it has to be quick.
@@ -16,12 +19,13 @@ pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
 pub(super) struct Observers {
     node: NodeId,
     pub readers: Readers,
+    pub is_suspended: AtomicBool,
     rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
 }
 
 impl Observers {
     pub const fn new(node: NodeId, readers: Readers) -> Self {
-        Self { node, readers, rooms: OnceLock::new() }
+        Self { node, readers, is_suspended: AtomicBool::new(false), rooms: OnceLock::new() }
     }
 
     pub fn room_events(&self, events: Vec<RoomEvent>) {
@@ -52,6 +56,17 @@ impl Hub {
     /// The linked nodes. `None` if the driver has ended.
     pub async fn linked(&self) -> Option<Vec<NodeId>> {
         self.inspect(|replica| replica.peers().map(|(peer, _)| peer).collect()).await
+    }
+
+    /// The nodes that can work, see [`Replica::workers`]. `None` if the driver has ended.
+    pub async fn workers(&self) -> Option<Vec<NodeId>> {
+        self.inspect(Replica::workers).await
+    }
+
+    /// Whether the node serves nobody, because it cannot store a revocation. It is not [ready](Self::is_ready) then.
+    #[must_use]
+    pub fn is_suspended(&self) -> bool {
+        self.inner.observers.is_suspended.load(Ordering::Relaxed)
     }
 
     /// Sets the listener for the events of chatrooms, unless there is one. The driver calls it, so it must not block.

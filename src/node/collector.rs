@@ -93,7 +93,7 @@ impl Collector {
         match self.lifecycle.unready() {
             Some("draining") => State::Draining,
             Some(_) => State::Failed,
-            None if self.hub.is_ready() => State::Ready,
+            None if self.hub.is_ready() || self.hub.is_suspended() => State::Ready,
             None => State::Starting,
         }
     }
@@ -169,6 +169,7 @@ impl Collector {
         status.problems.extend(problems(&status, wrong_clock));
         status.problems.extend(status.push.iter().flat_map(crate::push::PushStatus::problems));
         status.problems.extend(self.apps.problems(&self.node, |node| names.get(node)));
+        status.problems.extend(self.services.failures.problems(&self.node));
         let metrics = self.hub.metrics();
         let certificates = [
             ("tls.certificate", &metrics.tls_certificate_expires),
