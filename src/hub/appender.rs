@@ -4,7 +4,7 @@ use crate::{
     log::Item,
     metrics::Metrics,
     model::Timestamp,
-    store::{Appended, Batch, Store, StoreError},
+    store::{Appended, Batch, Space, Store, StoreError},
 };
 use bytes::Bytes;
 use parking_lot::Mutex;
@@ -96,6 +96,11 @@ impl Appender {
     /// See [`Store::cache`].
     pub fn cache(&self, commit: Bytes) {
         self.store.cache(commit);
+    }
+
+    /// See [`Store::space`].
+    pub fn space(&self) -> Space {
+        self.store.space()
     }
 
     /// Waits until a batch is finished.

@@ -1,6 +1,7 @@
 //! The task that runs the state machine.
 
 mod delivery;
+mod health;
 
 use super::{
     Call, Encoded, HubOptions, HubStatus, Job, PeerEvent, Port,
@@ -21,6 +22,7 @@ use crate::{
     store::{Store, StoreError},
 };
 use delivery::{Deferred, Shared};
+use health::Health;
 use hongyan_core::hash::{Map, map};
 use parking_lot::RwLock;
 use std::{
@@ -45,8 +47,6 @@ const TICK_LINKED: Duration = Duration::from_millis(50);
 const TICK_FULL: Duration = Duration::from_millis(2);
 /// A turn processes frames of other nodes for this time. The rest waits for the next turn.
 const PEER_TIME: Duration = Duration::from_millis(2);
-/// After this time, a write counts as stalled. Usually, writes take milliseconds.
-const STALLED: Duration = Duration::from_secs(5);
 
 /// Why the driver has ended.
 #[derive(Debug)]
@@ -66,6 +66,7 @@ pub(super) struct Driver {
     appender: Appender,
     /// When the current write began.
     writing: Option<Instant>,
+    health: Health,
     peers: Peers,
     /// Events of links that are not processed yet.
     arrived: VecDeque<Arrived>,
@@ -126,6 +127,7 @@ impl Driver {
             clock: SteadyClock::new(begin),
             appender,
             writing: None,
+            health: Health::default(),
             peers: Peers::new(options.links),
             arrived: VecDeque::new(),
             ports: map(),
@@ -171,24 +173,18 @@ impl Driver {
             (turn.steady, turn.effects) = (steady, effects);
             match self.appender.result() {
                 Some(Ok(new)) => {
-                    if self.replica.store_error().is_some() {
-                        tracing::info!("the store accepts writes again");
-                    }
                     self.writing = None;
                     self.watchers.stored(&new.items);
                     self.replica.handle(&mut turn, Input::Appended(new));
                 }
                 Some(Err(error)) if error.is_temporary() => {
-                    if self.replica.store_error().is_none() {
-                        tracing::error!(%error, "the store refuses writes. New messages fail as busy until it recovers");
-                    }
                     self.writing = None;
                     self.replica.handle(&mut turn, Input::NotAppended(error));
                 }
                 Some(Err(error)) => return DriverEnd::StoreFailed(error),
-                None => self.check_disk(&mut turn),
+                None => {}
             }
-            self.metrics.store_refuses.set(self.replica.store_error().is_some().into());
+            self.check_store(&mut turn);
             self.metrics.hub_batch_inputs.observe(batch.len() as u64);
             for job in batch.drain(..) {
                 stopping |= self.job(&mut turn, job);
@@ -218,19 +214,6 @@ impl Driver {
         }
     }
 
-    /// Refuses messages while the disk does not respond.
-    fn check_disk(&mut self, turn: &mut Turn) {
-        if self.writing.is_some_and(|since| since.elapsed() >= STALLED)
-            && self.replica.store_error().is_none()
-        {
-            let seconds = STALLED.as_secs();
-            tracing::error!(
-                "the store has not finished a write for {seconds} s. New messages fail as busy until it has"
-            );
-            self.replica.handle(turn, Input::Stalled);
-        }
-    }
-
     /// Makes processed items visible to reads, and updates whether the node is ready.
     fn publish(&self) {
         let position = self.replica.position();
@@ -238,9 +221,7 @@ impl Driver {
             *self.position.write() = position.clone();
             self.observers.readers.appended(position);
         }
-        if !self.ready.load(Ordering::Relaxed) && self.replica.is_ready() {
-            self.ready.store(true, Ordering::Relaxed);
-        }
+        self.publish_readiness();
     }
 
     /// Processes a job. Returns whether it asks the driver to stop.
@@ -320,7 +301,7 @@ impl Driver {
             ready: self.replica.is_ready(),
             replicated: self.replica.is_replicated(),
             items: self.replica.position().seq,
-            store: self.replica.store_error().map(ToString::to_string),
+            store: self.store_problem(),
             skewed: self.replica.skewed(),
             level: self.replica.level(),
             outdated: self.replica.outdated(),
