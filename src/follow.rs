@@ -7,7 +7,12 @@ mod readers;
 pub use hongyan_core::follow::{Attempt, Begin, Ended, Progress, Schedule, progress, successor};
 pub use readers::{ReaderStatus, Readers, needed_since};
 
-use crate::{hub::Hub, log::Item, model::Timestamp, replica::Refused};
+use crate::{
+    hub::Hub,
+    log::{FactKey, Item},
+    model::Timestamp,
+    replica::Refused,
+};
 use hongyan_core::follow::{BatchId, Follower, Positions, position_key};
 use readers::Reader;
 use std::{sync::Arc, time::Duration};
@@ -75,6 +80,27 @@ pub async fn feed(hub: &Hub, name: &str, delay: Duration, begin: Begin, batches:
     tokio::join!(read(hub, &reader, PAUSE.max(delay / 10), batches), save(hub, &reader));
 }
 
+/// Where the reader `name` starts if it is new, and the fact `switch` has switched it on. `None` if the reader is not new, or there is no such fact.
+///
+/// The fact is on disk before the reader's first position is. A node that crashes in between still finds the items after it.
+pub async fn begin_at(hub: &Hub, name: &str, switch: FactKey) -> Option<Begin> {
+    ready(hub).await;
+    loop {
+        let (node, name, switch) = (hub.node(), name.to_owned(), switch.clone());
+        let begin = hub.read(move |view| {
+            let is_new = !Positions::read(view, &name)?.running.contains(&node);
+            match view.store.fact(&switch)? {
+                Some(fact) if is_new && fact.value.is_some() => Begin::at(view, node, fact.at),
+                _ => Ok(None),
+            }
+        });
+        match begin.await {
+            Ok(begin) => return begin,
+            Err(_) => sleep(CHECK).await,
+        }
+    }
+}
+
 /// Records that this node does not run the reader `name`. Nothing waits for it any more, and it starts at the present if it runs again.
 pub async fn stop(hub: &Hub, name: &str) {
     ready(hub).await;
@@ -101,7 +127,8 @@ fn micros(time: Duration) -> u64 {
 /// Waits until the node is ready. Until then, it may lack the stored positions.
 pub async fn ready(hub: &Hub) {
     while !hub.is_ready() {
-        sleep(POLL).await;
+        // A new reader has to store its position before the first message arrives.
+        let _ = timeout(POLL, hub.readers().ready.notified()).await;
     }
 }
 
@@ -118,8 +145,8 @@ async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::S
         let end = log.borrow_and_update().clone();
         if Instant::now() >= next_check && end.vector.nodes().any(|node| node != hub.node()) {
             next_check = Instant::now() + CHECK;
-            let linked = hub.linked().await.unwrap_or_default();
-            let has_work = reader.follower.lock().observe(steady(started), &linked, &end.vector);
+            let workers = hub.workers().await.unwrap_or_default();
+            let has_work = reader.follower.lock().observe(steady(started), &workers, &end.vector);
             if has_work && let Some(positions) = positions(hub, &reader.name).await {
                 reader.follower.lock().take_over(&positions);
             }

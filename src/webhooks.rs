@@ -41,11 +41,12 @@ use hongyan_http::{Client, Options};
 use parking_lot::Mutex;
 use std::{collections::BTreeMap, sync::Arc, time::Duration};
 use tokio::{
+    sync::Notify,
     task::{AbortHandle, JoinSet},
-    time::{Instant, sleep},
+    time::{Instant, sleep, timeout},
 };
 
-/// How often changed apps are noticed and the gauges are updated.
+/// How often the gauges are updated.
 const INTERVAL: Duration = Duration::from_millis(500);
 /// A node that has caught up may have got newer apps from its cluster. They are in effect after this time.
 const APPS_LOADED: Duration = Duration::from_secs(10);
@@ -69,6 +70,7 @@ pub struct Webhooks {
     sessions: presence::Sessions,
     /// The end of the log before the node has served anybody.
     begin: Begin,
+    apps_changed: Notify,
 }
 
 impl Webhooks {
@@ -85,6 +87,7 @@ impl Webhooks {
             set_aside: Mutex::default(),
             sessions: presence::Sessions::new(hub.now()),
             begin: hub.readers().begin(),
+            apps_changed: Notify::new(),
         });
         this.answer_peers();
         let weak = Arc::downgrade(&this);
@@ -117,6 +120,11 @@ impl Webhooks {
         }
     }
 
+    /// The apps have changed. New webhooks start at once.
+    pub fn apps_changed(&self) {
+        self.apps_changed.notify_one();
+    }
+
     /// Whether an app has this webhook.
     #[must_use]
     pub fn has(&self, app: &str, hook: Hook) -> bool {
@@ -140,8 +148,10 @@ impl Webhooks {
         }
     }
 
-    /// Runs a task for each configured webhook.
+    /// Runs a task for each configured webhook. Panics if one of them does.
     async fn follow_apps(self: &Arc<Self>) {
+        // After a panic, the queues of the previous tasks are closed.
+        self.endpoints.lock().retain(|_, endpoint| !endpoint.is_taken());
         let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());
         let (mut known, mut begin): (Option<Arc<Apps>>, _) = (None, self.begin.clone());
         loop {
@@ -151,9 +161,13 @@ impl Webhooks {
                 self.apply(&apps, &begin, &mut tasks, &mut running);
             }
             (known, begin) = (Some(apps), next);
-            while tasks.try_join_next().is_some() {}
+            while let Some(ended) = tasks.try_join_next() {
+                if let Some(panic) = ended.err().and_then(|error| error.try_into_panic().ok()) {
+                    std::panic::resume_unwind(panic);
+                }
+            }
             self.update_gauges();
-            sleep(INTERVAL).await;
+            let _ = timeout(INTERVAL, self.apps_changed.notified()).await;
         }
     }
 

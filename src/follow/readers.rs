@@ -62,6 +62,8 @@ pub struct Readers {
     log: watch::Sender<Position>,
     running: Mutex<Vec<Weak<Reader>>>,
     closed: AtomicBool,
+    /// Signals that the node may have become ready.
+    pub(crate) ready: Notify,
 }
 
 impl Readers {
@@ -71,6 +73,7 @@ impl Readers {
             log: watch::Sender::new(end),
             running: Mutex::default(),
             closed: AtomicBool::new(false),
+            ready: Notify::new(),
         }
     }
 

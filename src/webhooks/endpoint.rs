@@ -14,6 +14,7 @@ use crate::{
     model::{Flags, MessageId, UserId},
 };
 use futures_util::stream::{FuturesUnordered, StreamExt as _};
+use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
 use std::{
     collections::BTreeMap,
@@ -35,8 +36,6 @@ const WINDOW_BYTES: usize = 16 << 20;
 const QUEUE: usize = 100_000;
 /// A webhook counts as failing for this time after its last failure, unless a request succeeds.
 const FAILING: Duration = Duration::from_secs(30);
-/// Shortest time between two log messages about failures of a webhook.
-const LOG_EVERY: Duration = Duration::from_secs(60);
 
 /// The failures since the last success.
 struct Failing {
@@ -48,7 +47,7 @@ struct Failing {
 #[derive(Default)]
 struct Health {
     failing: Option<Failing>,
-    logged: Option<Instant>,
+    warnings: Throttle,
 }
 
 /// One webhook of one app.
@@ -76,6 +75,11 @@ impl Endpoint {
         self.waiting.load(Ordering::Relaxed)
     }
 
+    /// Whether a task has taken its queue. No other task can serve it then.
+    pub fn is_taken(&self) -> bool {
+        self.inbox.lock().is_none()
+    }
+
     /// Queues an event. Returns `false` if the queue is full.
     pub fn offer(&self, event: Event) -> bool {
         let Ok(permit) = self.queue.try_reserve() else { return false };
@@ -98,8 +102,7 @@ impl Endpoint {
         let Some(Failure { text, .. }) = failure else { return };
         let first = earlier.map_or(now, |failing| failing.first);
         health.failing = Some(Failing { first, last: now, error: text.clone() });
-        if health.logged.is_none_or(|logged| now - logged >= LOG_EVERY) {
-            health.logged = Some(now);
+        if health.warnings.allows() {
             tracing::warn!(
                 app = &*self.app,
                 webhook = self.hook.name(),
@@ -111,12 +114,14 @@ impl Endpoint {
 }
 
 impl Webhooks {
-    /// Does the work of a webhook. `begin`: where `messages` starts if it is new.
+    /// Does the work of a webhook. `begin`: where `messages` starts if it is new, and the cluster does not store the app.
     pub(super) async fn serve(&self, endpoint: &Endpoint, begin: Begin) {
         let Some(inbox) = endpoint.inbox.lock().take() else { return };
         match endpoint.hook {
             Hook::Messages => {
                 let (name, (sender, batches)) = (reader_name(&endpoint.app), mpsc::channel(1));
+                let switch = crate::apps::cluster::record_key(&endpoint.app);
+                let begin = follow::begin_at(&self.hub, &name, switch).await.unwrap_or(begin);
                 tokio::join!(
                     follow::feed(&self.hub, &name, Duration::ZERO, begin, sender),
                     self.select_messages(endpoint, batches),

@@ -3,7 +3,8 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
@@ -286,4 +287,20 @@ describe('webhooks', { concurrency: 4 }, () => {
     assert.deepEqual(answers(), ['You said: 你好', 'You said: a & b']);
     assert.equal((await fetch(`http://127.0.0.1:${port}/`, { method: 'POST', body: 'toUserId=bot' })).status, 401);
   });
+});
+
+test('the first message after a webhook was added has an event, even if the node is killed at once', async (t) => {
+  const { receiver, node } = await setUp(t, []);
+  const file = join(node.group.directory, 'app.toml');
+  await node.publish('ann', 'bo', 'before');
+  writeFileSync(file, `[[apps]]\nkey = "${KEY}"\nwebhooks = { messages = "${receiver.hooks('messages').messages}" }\n`);
+  receiver.answer = () => 503;
+  assert.equal((await node.command('app', 'update', KEY, '--file', file)).code, 0);
+  await node.publish('ann', 'bo', 'after');
+  await node.stop();
+  receiver.answer = () => 200;
+  await node.start();
+  await node.publish('ann', 'bo', 'last');
+  await eventually(() => receiver.texts().includes('last'));
+  assert.deepEqual(receiver.texts(), ['after', 'last']);
 });

@@ -20,8 +20,9 @@ pub use takeover::successor;
 use crate::{
     log::{Item, ItemId, Vector},
     model::{NodeId, Timestamp},
+    read::View,
     replica::Fault,
-    store::Seq,
+    store::{Result, Seq},
 };
 use std::{collections::VecDeque, sync::Arc};
 use takeover::Takeover;
@@ -30,6 +31,8 @@ use takeover::Takeover;
 const SAVE_EVERY: u64 = 2_000_000;
 /// The same until the first position of a reader is stored.
 const FIRST_SAVE_EVERY: u64 = 250_000;
+/// Reads of the log in which [`Begin::at`] has to find its position. It is in the first few, unless the node has refilled.
+const MAX_READS: usize = 64;
 
 /// Where a new reader begins.
 #[derive(Clone, Debug, Default)]
@@ -38,6 +41,33 @@ pub struct Begin {
     pub vector: Arc<Vector>,
     /// When the process started. Items with lower numbers are older, even if the node has got them back from others since.
     pub started: Timestamp,
+}
+
+impl Begin {
+    /// The start of a reader on `node` that was switched on at the time `since`, even if the node has restarted since then. `None` if the
+    /// log has too many items of other nodes around this time.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn at(view: View<'_>, node: NodeId, since: Timestamp) -> Result<Option<Self>> {
+        let checkpoint = view.last_checkpoint(|checkpoint| checkpoint.at < since)?;
+        let (mut after, mut vector) = (checkpoint.seq, checkpoint.vector);
+        let begin = |vector| Ok(Some(Self { vector: Arc::new(vector), started: Timestamp::ZERO }));
+        for _ in 0..MAX_READS {
+            let (items, is_last) = scan::read(view, after)?;
+            for (seq, item) in items {
+                if item.id.series.node == node && !item.id.series.facts && item.at() >= since {
+                    return begin(vector);
+                }
+                vector.add(item.id);
+                after = seq;
+            }
+            if is_last {
+                return begin(Vector::clone(&view.end.vector));
+            }
+        }
+        Ok(None)
+    }
 }
 
 /// Identifies a batch, see [`Follower::finish`].
@@ -115,10 +145,10 @@ impl Follower {
         self.fault = fault;
     }
 
-    /// Notes which nodes are linked and where the log ends. Call it about once a second. Returns whether an author is gone and may have left
+    /// Notes which nodes [can work](crate::replica::Replica::workers) and where the log ends. Call it about once a second. Returns whether an author is gone and may have left
     /// work: the caller then reads the positions and calls [`Self::take_over`].
-    pub fn observe(&mut self, steady: Timestamp, linked: &[NodeId], end: &Vector) -> bool {
-        self.takeover.observe(steady, self.node, linked, end, &self.handed)
+    pub fn observe(&mut self, steady: Timestamp, workers: &[NodeId], end: &Vector) -> bool {
+        self.takeover.observe(steady, self.node, workers, end, &self.handed)
             && self.fault != Some(Fault::NoSuccessor)
     }
 

@@ -133,10 +133,13 @@ pub struct Waiting {
 /// If the store cannot be read.
 pub fn waiting(view: View<'_>) -> Result<Vec<Waiting>> {
     let mut found = Vec::new();
+    // A shared store can have items that this node has not read yet.
+    let newest = view.store.checkpoint(Seq::MAX)?.seq;
+    let unread = (newest > view.end.seq).then(|| stored_by(view, view.end.seq + 1, newest)).transpose()?;
     for name in names(view)? {
         let Positions { mut handled, running, .. } = Positions::read(view, &name)?;
         handled.merge(&view.store.checkpoint(view.store.state()?.trimmed)?.vector);
-        let mut oldest = Vec::new();
+        let mut oldest = Vec::from_iter(unread);
         for last in view.end.vector.items() {
             if !last.series.facts && running.contains(&last.series.node) && !handled.covers(last) {
                 oldest.extend(next_after(view, ItemId { number: handled.get(last.series), ..last })?);
@@ -175,7 +178,7 @@ fn next_after(view: View<'_>, id: ItemId) -> Result<Option<Timestamp>> {
                 && item.id.number > id.number
                 && !matches!(item.body, Body::Unreadable)
             {
-                return Ok(Some(item.at().min(stored_by(view, seq)?)));
+                return Ok(Some(item.at().min(stored_by(view, seq, view.end.seq)?)));
             }
             after = seq;
         }
@@ -186,9 +189,9 @@ fn next_after(view: View<'_>, id: ItemId) -> Result<Option<Timestamp>> {
     Ok(None)
 }
 
-/// The time of the first checkpoint that contains the item at `seq`. It is earlier than the item's if the author's clock was ahead.
-fn stored_by(view: View<'_>, seq: Seq) -> Result<Timestamp> {
-    let (mut found, mut low, mut high) = (Timestamp::MAX, seq, view.end.seq);
+/// The time of the first checkpoint up to `end` that contains the item at `seq`. It is earlier than the item's if the author's clock was ahead.
+fn stored_by(view: View<'_>, seq: Seq, end: Seq) -> Result<Timestamp> {
+    let (mut found, mut low, mut high) = (Timestamp::MAX, seq, end);
     while low <= high {
         let middle = low + (high - low) / 2;
         let checkpoint = view.store.checkpoint(middle)?;

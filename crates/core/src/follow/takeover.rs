@@ -1,7 +1,7 @@
 //! Decides which node handles the items of an author that is gone.
 //!
-//! An author is gone if it has no link to this node and none of its items has arrived for 30 s. It may still run behind a partition. Its
-//! last items are then handled twice.
+//! An author is gone if it has no link to this node or cannot work, and none of its items has arrived for 30 s. It may still run behind a
+//! partition. Its last items are then handled twice. A node that cannot work takes over nothing.
 
 use super::Positions;
 use crate::{
@@ -31,7 +31,7 @@ struct Absent {
 
 #[derive(Debug, Default)]
 pub(super) struct Takeover {
-    linked: Vec<NodeId>,
+    workers: Vec<NodeId>,
     absent: BTreeMap<NodeId, Absent>,
     /// The items that the authors that are gone had written.
     left: Vector,
@@ -51,12 +51,12 @@ impl Takeover {
         &mut self,
         steady: Timestamp,
         node: NodeId,
-        linked: &[NodeId],
+        workers: &[NodeId],
         end: &Vector,
         handed: &Vector,
     ) -> bool {
         let mut sums: BTreeMap<NodeId, u64> = BTreeMap::new();
-        for id in end.items().filter(|id| id.series.node != node && !linked.contains(&id.series.node)) {
+        for id in end.items().filter(|id| workers.contains(&node) && !workers.contains(&id.series.node)) {
             let sum = sums.entry(id.series.node).or_default();
             *sum = sum.wrapping_add(id.number);
         }
@@ -74,7 +74,7 @@ impl Takeover {
         if is_due {
             self.next_check = steady.plus(CHECK_EVERY);
         }
-        (self.left, self.linked) = (left, linked.to_vec());
+        (self.left, self.workers) = (left, workers.to_vec());
         is_due
     }
 
@@ -82,7 +82,7 @@ impl Takeover {
     pub fn adopt(&mut self, node: NodeId, positions: &Positions) -> bool {
         let runs = |of: &NodeId| positions.running.contains(of);
         let is_mine = |author: NodeId| {
-            let able = self.linked.iter().copied().filter(runs).chain([node]);
+            let able = self.workers.iter().copied().filter(runs).chain([node]);
             runs(&author) && successor(author, able) == Some(node)
         };
         let mut adopted = self.left.clone();
