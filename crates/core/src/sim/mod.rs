@@ -4,7 +4,7 @@
 //! all failures are repaired, and `verify` checks the invariants of `ARCHITECTURE.md`.
 //!
 //! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
-//! Every fourth seed also has one with `readers` of the log.
+//! Every fourth seed also has one with `readers` of the log, and every fifth a *troubled* one, with the events of `trouble`.
 //!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
@@ -17,6 +17,7 @@ mod node;
 mod readers;
 mod rng;
 mod scenarios;
+mod trouble;
 mod users;
 mod verify;
 mod watch;
@@ -41,10 +42,21 @@ fn run_with_readers(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     run_in(world).map_err(|why| format!("with readers: {why}"))
 }
 
+fn run_troubled(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
+    let mut world = World::new(seed, fault);
+    world.troubled = true;
+    world.moderated = seed.is_multiple_of(2);
+    world.readers = (!world.moderated).then(|| readers::Readers::new(seed, fault));
+    run_in(world).map_err(|why| format!("troubled: {why}"))
+}
+
 fn run_in(mut world: World) -> Result<(), Failure> {
     let steps = [150, 300, 500][world.rng.below(3)];
     for _ in 0..steps {
         world.step(false)?;
+    }
+    if world.troubled {
+        world.verify_revocations()?;
     }
     for _ in 0..40 {
         world.step(true)?;
@@ -83,6 +95,19 @@ fn clusters_satisfy_the_invariants_with_moderation() {
 #[test]
 fn clusters_satisfy_the_invariants_with_readers() {
     check_seeds(run_with_readers, 4, &[]);
+}
+
+#[test]
+fn clusters_satisfy_the_invariants_in_trouble() {
+    check_seeds(run_troubled, 5, &[195]);
+}
+
+#[test]
+fn planted_faults_of_nodes_in_trouble_are_found() {
+    let faults = [Fault::StaleFrames, Fault::NoFactStream, Fault::NeverSuspend];
+    let is_found = |fault| (0..2_000).any(|seed| run_troubled(seed, Some(fault)).is_err());
+    let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
+    assert!(missed.is_empty(), "{missed:?}");
 }
 
 #[test]

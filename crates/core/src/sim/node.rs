@@ -7,7 +7,7 @@ use crate::{
     model::{NodeId, Timestamp},
     read::{Position, View, cluster},
     replica::{Effect, Fault, Frame, Input, Options, Query, Replica, SessionId, Turn},
-    store::{Batch, Indexer, MemoryStore, Store, StoreError},
+    store::{Batch, Indexer, MemoryStore, Space, Store, StoreError},
 };
 use std::collections::VecDeque;
 
@@ -33,6 +33,10 @@ pub struct Node {
     pub started: Timestamp,
     /// The disk writes nothing until then.
     pub hangs_until: Timestamp,
+    /// The space of the disk.
+    pub space: Space,
+    /// The same, as the replica has been told.
+    known_space: Space,
     pub backups: Vec<MemoryStore>,
     pub fault: Option<Fault>,
     pub founders: Option<usize>,
@@ -60,6 +64,8 @@ impl Node {
             ahead_at_start: 0,
             started: Timestamp::ZERO,
             hangs_until: Timestamp::ZERO,
+            space: Space::Free,
+            known_space: Space::Free,
             backups: Vec::new(),
             fault,
             founders,
@@ -74,6 +80,7 @@ impl Node {
         }
         let Ok(state) = self.store.state() else { return };
         self.ahead_at_start = self.ahead;
+        self.known_space = Space::Free;
         self.started = now.plus(self.ahead);
         let store = self.shares_store.then_some(1);
         let options =
@@ -112,6 +119,9 @@ impl Node {
         let Some(replica) = &mut self.replica else { return Vec::new() };
         let mut turn = Turn::new(now.plus(self.ahead));
         turn.steady = now.plus(self.ahead_at_start);
+        if std::mem::replace(&mut self.known_space, self.space) != self.space {
+            replica.handle(&mut turn, Input::Space(self.space));
+        }
         inputs.into_iter().for_each(|input| replica.handle(&mut turn, input));
         replica.finish(&mut turn);
         let cost = |effect: &Effect| match effect {

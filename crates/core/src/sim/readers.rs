@@ -102,9 +102,9 @@ impl World {
         if let Some(FactValue::Vector(position)) = &stored {
             reader.follower.saved(position);
         }
-        let linked: Vec<_> = replica.peers().map(|(peer, _)| peer).collect();
-        if reader.follower.observe(self.now, &linked, &end.vector) {
-            readers.disturbed.extend(end.vector.nodes().filter(|of| *of != node.id && !linked.contains(of)));
+        let workers = replica.workers();
+        if reader.follower.observe(self.now, &workers, &end.vector) {
+            readers.disturbed.extend(end.vector.nodes().filter(|of| !workers.contains(of)));
             reader.follower.take_over(&Positions::read(view, NAME).unwrap());
         }
         let now = self.now.plus(node.ahead);

@@ -13,7 +13,7 @@ use crate::{
     model::{Conversation, MessageId, NodeId, Timestamp, UserKey},
     read::{GroupLimits, View},
     replica::{Fault, Frame, Input, LEVEL, Lane, SessionId},
-    store::{MemoryStore, Store},
+    store::{MemoryStore, Space, Store},
 };
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
@@ -44,8 +44,8 @@ pub struct World {
     pub devices: Vec<Device>,
     pub users: Vec<UserKey>,
     /// Frames under way, for each direction of a link that is up.
-    links: BTreeMap<(NodeId, NodeId), BTreeMap<Lane, VecDeque<Frame>>>,
-    cut: BTreeSet<(NodeId, NodeId)>,
+    pub links: BTreeMap<(NodeId, NodeId), BTreeMap<Lane, VecDeque<Frame>>>,
+    pub cut: BTreeSet<(NodeId, NodeId)>,
     pub next_session: u64,
     pub next_cid: u64,
     pub acked: Vec<MessageId>,
@@ -70,6 +70,8 @@ pub struct World {
     pub limits: GroupLimits,
     /// Whether the events of `moderation` happen.
     pub moderated: bool,
+    /// Whether the events of `trouble` happen.
+    pub troubled: bool,
     /// The readers of the log, in runs that have them.
     pub readers: Option<Readers>,
     /// The joins and leaves that the author of each item of a group had stored.
@@ -121,6 +123,7 @@ impl World {
             fault,
             limits,
             moderated: false,
+            troubled: false,
             readers: None,
             known: map(),
             dismissed: BTreeMap::new(),
@@ -194,10 +197,15 @@ impl World {
         self.links.insert((b, a), BTreeMap::new());
         for (one, other) in [(a, b), (b, a)] {
             if let Some(at) = self.index(one) {
-                let level = (self.moderated || self.readers.is_some()).then_some(Input::Level(other, LEVEL));
-                self.feed(at, std::iter::once(Input::LinkUp(other)).chain(level));
+                self.feed(at, self.link_up(other));
             }
         }
+    }
+
+    /// The inputs of a node whose link to `peer` comes up.
+    pub fn link_up(&self, peer: NodeId) -> Vec<Input> {
+        let level = (self.moderated || self.readers.is_some()).then_some(Input::Level(peer, LEVEL));
+        std::iter::once(Input::LinkUp(peer)).chain(level).collect()
     }
 
     fn unlink(&mut self, a: NodeId, b: NodeId) {
@@ -287,29 +295,45 @@ impl World {
     }
 
     fn disk(&mut self, at: usize) {
-        if self.nodes[at].hangs_until > self.now {
-            return;
+        if let Some(input) = self.finish_write(at) {
+            self.feed(at, [input]);
+        }
+    }
+
+    /// Lets the disk of a node finish its batch. Returns the result.
+    pub fn finish_write(&mut self, at: usize) -> Option<Input> {
+        let node = &mut self.nodes[at];
+        if node.hangs_until > self.now {
+            return (self.troubled && node.append.is_some()).then_some(Input::Stalled);
+        }
+        if node.space == Space::Exhausted && node.append.as_ref().is_some_and(|batch| !batch.items.is_empty())
+        {
+            return node.refuse(false);
         }
         let refuses = !self.repaired && self.rng.chance(20);
         let written = refuses && self.nodes[at].shares_store && self.rng.below(2) == 0;
         let finished = if refuses { Ok(self.nodes[at].refuse(written)) } else { self.nodes[at].write() };
-        match finished {
-            Ok(Some(input)) => self.feed(at, [input]),
-            Ok(None) => {}
-            Err(_) => self.crash(at),
-        }
+        finished.unwrap_or_else(|_| {
+            self.crash(at);
+            None
+        })
     }
 
     fn read(&mut self, at: usize) {
+        if let Some(input) = self.finish_read(at) {
+            self.feed(at, [input]);
+        }
+    }
+
+    /// Carries out one of the reads of a node. Returns the result.
+    pub fn finish_read(&mut self, at: usize) -> Option<Input> {
         let node = &mut self.nodes[at];
         if node.reads.is_empty() {
-            return;
+            return None;
         }
         let query = node.reads.remove(self.rng.below(node.reads.len()));
-        let Some(replica) = &node.replica else { return };
-        let end = replica.position();
-        let found = query.run(View { store: &node.store, end: &end }, self.limits);
-        self.feed(at, [Input::Found(found)]);
+        let end = node.replica.as_ref()?.position();
+        Some(Input::Found(query.run(View { store: &node.store, end: &end }, self.limits)))
     }
 
     /// Deletes old items of a node.
@@ -392,6 +416,9 @@ impl World {
         for _ in 0..3 {
             self.net();
         }
+        if self.troubled && !calm {
+            self.trouble();
+        }
         for at in 0..self.nodes.len() {
             if self.rng.chance(500) {
                 self.disk(at);
@@ -441,7 +468,7 @@ impl World {
         self.halted()
     }
 
-    fn halted(&self) -> Result<(), Failure> {
+    pub fn halted(&self) -> Result<(), Failure> {
         match self.nodes.iter().find_map(|node| Some((node.id, node.halted?))) {
             Some((node, why)) => Err(format!("node {node}: {why}")),
             None => Ok(()),
@@ -452,8 +479,8 @@ impl World {
     pub fn settle(&mut self) -> Result<(), Failure> {
         self.repaired = true;
         self.cut.clear();
-        self.nodes.iter_mut().for_each(|node| node.hangs_until = Timestamp::ZERO);
         for at in 0..self.nodes.len() {
+            (self.nodes[at].hangs_until, self.nodes[at].space) = (Timestamp::ZERO, Space::Free);
             if !self.nodes[at].is_up() {
                 self.nodes[at].start(self.now);
             }
@@ -470,21 +497,7 @@ impl World {
                     replica.authorize();
                 }
             }
-            let ids: Vec<_> = self.nodes.iter().map(|node| node.id).collect();
-            for a in &ids {
-                for b in &ids {
-                    self.link(*a, *b);
-                    for lane in [Lane::Control, Lane::Chat, Lane::Bulk, Lane::Ephemeral] {
-                        (0..4).for_each(|_| self.deliver(*a, *b, lane));
-                    }
-                }
-            }
-            for at in 0..self.nodes.len() {
-                self.disk(at);
-                (0..8).for_each(|_| self.read(at));
-                self.follow(at, true);
-                self.feed(at, [Input::Tick]);
-            }
+            self.exchange();
             for at in 0..self.devices.len() {
                 if self.devices[at].session.is_none() {
                     self.connect(at);
@@ -500,6 +513,25 @@ impl World {
             }
         }
         Err(format!("does not settle: {}", self.unsettled()))
+    }
+
+    /// Links all nodes, and lets each of them work for a moment.
+    pub fn exchange(&mut self) {
+        let ids: Vec<_> = self.nodes.iter().map(|node| node.id).collect();
+        for a in &ids {
+            for b in &ids {
+                self.link(*a, *b);
+                for lane in [Lane::Control, Lane::Chat, Lane::Bulk, Lane::Ephemeral] {
+                    (0..4).for_each(|_| self.deliver(*a, *b, lane));
+                }
+            }
+        }
+        for at in 0..self.nodes.len() {
+            self.disk(at);
+            (0..8).for_each(|_| self.read(at));
+            self.follow(at, true);
+            self.feed(at, [Input::Tick]);
+        }
     }
 
     fn is_quiet(&self) -> bool {
