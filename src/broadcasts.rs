@@ -1,11 +1,12 @@
 //! Broadcasts: a system message to all registered users of an app, and its recall.
 //!
 //! A broadcast is a record until it is complete. The node that has accepted it sends an ordinary message to each user, in the order
-//! of their ids, and records how far it has come. It continues after a restart. If it is forgotten, another node continues.
+//! of their ids, and records how far it has come. It continues after a restart. If it is away or cannot work, another node continues.
 //!
-//! Invariant: a user gets the message once. The broadcast and the user determine the random part of its `cid`, so the history shows
-//! whether it was sent.
+//! Invariant: a user gets the message once. The broadcast and the user determine its `cid`, so the history shows whether it was sent, and
+//! two nodes that cannot reach each other send the same message.
 
+mod executor;
 mod receivers;
 mod runner;
 
@@ -18,9 +19,10 @@ use crate::{
     replica::Refused,
     store::StoreError,
 };
+use executor::Takeover;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
-use std::sync::Arc;
+use std::{sync::Arc, time::Duration};
 
 /// The [`Job`]s that are not complete. The owner is the app, and the name is the id.
 const JOBS: Table = Table(64);
@@ -28,6 +30,8 @@ const JOBS: Table = Table(64);
 const PROGRESS: Table = Table(65);
 /// How long a repeated id is recognised, in microseconds.
 const REPEAT_WINDOW: u64 = 60_000_000;
+/// The response while the node refuses messages.
+const BUSY: Refused = Refused::Busy(Duration::from_millis(500));
 
 /// A system message to many users.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -64,8 +68,10 @@ pub enum Audience {
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Job {
-    /// The node that carries it out.
+    /// The node that carries it out while it can.
     node: NodeId,
+    #[serde(default)]
+    takeover: Takeover,
     from: UserKey,
     task: Task,
 }
@@ -116,12 +122,17 @@ impl Broadcasts {
     /// # Errors
     /// If it is larger than a record, or cannot be stored.
     pub async fn start(&self, broadcast: Broadcast, id: MessageId) -> Result<(), NotRegistered> {
+        // A full node stores records, but could not send the messages.
+        if self.hub.status().await.is_none_or(|status| status.store.is_some()) {
+            return Err(BUSY.into());
+        }
         let Broadcast { from, class, content, flags, push, audience } = broadcast;
         let content = serde_json::from_slice(content.json())
             .map_err(|_| Refused::Invalid("the content is not JSON".into()))?;
         // The serde form of a `Push` lacks its options.
         let push = push.map(|push| (push.clone(), push.options));
-        let job = Job { node: self.node, from, task: Task::Send { class, content, flags, push, audience } };
+        let task = Task::Send { class, content, flags, push, audience };
+        let job = Job { node: self.node, takeover: Takeover::Late, from, task };
         let owner = UserKey::of_app(job.from.app());
         Ok(self.hub.set_record(JOBS, &owner, &id.to_string(), Some(&job)).await?)
     }
@@ -155,9 +166,22 @@ impl Broadcasts {
         let running = self.hub.record::<Job>(JOBS, &owner, &broadcast).await?;
         let task =
             Task::Recall { broadcast: broadcast.clone(), extra, admin: marks.admin, delete: marks.delete };
-        let job = Job { node: running.map_or(self.node, |job| job.node), from: from.clone(), task };
-        let records =
-            vec![(owner.clone(), format!("{broadcast}-recall").into(), Some(job)), (owner, broadcast, None)];
+        let job = |name: String, node, takeover| {
+            (
+                owner.clone(),
+                Arc::<str>::from(name),
+                Some(Job { node, takeover, from: from.clone(), task: task.clone() }),
+            )
+        };
+        let node = running.as_ref().map_or(self.node, |job| job.node);
+        let mut records = vec![job(format!("{broadcast}-recall"), node, Takeover::Soon)];
+        if running.is_some() && !self.is_alone {
+            // Any node may have sent messages that the others lack. Each looks for them afterwards, or when it returns.
+            let others = self.hub.status().await.ok_or(BUSY)?.backlog.into_iter().map(|(node, _)| node);
+            let check = |node| job(format!("{broadcast}-recall-{node}"), node, Takeover::Never);
+            records.extend(others.chain([self.node]).map(check));
+        }
+        records.push((owner, broadcast, None));
         self.hub.set_records(JOBS, records).await?;
         Ok(true)
     }

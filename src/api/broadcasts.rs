@@ -32,7 +32,7 @@ fn sent(id: MessageId) -> Fields {
 
 call! {
     /// Sends a system message to all registered users. The call returns when the broadcast is on disk. The node then sends the messages
-    /// in the background, and continues after a restart.
+    /// in the background, and continues after a restart. If it is away for 30 s, another node continues.
     ///
     /// With the class `RC:RcCmd`, the call recalls the broadcast that `messageUId` in the content names.
     ToAll("message/broadcast") {

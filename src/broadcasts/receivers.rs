@@ -2,6 +2,7 @@
 
 use super::Audience;
 use crate::{
+    access::MAX_ID_AGE,
     log::{FactKey, Table},
     model::{Clock, ConversationId, Flags, Kind, MessageId, Timestamp, UserKey},
     read::{View, records},
@@ -43,6 +44,13 @@ pub(super) fn select(view: View<'_>, users: Vec<UserKey>, audience: &Audience) -
             && (any.is_empty() || any.iter().any(|tag| tags.contains(tag)))
     });
     Ok(users.into_iter().zip(belongs).filter_map(|(user, belongs)| belongs.then_some(user)).collect())
+}
+
+/// The time in the ids of the messages that a broadcast sends now. It is that of the broadcast, so that all nodes select the same one. It
+/// advances in steps of several days, because older ids are refused.
+pub(super) const fn time(broadcast: MessageId, now: Timestamp) -> Timestamp {
+    const STEP: u64 = MAX_ID_AGE / 2;
+    broadcast.time().plus(now.since(broadcast.time()) / STEP * STEP)
 }
 
 /// The `cid` of the message that a broadcast sends to a user at this time.

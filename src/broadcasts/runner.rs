@@ -3,8 +3,9 @@
 //! The runner has one small batch in flight, rests as long as the batch took, and waits for linked nodes that fall behind. Apps take
 //! turns. The jobs of one app run in order.
 
-use super::{JOBS, Job, PROGRESS, Progress, Task, receivers};
+use super::{JOBS, Job, PROGRESS, Progress, Task, executor::Nodes, receivers};
 use crate::{
+    access::MAX_ID_AHEAD,
     hub::{Hub, NotRegistered},
     log::RecallMarks,
     model::{Content, Flags, Kind, MessageId, NodeId, Push, Timestamp, UserKey},
@@ -12,6 +13,7 @@ use crate::{
     replica::{Outgoing, Refused, Request},
 };
 use bytes::Bytes;
+use hongyan_support::throttle::Throttle;
 use std::{
     collections::HashSet,
     sync::Arc,
@@ -31,15 +33,14 @@ const MAX_LAG_WAIT: Duration = Duration::from_secs(1);
 const LAG_INTERVAL: Duration = Duration::from_millis(10);
 /// Pause after a failure, and while the node is starting.
 const RETRY: Duration = Duration::from_millis(500);
-/// Shortest time between two warnings.
-const WARN_INTERVAL: Duration = Duration::from_secs(60);
-/// How often the runner checks whether the node of another job was forgotten.
-const TAKEOVER_INTERVAL: Duration = Duration::from_secs(2);
+/// How often the runner checks whether it has to continue the job of another node.
+const TAKEOVER_INTERVAL: Duration = Duration::from_secs(1);
 
 pub(super) struct Runner {
     hub: Hub,
     node: NodeId,
     is_alone: bool,
+    nodes: Nodes,
     /// The jobs that have certainly sent nothing beyond their recorded progress, by app and name.
     in_step: HashSet<(UserKey, Arc<str>)>,
 }
@@ -47,19 +48,19 @@ pub(super) struct Runner {
 /// What a round has found.
 enum Round {
     Worked,
-    /// Only other nodes have jobs.
+    /// There are jobs, but none that this node can carry out now.
     Others,
     Nothing,
 }
 
 impl Runner {
     pub fn new(hub: Hub, node: NodeId, is_alone: bool) -> Self {
-        Self { hub, node, is_alone, in_step: HashSet::new() }
+        Self { hub, node, is_alone, nodes: Nodes::default(), in_step: HashSet::new() }
     }
 
     pub async fn run(mut self) {
         let mut changes = self.hub.changes(JOBS);
-        let mut warned: Option<Instant> = None;
+        let warnings = Throttle::new();
         loop {
             while !self.hub.is_ready() {
                 sleep(RETRY).await;
@@ -70,8 +71,7 @@ impl Runner {
                 Ok(Round::Others) => drop(timeout(TAKEOVER_INTERVAL, changes.next()).await),
                 Ok(Round::Nothing) => drop(changes.next().await),
                 Err(error) => {
-                    if warned.is_none_or(|at| at.elapsed() > WARN_INTERVAL) {
-                        warned = Some(Instant::now());
+                    if warnings.allows() {
                         warn!(%error, "a broadcast has paused. It continues by itself");
                     }
                     sleep(RETRY).await;
@@ -83,23 +83,41 @@ impl Runner {
     /// Processes one page of each app's first job.
     async fn round(&mut self) -> Result<Round, NotRegistered> {
         let mut jobs = self.hub.read(|view| records::page::<Job>(view, JOBS, None, None, usize::MAX)).await?;
-        self.in_step.retain(|(owner, name)| jobs.iter().any(|job| job.owner == *owner && job.name == *name));
         if jobs.is_empty() {
+            self.nodes = Nodes::default();
+            self.in_step.clear();
             return Ok(Round::Nothing);
         }
-        if !self.is_alone && jobs.iter().any(|job| job.value.node != self.node) {
-            let status = self.hub.status().await.unwrap_or_default();
-            // All nodes that are not forgotten select the same successor, even if they are not linked.
-            let is_successor = status.backlog.iter().all(|(other, _)| self.node < *other);
-            let is_forgotten = |node| status.forgotten.iter().any(|(forgotten, _)| *forgotten == node);
-            jobs.retain(|job| job.value.node == self.node || is_successor && is_forgotten(job.value.node));
-        }
+        self.select(&mut jobs).await;
+        self.in_step.retain(|(owner, name)| jobs.iter().any(|job| job.owner == *owner && job.name == *name));
         jobs.dedup_by(|later, first| later.owner == first.owner);
         let round = if jobs.is_empty() { Round::Others } else { Round::Worked };
         for job in jobs {
             self.page(job).await?;
         }
         Ok(round)
+    }
+
+    /// Keeps the jobs that this node carries out now.
+    async fn select(&mut self, jobs: &mut Vec<Record<Job>>) {
+        let (Some(status), Some(workers)) = (self.hub.status().await, self.hub.workers().await) else {
+            return jobs.clear();
+        };
+        let known: Vec<_> = status.backlog.iter().map(|(node, _)| *node).chain([self.node]).collect();
+        let now = Instant::now();
+        self.nodes.observe(now, &known, workers, status.forgotten.iter().map(|(node, _)| *node).collect());
+        let names: HashSet<_> = jobs.iter().map(|job| job.name.to_string()).collect();
+        jobs.retain(|Record { name, value: job, .. }| {
+            let can_begin = match &job.task {
+                Task::Send { .. } => status.store.is_none(),
+                // The checks of single nodes follow the recall itself.
+                Task::Recall { broadcast, .. } => {
+                    let recall = format!("{broadcast}-recall");
+                    **name == *recall || !names.contains(&recall)
+                }
+            };
+            can_begin && (self.is_alone || self.nodes.executor(now, job.node, job.takeover) == self.node)
+        });
     }
 
     async fn page(&mut self, record: Record<Job>) -> Result<(), NotRegistered> {
@@ -160,7 +178,9 @@ impl Runner {
                 let content = Content::trusted(Bytes::copy_from_slice(content.get().as_bytes()));
                 let size = (BATCH_BYTES / content.json().len().max(1)).clamp(1, BATCH);
                 for users in users.chunks(size) {
-                    let time = self.hub.new_id().time();
+                    let time = receivers::time(broadcast, self.hub.now());
+                    // Only a message that is sent again may have an old id. It costs a read.
+                    let again = self.hub.now().since(time) > MAX_ID_AHEAD / 4 * 3;
                     let request = |to: &UserKey| {
                         Request::Send(Outgoing {
                             cid: receivers::cid(broadcast, to, time),
@@ -175,7 +195,7 @@ impl Runner {
                             push: push.clone().map(|(push, options)| Box::new(Push { options, ..*push })),
                             only: Arc::default(),
                             check_allowed: false,
-                            again: false,
+                            again,
                             follows: None,
                         })
                     };

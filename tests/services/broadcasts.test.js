@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { test } from 'node:test';
+import { describe, test } from 'node:test';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../sdk/js/test/support/real-node.js';
 import { Backend, SETTINGS, binary, eventually, history } from './support/backend.js';
@@ -99,4 +99,41 @@ test('another node completes the broadcast of a forgotten one', async (t) => {
   await eventually(async () => (await fetch(`${west.node.admin}/forget?nodes=east`, { method: 'POST' })).ok);
   await eventually(() => last.texts().length > 0);
   assert.deepEqual(await receivers(west, begin), all);
+});
+
+describe('a node dies during a broadcast', { concurrency: true }, () => {
+  /** Returns when the first user has the message, and the node that sends it is dead. */
+  async function interrupt(t) {
+    const [cluster, backends] = [new Cluster(binary, ['east', 'west']), []];
+    t.after(async () => {
+      await Promise.all(backends.map((backend) => backend.close()));
+      await cluster.stop();
+    });
+    await cluster.start();
+    backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
+    const [[east, west], all, begin] = [backends, users(80), Date.now()];
+    await east.register(all);
+    const [first, last] = [await west.connect(all[0], await east.token(all[0])), await west.connect(all.at(-1), await east.token(all.at(-1)))];
+    const { messageUID } = await east.call('message/broadcast', news('x'.repeat(70_000)));
+    await eventually(() => first.texts().length > 0);
+    await east.node.kill();
+    assert.deepEqual(last.texts(), []);
+    return { east, west, all, begin, first, last, messageUID };
+  }
+
+  test('another node completes it', async (t) => {
+    const { west, all, begin, last } = await interrupt(t);
+    await eventually(() => last.texts().length > 0);
+    assert.deepEqual(await receivers(west, begin), all);
+  });
+
+  test('another node recalls it, and the first one recalls the rest when it returns', async (t) => {
+    const { east, west, all, first, last, messageUID } = await interrupt(t);
+    await west.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
+    await eventually(async () => `${await history(first, SYSTEM, 'news')}` === '(recalled)');
+    await east.node.start();
+    await eventually(() => /-recall-/.test(east.node.output));
+    for (const user of all.slice(0, 20)) assert.match(`${await history(await east.connect(user), SYSTEM, 'news')}`, /^(\(recalled\))?$/);
+    assert.deepEqual(last.texts(), []);
+  });
 });
