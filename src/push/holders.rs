@@ -64,7 +64,9 @@ impl Holders {
 
     /// Waits until there is a record. For one caller.
     pub async fn first(&self) {
-        self.added.notified().await;
+        if !self.used.load(Ordering::Acquire) {
+            self.added.notified().await;
+        }
     }
 
     /// Follows the table. Never returns.

@@ -149,9 +149,14 @@ impl Push {
         Ok(push)
     }
 
-    /// Does the background work. Never returns. Dropping it ends all tasks.
-    pub async fn run(self: Arc<Self>) {
+    /// Never returns. Dropping it ends the tasks that send notifications. They continue while [`Self::run`] starts again.
+    pub async fn keep_senders(self: Arc<Self>) {
         let _stop = self.stopped.clone().drop_guard();
+        std::future::pending::<()>().await;
+    }
+
+    /// Does the background work. Never returns.
+    pub async fn run(self: Arc<Self>) {
         let read = async {
             self.registered.first().await;
             let (sender, batches) = mpsc::channel(1);
@@ -168,7 +173,7 @@ impl Push {
         let _ = tokio::time::timeout(FLUSH, self.tasks.wait()).await;
     }
 
-    /// Spawns a task on the push threads. The task is cancelled when [`Self::run`] ends.
+    /// Spawns a task on the push threads. The task is cancelled when [`Self::keep_senders`] ends.
     fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) -> tokio::task::JoinHandle<()> {
         let stopped = self.stopped.clone();
         let task = async move {
