@@ -135,6 +135,8 @@ metrics! {
         "hongyan_push_waiting", "Push notifications that wait for their service.";
     push_lag: Gauge = Gauge::new(),
         "hongyan_push_lag_seconds", "How late this node is with the push notifications of its messages, beyond push.delay.";
+    task_failures: Family<Counter> = Family::new("task"),
+        "hongyan_task_failures_total", "Failures of background tasks, by task. The task starts again, or the node stops.";
     hub_queue_length: Gauge = Gauge::new(),
         "hongyan_hub_queue_length", "Inputs that wait for the state machine.";
     hub_batch_inputs: Histogram = Histogram::counts(SIZES),
@@ -168,7 +170,7 @@ metrics! {
     store_read_errors: Counter = Counter::new(),
         "hongyan_store_read_errors_total", "Reads that have failed.";
     store_refuses: Gauge = Gauge::new(),
-        "hongyan_store_refuses_writes", "1 while the store refuses writes, because the disk or the database is full or does not respond.";
+        "hongyan_store_refuses_writes", "1 while the store refuses messages, because the disk or the database is full or does not respond.";
     oldest_missing: Gauge = Gauge::new(),
         "hongyan_replication_oldest_missing_seconds", "Age of the oldest item that a linked node lacks. 0 if none is missing.";
     clock_errors: Counter = Counter::new(),

@@ -1,13 +1,26 @@
 //! The features beside chat, which edge, server API and admin server share.
 
 use crate::{
-    api::registrations::Registrations, apps::SharedApps, broadcasts::Broadcasts, calls::PeerCalls,
-    config::Config, erasure::Erasure, files::Files, hub::Hub, message_logs::MessageLogs, push::Push,
-    search::Search, signin::SignIn, webhooks::Webhooks, why::Refusals, words::Words,
+    api::registrations::Registrations,
+    apps::SharedApps,
+    broadcasts::Broadcasts,
+    calls::PeerCalls,
+    config::Config,
+    erasure::Erasure,
+    files::Files,
+    hub::Hub,
+    message_logs::MessageLogs,
+    push::Push,
+    search::Search,
+    signin::SignIn,
+    supervisor::{Failures, Supervisor},
+    webhooks::Webhooks,
+    why::Refusals,
+    words::Words,
 };
 use axum::Router;
+use futures_util::FutureExt as _;
 use std::sync::Arc;
-use tokio::task::JoinSet;
 
 /// The services of a node.
 pub struct Services {
@@ -39,6 +52,8 @@ pub struct Services {
     pub broadcasts: Arc<Broadcasts>,
     /// Hourly logs of messages.
     pub message_logs: Arc<MessageLogs>,
+    /// The latest failures of background tasks, for operators.
+    pub failures: Failures,
 }
 
 impl Services {
@@ -55,6 +70,7 @@ impl Services {
         let words = Words::new(hub, config.api.max_words, config.limits.content);
         let broadcasts = Broadcasts::new(config, hub);
         let message_logs = MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60);
+        crate::recalls::answer(hub, &calls);
         Ok(Arc::new(Self {
             hub: hub.clone(),
             apps: apps.clone(),
@@ -70,19 +86,25 @@ impl Services {
             words,
             broadcasts,
             message_logs,
+            failures: Failures::default(),
         }))
     }
 
     /// Starts their background work. It is aborted after the state machine has stopped.
-    pub fn tasks(self: &Arc<Self>, tasks: &mut JoinSet<()>) {
-        tasks.spawn(self.files.clone().run());
-        tasks.spawn(self.registrations.clone().run());
-        tasks.spawn(self.erasure.clone().run());
-        tasks.spawn(self.webhooks.clone().run());
-        tasks.spawn(self.push.clone().run());
-        tasks.spawn(self.search.clone().run());
-        tasks.spawn(self.words.clone().run());
-        tasks.spawn(self.broadcasts.clone().run());
+    pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor) {
+        // It consumes the queue of new files.
+        tasks.spawn_once("files", self.files.clone().run().map(Ok));
+        tasks.spawn("registrations", &self.registrations, Registrations::run);
+        tasks.spawn("erasure", &self.erasure, Erasure::run);
+        tasks.spawn("webhooks", &self.webhooks, Webhooks::run);
+        tasks.spawn("push", &self.push, Push::run);
+        tasks.spawn_once("push_senders", self.push.clone().keep_senders().map(Ok));
+        tasks.spawn("search", &self.search, Search::run);
+        tasks.spawn("words", &self.words, Words::run);
+        tasks.spawn("broadcasts", &self.broadcasts, Broadcasts::run);
+        tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
+            crate::recalls::run(hub, calls)
+        });
     }
 
     /// Their routes on the address for clients.

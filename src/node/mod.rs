@@ -16,6 +16,9 @@ mod retention;
 mod socket;
 pub mod status;
 mod storage;
+mod suspension;
+#[cfg(test)]
+mod tests;
 mod tls;
 
 pub use lifecycle::Drain;
@@ -27,7 +30,10 @@ use crate::{
     apps::{App, Apps, SharedApps, cluster::ClusterApps, differences::Differences, routes::AppRoutes},
     calls::PeerCalls,
     config::{self, Config, apps_file},
-    edge::{Edge, peers::PeerLinks},
+    edge::{
+        Edge,
+        peers::{PeerLinks, PeerNode},
+    },
     guide,
     hub::{DriverEnd, Hub, HubOptions, Links},
     listen,
@@ -37,8 +43,10 @@ use crate::{
     replica,
     services::Services,
     store::Store,
+    supervisor::Supervisor,
 };
 use anyhow::{Context as _, anyhow};
+use futures_util::{FutureExt as _, TryFutureExt as _};
 use http::{HttpServer, Routes};
 use lifecycle::Lifecycle;
 use std::{future::IntoFuture, net::SocketAddr, sync::Arc, time::Duration};
@@ -69,6 +77,7 @@ pub struct Node {
     services: Arc<Services>,
     ended: oneshot::Receiver<DriverEnd>,
     tracker: TaskTracker,
+    tasks: Supervisor,
     peers: Option<MeshParts>,
     reloaded: watch::Sender<Config>,
     access: Option<Arc<AccessFile>>,
@@ -130,6 +139,7 @@ impl Node {
         let reloaded = watch::Sender::new(config.clone());
         // Commands use this file to find the node, so it has to exist before the node reports its start.
         let access = admin.as_ref().and_then(|admin| write_access(&config, admin));
+        let tasks = Supervisor::new(metrics.clone(), services.failures.clone());
         Ok(Self {
             config,
             reloaded,
@@ -144,6 +154,7 @@ impl Node {
             services,
             ended,
             tracker,
+            tasks,
             peers,
         })
     }
@@ -178,7 +189,7 @@ impl Node {
     /// Serves until `stop`, then drains and shuts down.
     ///
     /// # Errors
-    /// If the store or the state machine has failed.
+    /// If the store, the state machine or a background task has failed.
     pub async fn run(self, stop: CancellationToken) -> anyhow::Result<()> {
         let Self {
             config,
@@ -194,6 +205,7 @@ impl Node {
             services,
             mut ended,
             tracker,
+            mut tasks,
             peers,
         } = self;
         let lifecycle = Arc::new(Lifecycle::new(stop.clone()));
@@ -201,7 +213,12 @@ impl Node {
         let links = peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn PeerLinks>);
         let edge = Edge::new(services.clone(), config.clone(), tracker.clone(), links);
         let sessions = edge.clone();
-        let all_apps = ClusterApps::start(&config, &hub, move |apps| sessions.replace_apps(apps)).await?;
+        let webhooks = services.webhooks.clone();
+        let replace_apps = move |apps| {
+            sessions.replace_apps(apps);
+            webhooks.apps_changed();
+        };
+        let all_apps = ClusterApps::start(&config, &hub, replace_apps).await?;
         let differences = Differences::new(&all_apps, &services.calls);
         services.words.load().await?;
         services.sign_in.sign_outs.load().await?;
@@ -219,44 +236,41 @@ impl Node {
                 edge: edge.router().merge(api::reference::routes()).merge(services.routes()),
                 api,
                 polls: edge.clone(),
-                files: services.files.router(edge.origin_rule()),
+                files: suspension::guard(services.files.router(edge.origin_rule()), &hub),
             },
             tls.clone(),
         );
 
-        let mut helpers = tokio::task::JoinSet::new();
-        services.tasks(&mut helpers);
-        helpers.spawn(edge.clone().end_idle_sessions());
-        helpers.spawn(edge.clone().end_signed_out_sessions());
+        services.tasks(&mut tasks);
+        tasks.spawn("idle_sessions", &edge, Edge::end_idle_sessions);
+        tasks.spawn("sign_outs", &edge, Edge::end_signed_out_sessions);
         if config.sample_group_on()
             && let Some(app) = edge.local_app()
         {
-            helpers.spawn(guide::run(hub.clone(), app));
+            tasks.spawn("guide", &hub, move |hub| guide::run(hub, app.clone()));
         }
-        helpers.spawn(crate::streams::run(hub.clone()));
+        tasks.spawn("streams", &hub, crate::streams::run);
         let purge = purge::Purge::new(&config, &services, &store);
-        helpers.spawn(purge.clone().run());
+        tasks.spawn("purge", &purge, purge::Purge::run);
         let why = crate::why::Why::new(&services, &edge, &config.node);
-        helpers.spawn(retention::run(hub.clone(), config.retention.messages, config.retention.unsent));
-        helpers.spawn(reload_apps(
-            config.clone(),
-            reloaded.subscribe(),
-            all_apps.clone(),
-            background.clone(),
-        ));
-        helpers.spawn(all_apps.clone().run());
+        let (age, unsent) = (config.retention.messages, config.retention.unsent);
+        tasks.spawn("retention", &hub, move |hub| retention::run(hub, age, unsent));
+        let state = (config.clone(), reloaded.subscribe(), all_apps.clone(), background.clone());
+        tasks.spawn("reload", &state, |(config, reloaded, apps, stop)| {
+            reload_apps(config, reloaded, apps, stop)
+        });
+        tasks.spawn("apps", &all_apps, ClusterApps::run);
         if let Some(tls) = tls {
-            helpers.spawn(tls.watch(reloaded.subscribe()));
+            tasks.spawn("tls", &(tls, reloaded.subscribe()), |(tls, reloaded)| tls.watch(reloaded));
         }
         let accepting = background.child_token();
-        let stop_mesh = CancellationToken::new();
-        let mut mesh_task = tokio::task::JoinSet::new();
+        let (stop_mesh, mesh_ended) = (CancellationToken::new(), CancellationToken::new());
         let mesh = peers.map(|MeshParts { mesh, events, peers }| {
             let handle = mesh.handle();
-            mesh_task.spawn(run_mesh(mesh, stop_mesh.clone()));
-            helpers.spawn(peers.run(events, hub.clone(), edge.clone()));
-            helpers.spawn(edge.clone().report(background.clone()));
-            helpers.spawn(differences.clone().run());
+            tasks.spawn_once("mesh", run_mesh(mesh, stop_mesh.clone(), mesh_ended.clone()));
+            tasks.spawn_once("links", peers.run(events, hub.clone(), edge.clone()).map(Ok));
+            tasks.spawn("reports", &(edge.clone(), background.clone()), |(edge, stop)| edge.report(stop));
+            tasks.spawn("app_differences", &differences, Differences::run);
             handle
         });
         let collector = Arc::new(collector::Collector::new(
@@ -270,7 +284,11 @@ impl Node {
         ));
         // The monitor enforces `store.max_size`, so a database needs it even without an admin address.
         if admin.is_some() || store.shared_id().is_some() {
-            helpers.spawn(monitor::run(hub.clone(), collector.clone(), store.clone()));
+            let state = (hub.clone(), collector.clone(), store.clone());
+            tasks.spawn("monitor", &state, |(hub, collector, store)| monitor::run(hub, collector, store));
+        }
+        if store.shared_id().is_none() {
+            tasks.spawn("space", &store, monitor::measure_space);
         }
         if let Some(admin) = admin {
             let mut routes = admin::router(metrics, collector.clone())
@@ -289,19 +307,25 @@ impl Node {
             if admin.local_addr().is_ok_and(|address| address.ip().is_loopback()) {
                 routes = routes.layer(axum::middleware::from_fn(admin::only_local_names));
             }
-            helpers.spawn(async move {
-                if let Err(error) = axum::serve(admin, routes).into_future().await {
-                    error!(%error, "the admin server has failed. Restart the node to get health checks and metrics again");
-                }
-            });
+            tasks.spawn_once(
+                "admin",
+                axum::serve(admin, routes).into_future().map_err(|error| error.to_string()),
+            );
         }
         let is_shared = store.shared_id().is_some();
-        drop((store, collector));
-        let accepts = tracker.spawn(server.run(listener, accepting.clone()));
+        drop((store, collector, state));
+        tasks.spawn_once("accept", server.run(listener, accepting.clone()).map(Ok));
 
+        let mut failed = None;
         let end = tokio::select! {
             () = stop.cancelled() => None,
             end = &mut ended => Some(end),
+            // The node drains as usual, so that its clients and its data reach other nodes.
+            task = tasks.failed() => {
+                error!(error = %task, "the node shuts down, because a background task has failed");
+                failed = Some(task);
+                None
+            }
         };
         if let Some(end) = end {
             accepting.cancel();
@@ -328,7 +352,8 @@ impl Node {
                 "drain timed out with open sessions. Their clients connect to other nodes"
             );
         }
-        if mesh.is_none() {
+        let stays = |node: &PeerNode| edge.peers().report(node.id).is_some_and(|report| !report.draining);
+        if !edge.peers().nodes().iter().any(stays) {
             // No other node could continue them.
             crate::streams::end_abandoned(&hub, true).await;
         }
@@ -352,13 +377,15 @@ impl Node {
         hub.stop().await;
         let finished = tokio::time::timeout(STORE_TIMEOUT, ended).await;
         stop_mesh.cancel();
-        let closed = async { while mesh_task.join_next().await.is_some() {} };
-        let _ = tokio::time::timeout(LINKS_TIMEOUT, closed).await;
+        if mesh.is_some() {
+            let _ = tokio::time::timeout(LINKS_TIMEOUT, mesh_ended.cancelled()).await;
+        }
         background.cancel();
-        helpers.shutdown().await;
-        accepts.abort();
+        tasks.shutdown().await;
         match finished {
-            Ok(Ok(DriverEnd::Stopped)) => Ok(()),
+            Ok(Ok(DriverEnd::Stopped)) => {
+                failed.map_or(Ok(()), |task| Err(anyhow!(task).context("the node has stopped")))
+            }
             Ok(Ok(DriverEnd::StoreFailed(error))) => {
                 Err(anyhow!(error).context("the store has failed during the shutdown"))
             }
@@ -388,10 +415,10 @@ fn founders(mesh: &config::MeshConfig) -> usize {
     mesh.seeds.iter().filter(|seed| !own.contains(seed)).count()
 }
 
-async fn run_mesh(mesh: Mesh, stop: CancellationToken) {
-    if let Err(error) = mesh.run(stop).await {
-        error!(%error, "links to other nodes have failed. Restart the node to replicate again");
-    }
+/// Runs the mesh until `stop`, then cancels `ended`.
+async fn run_mesh(mesh: Mesh, stop: CancellationToken, ended: CancellationToken) -> Result<(), String> {
+    let _ended = ended.drop_guard();
+    mesh.run(stop).await.map_err(|error| error.to_string())
 }
 
 /// Converts the configured apps.

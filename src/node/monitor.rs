@@ -15,6 +15,18 @@ use tracing::{error, info, warn};
 const INTERVAL: Duration = Duration::from_secs(5);
 /// If the disk or the database needs longer than this, it is reported.
 const DISK_TIMEOUT: Duration = Duration::from_secs(5);
+/// Time between two measurements of the free space.
+const SPACE_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Measures the free space, so that a node that writes nothing notices a full disk, and the end of it. Never returns.
+pub(super) async fn measure_space(store: Storage) {
+    loop {
+        tokio::time::sleep(SPACE_INTERVAL).await;
+        let store = store.clone();
+        // The next write fails for the same reason, and reports it.
+        let _ = tokio::task::spawn_blocking(move || store.measure()).await;
+    }
+}
 
 /// Updates the metrics at regular intervals. Never returns.
 pub(super) async fn run(hub: Hub, collector: Arc<Collector>, store: Storage) {

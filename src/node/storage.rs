@@ -92,6 +92,14 @@ impl Storage {
         }
     }
 
+    /// Measures the free space of a disk. The size of a database is measured by [`Self::check`]. Blocks.
+    pub fn measure(&self) -> Result<()> {
+        match self {
+            Self::Embedded(store) => store.measure(),
+            Self::Postgres(_) => Ok(()),
+        }
+    }
+
     /// Copies the data directory `data`, including the open store, to the new directory `to`. Blocks.
     pub fn backup(&self, data: &Path, to: &Path) -> Result<(), String> {
         let Self::Embedded(store) = self else {
