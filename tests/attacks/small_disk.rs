@@ -9,7 +9,6 @@ use crate::{
 use serde_json::json;
 use std::{fs, process::Command, time::Duration};
 use tempfile::TempDir;
-use tokio::time::timeout;
 use tokio_util::sync::CancellationToken;
 
 /// Size of the disk, and of a file that is deleted later, in MiB.
@@ -39,10 +38,10 @@ impl Drop for Disk {
     }
 }
 
-/// Sends a message. Returns whether it was refused as busy. The last ones before the disk is full get no answer until there is space again.
+/// Sends a message. Returns whether it was refused as busy.
 async fn is_refused(device: &mut Device) -> bool {
     let r = device.send_request(text_message("friend", "hi")).await;
-    let Ok(response) = timeout(Duration::from_secs(1), device.response(r)).await else { return false };
+    let response = device.response(r).await;
     assert!(response["t"] == "ok" || response["code"] == "busy", "{response}");
     response["t"] != "ok"
 }

@@ -71,6 +71,21 @@ test('a client streams; one who may not write shows nothing', async () => {
   assert.ok(bo.events('stream').every(({ id }) => id === sent.id));
 });
 
+test('a stream survives the restart of all nodes, one after the other', async () => {
+  await users.disconnect();
+  const stream = await open(east, 'bo5');
+  await stream.append(east, 1, 'one ');
+  for (const node of [west, south, east]) {
+    await node.drain();
+    await node.start();
+    await cluster.settled();
+  }
+  assert.equal((await stream.append(west, 2, 'two')).code, 200);
+  assert.equal((await stream.finish(east, 2)).code, 200);
+  const bo = await users.connect(east, 'bo5');
+  assert.deepEqual((await bo.history(1, 'bot')).messages.map(({ content }) => content.content), ['one two']);
+});
+
 describe('writers that stop', { concurrency: true }, () => {
   test('a stream ends with what it has if its node dies', async () => {
     const bo = await users.connect(west, 'bo3');

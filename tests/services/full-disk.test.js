@@ -1,0 +1,101 @@
+/** Nodes whose disk or database is full. */
+
+import assert from 'node:assert/strict';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, test } from 'node:test';
+import { Cluster } from '../../sdk/js/test/support/cluster.js';
+import { until } from '../../sdk/js/test/support/clients.js';
+import { Backend, SETTINGS, binary, history } from './support/backend.js';
+import { levelReached } from './support/users.js';
+import { Nodes, POSTGRES, postgres } from './support/webhooks.js';
+
+const PRIVATE = 1;
+/** In MiB. */
+const [DISK, RESERVE] = [300, 100];
+const noMounts = (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
+
+const eventually = (condition, what) => until(condition, what, 20_000);
+const readiness = async (node) => (await fetch(`${node.admin}/readyz`)).text();
+const message = { fromUserId: 'cy', toUserId: 'bo', objectName: 'RC:TxtMsg', content: '{"content":"refused"}' };
+
+/** Starts two nodes. `east` has a small disk, and `leave(mib)` fills it except for this much. */
+async function start(t) {
+  const cluster = new Cluster(binary, ['east', 'west']);
+  cluster.settings = { ...SETTINGS, HONGYAN_STORE_RESERVE: `${RESERVE}`, HONGYAN_FILES_RESERVE: '16' };
+  const [disk, backends] = [join(cluster.directory, 'east'), []];
+  mkdirSync(disk);
+  execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK}m,mode=700`, 'none', disk]);
+  t.after(async () => {
+    await Promise.all(backends.map((backend) => backend.close()));
+    await Promise.all([...cluster.nodes.values()].map((node) => node.kill()));
+    execFileSync('umount', ['--lazy', disk]);
+    await cluster.stop();
+  });
+  await cluster.start();
+  await levelReached(...cluster.nodes.values());
+  backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
+  const leave = (mib) => {
+    rmSync(join(disk, 'other'), { force: true });
+    const { bavail, bsize } = statfsSync(disk);
+    if (mib < DISK) execFileSync('fallocate', ['-l', `${bavail * bsize - mib * 2 ** 20}`, join(disk, 'other')]);
+  };
+  return { east: backends[0], west: backends[1], leave };
+}
+
+describe('full stores', { concurrency: true }, () => {
+  test('a full node refuses messages at once, and obeys erasures and recalls', { skip: noMounts }, async (t) => {
+    const { east, west, leave } = await start(t);
+    const bo = await east.connect('bo');
+    for (const from of ['ann', 'di']) await east.send(from, 'bo', 'private');
+    const { messageUID } = await east.send('cy', 'bo', 'a mistake');
+    leave(RESERVE * 0.8);
+    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the quiet node is not ready');
+    assert.match((await east.try('message/private/publish', message)).errorMessage, /busy/);
+
+    await west.send('ed', 'bo', 'waits');
+    await west.call('user/erase', { userId: 'ann' });
+    await east.call('user/erase', { userId: 'di' });
+    await west.call('message/recall', { fromUserId: 'cy', targetId: 'bo', conversationType: PRIVATE, messageUID, sentTime: Date.now() });
+    const histories = () => Promise.all(['ann', 'di', 'cy', 'ed'].map(async (other) => `${await history(bo, PRIVATE, other)}`));
+    await eventually(async () => `${await histories()}` === ',,(recalled),', 'the full node obeys');
+
+    leave(DISK);
+    await eventually(async () => `${await histories()}` === ',,(recalled),waits', 'the node catches up');
+    await east.call('message/private/publish', message);
+  });
+
+  test('a node serves nobody while it cannot store a ban', { skip: noMounts }, async (t) => {
+    const { east, west, leave } = await start(t);
+    const banned = async () => east.try('user/block/query');
+    leave(RESERVE * 0.4);
+    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await west.send('ann', 'bo', 'waits');
+    assert.equal((await banned()).status, 200);
+    await west.call('user/block', { userId: 'ann', minute: 60 });
+    await eventually(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
+    assert.match((await banned()).errorMessage, /busy/);
+    assert.equal((await fetch(`${east.node.url}/v1/files/${'0'.repeat(32)}`)).status, 503);
+
+    leave(RESERVE * 0.8);
+    await eventually(async () => (await banned()).status === 200, 'the node serves again');
+    assert.deepEqual((await banned()).users.map(({ userId }) => userId), ['ann']);
+  });
+
+  test('a database beyond its size refuses messages and stores bans', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
+    const nodes = new Nodes();
+    t.after(() => nodes.remove());
+    const [node] = await nodes.start(1, {}, { 'store.url': await postgres(t) });
+    await node.stop();
+    nodes.settings['store.max_size'] = 1;
+    // It never becomes ready, so this ends with the process.
+    const starting = node.start().catch(() => {});
+    await eventually(async () => /store\.max_size/.test(await readiness(node).catch(() => '')), 'the node is not ready');
+    const backend = new Backend(node);
+    assert.match((await backend.try('message/private/publish', message)).errorMessage, /busy/);
+    await backend.call('user/block', { userId: 'ann', minute: 60 });
+    await node.stop('SIGTERM');
+    await starting;
+  });
+});
