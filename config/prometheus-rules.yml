@@ -128,6 +128,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has dropped events that were not sent"
+      - alert: HongyanTaskFails
+        expr: increase(hongyan_task_failures_total[30m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "The task {{ $labels.task }} of {{ $labels.instance }} has failed"
       - alert: HongyanManyEpochs
         expr: hongyan_epochs / (hongyan_max_epochs > 0) >= 0.5
         labels: { severity: warning }

@@ -273,7 +273,7 @@ pub struct StoreConfig {
     pub cache_size: usize,
     /// Largest total size of the journals in MiB. 64..=65,536. A start reads all of them, at about 100 MB/s.
     pub journal_size: usize,
-    /// Free disk space that the store does not use, in MiB. Below it, the node refuses messages. 16..=1,048,576.
+    /// Free disk space that messages do not use, in MiB. Below it, the node refuses messages. 16..=1,048,576.
     pub reserve: usize,
     /// File with the key that encrypts the apps of the cluster in the store. Empty: they are not encrypted.
     pub key_file: PathBuf,
