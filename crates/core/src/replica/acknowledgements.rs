@@ -1,6 +1,6 @@
 //! Decides when a request is answered: once its item is on disk, and on other nodes if that is required.
 
-use super::{Answer, Caller, Effect, Turn, replication::Replication};
+use super::{Answer, Caller, Effect, Turn, replication::Replication, suspension::ends_access};
 use crate::{
     log::{Item, ItemId},
     model::Timestamp,
@@ -17,6 +17,8 @@ struct Waiting {
     answer: Answer,
     /// When it is answered at the latest, if it waits for all linked nodes.
     deadline: Option<Timestamp>,
+    /// Whether it also waits for full nodes. They store all facts, but only a ban is worth the delay if they cannot.
+    ends_access: bool,
 }
 
 #[derive(Debug, Default)]
@@ -37,7 +39,13 @@ impl Acknowledgements {
     /// `caller` gets `answer` once the item is on disk, and on other nodes if that is required.
     pub fn wait(&mut self, turn: &Turn, item: &Item, caller: Caller, answer: Answer) {
         let deadline = item.body.is_fact().then(|| turn.steady.plus(FACT_TIMEOUT));
-        self.storing.push_back(Waiting { item: item.id, caller, answer, deadline });
+        self.storing.push_back(Waiting {
+            item: item.id,
+            caller,
+            answer,
+            deadline,
+            ends_access: ends_access(&item.body),
+        });
     }
 
     /// The item is on disk here. Answers the request, unless other nodes have to store the item, too. Returns the caller.
@@ -59,11 +67,15 @@ impl Acknowledgements {
         answer: Answer,
         replication: &Replication,
     ) {
-        self.replicate(turn, Waiting { item, caller, answer, deadline: None }, replication);
+        self.replicate(
+            turn,
+            Waiting { item, caller, answer, deadline: None, ends_access: false },
+            replication,
+        );
     }
 
     fn replicate(&mut self, turn: &mut Turn, waiting: Waiting, replication: &Replication) {
-        let (linked, copies) = replication.copies(waiting.item);
+        let (linked, copies) = replication.copies(waiting.item, waiting.ends_access);
         let waits = if waiting.deadline.is_some() { copies < linked } else { self.replicated && copies == 0 };
         if waits && linked > 0 {
             self.replicating.push_back(waiting);
@@ -80,7 +92,7 @@ impl Acknowledgements {
     /// Answers the requests whose items other nodes have stored by now, or whose deadline has passed.
     pub fn advance(&mut self, turn: &mut Turn, replication: &Replication) {
         self.replicating.retain(|waiting| {
-            let (linked, copies) = replication.copies(waiting.item);
+            let (linked, copies) = replication.copies(waiting.item, waiting.ends_access);
             let safe = match waiting.deadline {
                 Some(deadline) => copies >= linked || turn.steady >= deadline,
                 None => copies > 0 || linked == 0,

@@ -164,9 +164,15 @@ impl Replication {
     }
 
     /// Number of linked nodes that have this item or can store it, and number of those that have it.
-    pub fn copies(&self, item: ItemId) -> (usize, usize) {
+    ///
+    /// * `uses_reserve`: whether nodes that refuse messages may store it, too.
+    pub fn copies(&self, item: ItemId, uses_reserve: bool) -> (usize, usize) {
         let copies = self.links.values().filter(|link| link.have.covers(item)).count();
-        let full = self.links.values().filter(|link| link.refuses && !link.have.covers(item)).count();
+        let full = self
+            .links
+            .values()
+            .filter(|link| link.refuses && !uses_reserve && !link.have.covers(item))
+            .count();
         (self.links.len() - full, copies)
     }
 

@@ -6,7 +6,7 @@
 
 use super::{Fault, Kick, Replica, Turn};
 use crate::{
-    log::{Body, ERASURES, FactKey, MemberSetting, Table},
+    log::{Body, ERASURES, Fact, FactKey, MemberSetting, Table},
     model::NodeId,
     read::permissions::DEACTIVATED,
 };
@@ -18,15 +18,19 @@ const APPS: Table = Table(70);
 /// Tokens that were signed out.
 const SIGN_OUTS: Table = Table(121);
 
-/// Whether an item is a revocation: a fact that ends somebody's access, or deletes data.
+/// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file.
 pub(super) fn is_revocation(body: &Body) -> bool {
+    ends_access(body) || matches!(body, Body::Fact(FactKey::Record(FILES, ..), Fact { value: None, .. }))
+}
+
+/// Whether an item ends the access of a user or of an app.
+pub(super) fn ends_access(body: &Body) -> bool {
     let Body::Fact(key, fact) = body else { return false };
     match key {
         FactKey::Banned(_)
         | FactKey::TokensBefore(_)
         | FactKey::Member(MemberSetting::Banned, ..)
         | FactKey::Record(ERASURES | DEACTIVATED | SIGN_OUTS, ..) => fact.value.is_some(),
-        FactKey::Record(FILES, ..) => fact.value.is_none(),
         FactKey::Record(APPS, ..) => true,
         _ => false,
     }

@@ -4,7 +4,7 @@ use super::*;
 use crate::{
     follow::{Begin, Follower, Positions},
     log::{Fact, FactKey, FactValue},
-    replica::{LEVEL, NewPiece},
+    replica::{Fault, LEVEL, NewPiece},
     store::Space,
 };
 use std::sync::Arc;
@@ -109,11 +109,20 @@ impl Node {
 
 #[test]
 fn a_page_for_a_link_is_not_sent_on_the_link_that_replaces_it() {
+    assert_eq!(replicate_while_the_link_is_replaced(None), 40);
+    assert!(
+        replicate_while_the_link_is_replaced(Some(Fault::StaleFrames)) < 40,
+        "the peer skips the first page"
+    );
+}
+
+/// Returns how many of 40 messages the peer gets.
+fn replicate_while_the_link_is_replaced(fault: Option<Fault>) -> usize {
     let Pair { mut east, mut west } = Pair::new();
     (0..40).for_each(|_| drop(east.publish()));
     // After a restart, the stream is read from the disk. Its first page is lost with the link.
     let now = east.now;
-    let mut east = Node { now, ..Node::start(east.store, Options::alone(EAST)) };
+    let mut east = Node { now, ..Node::start(east.store, Options { fault, ..Options::alone(EAST) }) };
     west.feed_together(link_up(EAST));
     let mut inputs = link_up(WEST);
     inputs.extend(frames(&mut west).into_iter().map(|frame| Input::Frame(WEST, frame)));
@@ -136,7 +145,7 @@ fn a_page_for_a_link_is_not_sent_on_the_link_that_replaces_it() {
     west.feed_together(link_up(EAST));
     let mut pair = Pair { east, west };
     pair.run();
-    assert_eq!(pair.west.messages(), 40);
+    pair.west.messages()
 }
 
 #[test]
@@ -183,6 +192,28 @@ fn a_full_node_stores_the_bans_behind_more_messages_than_a_window_holds() {
     pair.east.feed(Input::Space(Space::Free));
     pair.run();
     assert_eq!(pair.east.messages(), 40);
+}
+
+#[test]
+fn only_a_ban_waits_for_a_full_node() {
+    let mut pair = Pair::new();
+    pair.east.feed(Input::Space(Space::Reserve));
+    pair.run();
+    let answered = |node: &Node| {
+        let ticket = |effect: &Effect| {
+            if let Effect::Reply(Caller::Api(ticket), Ok(_)) = effect { Some(*ticket) } else { None }
+        };
+        node.effects.iter().filter_map(ticket).collect::<Vec<_>>()
+    };
+    for (ticket, key) in [(1, FactKey::Banned(user("cy"))), (2, FactKey::Registered(user("cy")))] {
+        let set =
+            Request::Set { key, value: Some(FactValue::Time(Timestamp::MAX)), replaces: Timestamp::ZERO };
+        pair.west.feed(Input::Request(Caller::Api(ticket), user("cy"), set));
+    }
+    assert_eq!(answered(&pair.west), [2]);
+    frames(&mut pair.west).into_iter().for_each(|frame| pair.east.feed(Input::Frame(WEST, frame)));
+    frames(&mut pair.east).into_iter().for_each(|frame| pair.west.feed(Input::Frame(EAST, frame)));
+    assert_eq!(answered(&pair.west), [2, 1]);
 }
 
 #[test]
