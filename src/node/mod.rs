@@ -255,8 +255,8 @@ impl Node {
         let why = crate::why::Why::new(&services, &edge, &config.node);
         let (age, unsent) = (config.retention.messages, config.retention.unsent);
         tasks.spawn("retention", &hub, move |hub| retention::run(hub, age, unsent));
-        let state = (config.clone(), reloaded.subscribe(), all_apps.clone(), background.clone());
-        tasks.spawn("reload", &state, |(config, reloaded, apps, stop)| {
+        let reload = (config.clone(), reloaded.subscribe(), all_apps.clone(), background.clone());
+        tasks.spawn("reload", &reload, |(config, reloaded, apps, stop)| {
             reload_apps(config, reloaded, apps, stop)
         });
         tasks.spawn("apps", &all_apps, ClusterApps::run);
@@ -313,7 +313,7 @@ impl Node {
             );
         }
         let is_shared = store.shared_id().is_some();
-        drop((store, collector, state));
+        drop((store, collector));
         tasks.spawn_once("accept", server.run(listener, accepting.clone()).map(Ok));
 
         let mut failed = None;
