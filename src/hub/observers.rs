@@ -7,7 +7,13 @@ use crate::{
     model::{NodeId, UserId},
     replica::{Replica, RoomEvent},
 };
-use std::{sync::OnceLock, time::Duration};
+use std::{
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
 use tokio::sync::oneshot;
 
 /// How long [`Hub::settle`] waits, and the pause between its questions.
@@ -21,12 +27,13 @@ pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
 pub(super) struct Observers {
     node: NodeId,
     pub readers: Readers,
+    pub is_suspended: AtomicBool,
     rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
 }
 
 impl Observers {
     pub const fn new(node: NodeId, readers: Readers) -> Self {
-        Self { node, readers, rooms: OnceLock::new() }
+        Self { node, readers, is_suspended: AtomicBool::new(false), rooms: OnceLock::new() }
     }
 
     pub fn room_events(&self, events: Vec<RoomEvent>) {
@@ -93,6 +100,17 @@ impl Hub {
             }
             tokio::time::sleep(SETTLE_PAUSE).await;
         }
+    }
+
+    /// The nodes that can work, see [`Replica::workers`]. `None` if the driver has ended.
+    pub async fn workers(&self) -> Option<Vec<NodeId>> {
+        self.inspect(Replica::workers).await
+    }
+
+    /// Whether the node serves nobody, because it cannot store a revocation. It is not [ready](Self::is_ready) then.
+    #[must_use]
+    pub fn is_suspended(&self) -> bool {
+        self.inner.observers.is_suspended.load(Ordering::Relaxed)
     }
 
     /// Sets the listener for the events of chatrooms, unless there is one. The driver calls it, so it must not block.
