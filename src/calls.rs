@@ -9,7 +9,7 @@
 pub use crate::mesh::Stream;
 
 use crate::{
-    mesh::{Handler, MeshHandle, Purpose},
+    mesh::{Handler, MeshHandle, PeerState, Purpose},
     model::NodeId,
 };
 use futures_util::FutureExt as _;
@@ -76,6 +76,14 @@ impl PeerCalls {
     #[must_use]
     pub fn linked(&self) -> Vec<NodeId> {
         self.mesh.as_ref().map(MeshHandle::callable).unwrap_or_default()
+    }
+
+    /// The nodes that can be called, sorted by id, each with a number that differs for every new link with it.
+    #[must_use]
+    pub fn links(&self) -> Vec<(NodeId, u64)> {
+        let peers = self.mesh.as_ref().map(MeshHandle::peers).unwrap_or_default();
+        let link = |node| peers.iter().find(|peer| peer.node == node && peer.state == PeerState::Up);
+        self.linked().into_iter().filter_map(|node| Some((node, link(node)?.since))).collect()
     }
 
     /// Calls a service of a node. The call is never repeated. `timeout` includes the wait for a free slot.
