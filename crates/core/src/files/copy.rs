@@ -1,0 +1,86 @@
+//! What a node knows about the copies on its disk: the result of reading each, until the copy changes or the result is old.
+
+use super::{Id, SECOND};
+use crate::model::Timestamp;
+use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
+
+/// A copy counts as unread again after this time, in microseconds.
+const READING_LIFETIME: u64 = 7 * 86_400 * SECOND;
+
+/// Stands for the checksums of all blocks of a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Digest(pub u64);
+
+/// The state of a node's copy. Nodes send it to each other, so new variants are appended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CopyState {
+    /// The node has none.
+    Absent,
+    /// It has the right size, and has not been read lately.
+    Unread,
+    /// All its bytes were read, and had this digest.
+    Read(Digest),
+    /// It has the wrong size, a wrong block, or cannot be read.
+    Damaged,
+}
+
+impl CopyState {
+    /// Whether the copy exists, and no damage is known.
+    #[must_use]
+    pub fn is_good(self, checksum: Option<Digest>) -> bool {
+        match self {
+            Self::Absent | Self::Damaged => false,
+            Self::Unread => true,
+            Self::Read(digest) => checksum.is_none_or(|checksum| checksum == digest),
+        }
+    }
+}
+
+/// What the file system says about a copy.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Stamp {
+    /// In bytes.
+    pub size: u64,
+    /// Differs after the copy was replaced or written to.
+    pub version: u64,
+}
+
+struct Reading {
+    version: u64,
+    at: Timestamp,
+    digest: Option<Digest>,
+}
+
+/// The latest reading of each copy on this disk. A restart loses them.
+#[derive(Default)]
+pub struct Readings(BTreeMap<Id, Reading>);
+
+impl Readings {
+    /// The state of the copy of a file of `size` bytes. `stamp` is `None` if there is no copy.
+    #[must_use]
+    pub fn state(&self, file: Id, size: u64, stamp: Option<Stamp>, now: Timestamp) -> CopyState {
+        let Some(stamp) = stamp else { return CopyState::Absent };
+        if stamp.size != size {
+            return CopyState::Damaged;
+        }
+        match self.0.get(&file).filter(|reading| reading.version == stamp.version) {
+            Some(Reading { digest: None, .. }) => CopyState::Damaged,
+            Some(Reading { digest: Some(digest), at, .. }) if now.since(*at) < READING_LIFETIME => {
+                CopyState::Read(*digest)
+            }
+            Some(_) | None => CopyState::Unread,
+        }
+    }
+
+    /// Notes the digest of a copy, or with `None`, that it is damaged. Returns whether this is news.
+    pub fn note(&mut self, file: Id, stamp: Stamp, digest: Option<Digest>, now: Timestamp) -> bool {
+        let previous = self.0.insert(file, Reading { version: stamp.version, at: now, digest });
+        previous.is_none_or(|previous| (previous.version, previous.digest) != (stamp.version, digest))
+    }
+
+    /// Forgets a copy that was deleted.
+    pub fn forget(&mut self, file: Id) {
+        self.0.remove(&file);
+    }
+}

@@ -1,0 +1,127 @@
+//! The work that waits or runs. A file has at most one job, so the number of files bounds the queues.
+
+use super::{Id, Task, review::Job};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    ops::Bound,
+};
+
+/// Kinds of jobs. Each has its own slots, so that none delays a more urgent one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Lane {
+    /// The second copy of a new file, for which a client waits.
+    Upload,
+    /// A lost or damaged copy.
+    Repair,
+    /// Reading copies, and deleting surplus ones.
+    Upkeep,
+}
+
+impl Lane {
+    const ALL: [Self; 3] = [Self::Upload, Self::Repair, Self::Upkeep];
+
+    /// Jobs at a time. Downloads need the other streams of a link.
+    const fn slots(self) -> usize {
+        match self {
+            Self::Upload => 8,
+            Self::Repair => 4,
+            Self::Upkeep => 1,
+        }
+    }
+}
+
+struct Running {
+    lane: Lane,
+    task: Task,
+    rest: VecDeque<Task>,
+}
+
+pub(super) struct Jobs {
+    /// By lane.
+    waiting: [BTreeMap<Id, Vec<Task>>; 3],
+    /// The file that each lane has begun last. It continues with the next id, so every file gets its turn.
+    cursors: [Id; 3],
+    running: BTreeMap<Id, Running>,
+}
+
+/// What follows a task.
+pub(super) enum Next {
+    Task(Task),
+    /// The job of this lane is over.
+    End(Lane),
+}
+
+impl Jobs {
+    pub fn new(first: Id) -> Self {
+        Self { waiting: Default::default(), cursors: [first; 3], running: BTreeMap::new() }
+    }
+
+    /// Replaces the waiting job of a file. Has no effect while one runs.
+    pub fn set(&mut self, file: Id, job: Option<Job>) {
+        for waiting in &mut self.waiting {
+            waiting.remove(&file);
+        }
+        if let Some(Job { lane, tasks }) = job.filter(|_| !self.running.contains_key(&file)) {
+            self.waiting[lane as usize].insert(file, tasks);
+        }
+    }
+
+    /// Drops the job of a file. A task that runs is its last one.
+    pub fn cancel(&mut self, file: Id) {
+        self.set(file, None);
+        if let Some(running) = self.running.get_mut(&file) {
+            running.rest.clear();
+        }
+    }
+
+    /// Drops what was decided from earlier answers.
+    pub fn cancel_reviewed(&mut self) {
+        self.waiting[Lane::Repair as usize].clear();
+        self.waiting[Lane::Upkeep as usize].clear();
+        for running in self.running.values_mut().filter(|running| running.lane != Lane::Upload) {
+            running.rest.clear();
+        }
+    }
+
+    /// Begins a job that has a free slot, and returns its first task.
+    pub fn begin(&mut self) -> Option<(Id, Task)> {
+        Lane::ALL.into_iter().find_map(|lane| self.begin_in(lane))
+    }
+
+    fn begin_in(&mut self, lane: Lane) -> Option<(Id, Task)> {
+        if self.running.values().filter(|running| running.lane == lane).count() >= lane.slots() {
+            return None;
+        }
+        let waiting = &mut self.waiting[lane as usize];
+        let later = waiting.range((Bound::Excluded(self.cursors[lane as usize]), Bound::Unbounded));
+        let file = *later.chain(waiting.iter()).next()?.0;
+        self.cursors[lane as usize] = file;
+        let mut rest = VecDeque::from(waiting.remove(&file)?);
+        let task = rest.pop_front()?;
+        self.running.insert(file, Running { lane, task, rest });
+        Some((file, task))
+    }
+
+    /// Ends the running task of a file. A copy is offered until a node takes it. Other jobs end at their first failure.
+    pub fn advance(&mut self, file: Id, succeeded: bool) -> Option<Next> {
+        let running = self.running.get_mut(&file)?;
+        let continues = if matches!(running.task, Task::Send(_)) { !succeeded } else { succeeded };
+        if let Some(task) = running.rest.pop_front().filter(|_| continues) {
+            running.task = task;
+            return Some(Next::Task(task));
+        }
+        self.running.remove(&file).map(|running| Next::End(running.lane))
+    }
+
+    /// The lane in which a job of this file waits or runs.
+    pub fn lane(&self, file: Id) -> Option<Lane> {
+        let waits = |lane: &Lane| self.waiting[*lane as usize].contains_key(&file);
+        self.running.get(&file).map(|running| running.lane).or_else(|| Lane::ALL.into_iter().find(waits))
+    }
+
+    /// Whether a transfer waits or runs.
+    pub fn has_transfers(&self) -> bool {
+        let waits = [Lane::Upload, Lane::Repair].iter().any(|lane| !self.waiting[*lane as usize].is_empty());
+        waits || self.running.values().any(|running| running.lane != Lane::Upkeep)
+    }
+}

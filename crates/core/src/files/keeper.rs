@@ -1,0 +1,425 @@
+//! The state machine: when each file is reviewed, and what happens with the result.
+//!
+//! Invariants: a file is either in `due` or in the open question. Answers count only if no link has changed since their question, and
+//! for a file only if nothing has happened to it since.
+
+use super::{
+    CopyState, Effect, Fault, Id, Input, Record, Report, SECOND, Summary, Task,
+    jobs::{Jobs, Lane, Next},
+    peers::Peers,
+    review::{Answer, Job, Review, rank},
+    summary::{Condition, Safety},
+};
+use crate::{
+    model::{NodeId, Timestamp},
+    small_in_tests,
+};
+use std::{
+    collections::{BTreeMap, BTreeSet, VecDeque},
+    time::Duration,
+};
+
+/// Files per question.
+const BATCH: usize = small_in_tests(4_096, 4);
+/// The time between two reviews of a safe file: 20 ms for each file of the cluster, within these limits.
+const INTERVAL_PER_FILE: u64 = 20_000;
+const MIN_INTERVAL: u64 = 10 * SECOND;
+const MAX_INTERVAL: u64 = 3_600 * SECOND;
+/// Longest time between two reviews of a file that lacks a good copy.
+const MAX_RETRY: u64 = 60 * SECOND;
+/// The time that another node has for the second copy of a new file, and for removing the checksum of a removed one.
+const GRACE: u64 = 3 * SECOND;
+
+/// Settings of a [`Keeper`].
+#[derive(Clone, Copy, Debug)]
+pub struct Options {
+    /// This node.
+    pub node: NodeId,
+    /// How long a node can be away before its copies are replaced.
+    pub repair_delay: Duration,
+    /// The id after which the reading of copies begins. With a random one, a node that restarts often still reads all of them.
+    pub first: Id,
+    /// A deliberate bug, for the simulator.
+    pub fault: Option<Fault>,
+}
+
+struct File {
+    record: Record,
+    condition: Condition,
+    /// Up to two nodes that had a good copy. `None` if any node may have one.
+    holders: Option<[Option<NodeId>; 2]>,
+    /// Its next review. `None` while it is in the open question.
+    due: Option<Timestamp>,
+    /// Reviews in a row that have found something to wait for or to do.
+    tries: u8,
+    /// No transfer begins before this time.
+    paused_until: Timestamp,
+}
+
+struct Question {
+    number: u64,
+    files: Vec<Id>,
+}
+
+/// Keeps two good copies of each file. Call [`Self::poll`] after each input, and about twice a second. Times are monotonic.
+pub struct Keeper {
+    options: Options,
+    files: BTreeMap<Id, File>,
+    summary: Summary,
+    due: BTreeSet<(Timestamp, Id)>,
+    question: Option<Question>,
+    questions: u64,
+    peers: Peers,
+    jobs: Jobs,
+    effects: VecDeque<Effect>,
+    /// Removed files that still have a checksum, and when this node removes it.
+    orphans: VecDeque<(Timestamp, Id)>,
+    is_loaded: bool,
+    knows_cluster: bool,
+    is_leaving: bool,
+}
+
+impl Keeper {
+    /// The state of a node that has just started.
+    #[must_use]
+    pub fn new(options: Options) -> Self {
+        Self {
+            options,
+            files: BTreeMap::new(),
+            summary: Summary::default(),
+            due: BTreeSet::new(),
+            question: None,
+            questions: 0,
+            peers: Peers::new(options.repair_delay.as_micros() as u64, options.fault),
+            jobs: Jobs::new(options.first),
+            effects: VecDeque::new(),
+            orphans: VecDeque::new(),
+            is_loaded: false,
+            knows_cluster: false,
+            is_leaving: false,
+        }
+    }
+
+    /// Processes an input.
+    pub fn handle(&mut self, input: Input, now: Timestamp) {
+        match input {
+            Input::Cluster { members, links } => {
+                self.knows_cluster = true;
+                if self.peers.update(&members, &links, now) {
+                    self.review_all(now);
+                }
+            }
+            Input::Stored(id, record) => self.stored(id, record, now),
+            Input::Loaded => self.is_loaded = true,
+            Input::Removed { file, has_checksum } => {
+                self.forget(file);
+                if self.options.fault != Some(Fault::KeepRemoved) {
+                    self.effects.push_back(Effect::Delete(file));
+                }
+                self.orphans.extend(has_checksum.then_some((now.plus(GRACE), file)));
+            }
+            Input::Unknown(id) => self.forget(id),
+            Input::Uploaded(id, record) => self.uploaded(id, record, now),
+            Input::Changed(id) => self.schedule(id, now),
+            Input::Reports { question, reports } => self.reported(question, reports, now),
+            Input::Done { file, succeeded } => self.done(file, succeeded, now),
+            Input::Leave => {
+                self.is_leaving = true;
+                self.review_all(now);
+            }
+        }
+    }
+
+    /// The next effect, if there is one.
+    pub fn poll(&mut self, now: Timestamp) -> Option<Effect> {
+        if let Some(effect) = self.effects.pop_front() {
+            return Some(effect);
+        }
+        if self.orphans.front().is_some_and(|(at, _)| *at <= now) {
+            return self.orphans.pop_front().map(|(_, file)| Effect::DeleteChecksum(file));
+        }
+        match self.jobs.begin() {
+            Some((file, task)) => Some(self.work(file, task)),
+            None => self.ask(now),
+        }
+    }
+
+    /// How safe the files are. `None` until all records were read.
+    #[must_use]
+    pub fn summary(&self) -> Option<Summary> {
+        self.is_loaded.then_some(self.summary)
+    }
+
+    /// Whether the cluster has another node.
+    #[must_use]
+    pub fn has_peers(&self) -> bool {
+        self.peers.count() > 0
+    }
+
+    /// The records of a file.
+    #[must_use]
+    pub fn record(&self, file: Id) -> Option<Record> {
+        self.files.get(&file).map(|file| file.record)
+    }
+
+    /// All files.
+    pub fn files(&self) -> impl Iterator<Item = Id> {
+        self.files.keys().copied()
+    }
+
+    /// Whether this node is sure that a file has no checksum.
+    #[must_use]
+    pub fn lacks_checksum(&self, file: Id) -> bool {
+        self.is_loaded
+            && self.knows_cluster
+            && self.record(file).is_some_and(|record| record.checksum.is_none())
+    }
+
+    /// Whether the copies of a file differ, and it has no checksum.
+    #[must_use]
+    pub fn is_disputed(&self, file: Id) -> bool {
+        self.files.get(&file).is_some_and(|file| file.condition.safety == Safety::Disputed)
+    }
+
+    /// The files without a good copy.
+    pub fn unavailable(&self) -> impl Iterator<Item = Id> {
+        self.with_safety(Safety::Unavailable)
+    }
+
+    /// The files without a checksum whose copies differ.
+    pub fn disputed(&self) -> impl Iterator<Item = Id> {
+        self.with_safety(Safety::Disputed)
+    }
+
+    fn with_safety(&self, safety: Safety) -> impl Iterator<Item = Id> {
+        self.files.iter().filter(move |(_, file)| file.condition.safety == safety).map(|(id, _)| *id)
+    }
+
+    /// Whether the second copy of a new file is on its way. The last request of the upload waits for it.
+    #[must_use]
+    pub fn is_copying(&self, file: Id) -> bool {
+        self.jobs.lane(file) == Some(Lane::Upload)
+    }
+
+    /// After [`Input::Leave`], whether other nodes have all files of this one. `None` while that can still change.
+    #[must_use]
+    pub fn drained(&self) -> Option<bool> {
+        let summary = self.summary().filter(|summary| summary.unconfirmed == 0 && !self.jobs.has_transfers());
+        summary.map(|summary| summary.only_here == 0)
+    }
+
+    /// Whether the summary counts a file as unconfirmed or in danger.
+    #[cfg(test)]
+    pub(crate) fn reports(&self, file: Id) -> bool {
+        self.files.get(&file).is_some_and(|file| !matches!(file.condition.safety, Safety::New | Safety::Safe))
+    }
+
+    /// Changes a file, and keeps the summary right.
+    fn update(&mut self, id: Id, change: impl FnOnce(&mut File)) {
+        let Some(file) = self.files.get_mut(&id) else { return };
+        self.summary.subtract(file.condition, file.record.checksum.is_some());
+        change(file);
+        self.summary.add(file.condition, file.record.checksum.is_some());
+    }
+
+    /// Has a file reviewed at this time, or earlier.
+    fn schedule(&mut self, id: Id, at: Timestamp) {
+        let Some(file) = self.files.get_mut(&id).filter(|file| file.due.is_none_or(|due| at < due)) else {
+            return;
+        };
+        if let Some(due) = file.due.replace(at) {
+            self.due.remove(&(due, id));
+        }
+        self.due.insert((at, id));
+    }
+
+    fn stored(&mut self, id: Id, record: Record, now: Timestamp) {
+        if let Some(known) = self.record(id) {
+            if known != record {
+                self.update(id, |file| file.record = record);
+                self.schedule(id, now);
+            }
+            return;
+        }
+        let (safety, due) =
+            if self.is_loaded { (Safety::New, now.plus(GRACE)) } else { (Safety::Unconfirmed, now) };
+        let condition = Condition::of(safety);
+        let file = File { record, condition, holders: None, due: None, tries: 0, paused_until: now };
+        self.summary.add(condition, record.checksum.is_some());
+        self.files.insert(id, file);
+        self.schedule(id, due);
+    }
+
+    fn forget(&mut self, id: Id) {
+        let Some(file) = self.files.remove(&id) else { return };
+        self.summary.subtract(file.condition, file.record.checksum.is_some());
+        self.jobs.cancel(id);
+        if let Some(due) = file.due {
+            self.due.remove(&(due, id));
+        }
+    }
+
+    /// Offers a new file to the linked nodes without asking them first.
+    fn uploaded(&mut self, id: Id, record: Record, now: Timestamp) {
+        self.stored(id, record, now);
+        let node = self.options.node;
+        self.update(id, |file| {
+            file.condition.safety = Safety::Unconfirmed;
+            file.holders = Some([Some(node), None]);
+        });
+        let mut takers: Vec<_> = self.peers.linked().collect();
+        takers.sort_by_cached_key(|taker| rank(id, *taker));
+        self.schedule(id, if takers.is_empty() { now } else { now.plus(GRACE) });
+        if !takers.is_empty() {
+            let tasks = takers.into_iter().map(Task::Send).collect();
+            self.jobs.set(id, Some(Job { lane: Lane::Upload, tasks }));
+        }
+    }
+
+    /// Drops all that was concluded from earlier answers. Files that are overdue stay first.
+    fn review_all(&mut self, now: Timestamp) {
+        self.question = None;
+        self.jobs.cancel_reviewed();
+        self.summary = Summary::default();
+        for file in self.files.values_mut() {
+            if self.is_leaving || matches!(file.condition.safety, Safety::New | Safety::Safe) {
+                file.condition.safety = Safety::Unconfirmed;
+            }
+            file.due = Some(file.due.map_or(now, |due| due.min(now)));
+            file.tries = 0;
+            file.paused_until = now;
+            self.summary.add(file.condition, file.record.checksum.is_some());
+        }
+        self.due = self.files.iter().filter_map(|(id, file)| Some((file.due?, *id))).collect();
+    }
+
+    fn ask(&mut self, now: Timestamp) -> Option<Effect> {
+        if !self.is_loaded || !self.knows_cluster || self.question.is_some() {
+            return None;
+        }
+        let mut files = Vec::new();
+        while files.len() < BATCH && self.due.first().is_some_and(|(due, _)| *due <= now) {
+            let (_, id) = self.due.pop_first()?;
+            let file = self.files.get_mut(&id)?;
+            file.due = None;
+            files.push((id, file.record.size));
+        }
+        if files.is_empty() {
+            return None;
+        }
+        self.questions += 1;
+        self.question =
+            Some(Question { number: self.questions, files: files.iter().map(|(id, _)| *id).collect() });
+        let nodes = self.peers.linked().chain([self.options.node]).collect();
+        Some(Effect::Ask { question: self.questions, nodes, files })
+    }
+
+    fn reported(&mut self, number: u64, mut reports: Vec<(NodeId, Report)>, now: Timestamp) {
+        let Some(Question { files, .. }) = self.question.take_if(|open| open.number == number) else {
+            return;
+        };
+        reports.retain(|(_, report)| report.holdings.len() == files.len());
+        let is_present = |node| reports.iter().any(|(from, report)| *from == node && !report.is_leaving);
+        self.peers.note_present(is_present, now);
+        let awaited = self.peers.awaited(now);
+        let mut losses = Vec::new();
+        for (index, id) in files.into_iter().enumerate() {
+            let answer = |(node, report): &(NodeId, Report)| Answer {
+                node: *node,
+                copy: report.holdings[index].copy,
+                has_checksum: report.holdings[index].has_checksum,
+                is_leaving: report.is_leaving,
+                is_outdated: report.is_outdated,
+            };
+            let mut answers: Vec<_> = reports.iter().map(answer).collect();
+            answers.sort_by_cached_key(|answer| rank(id, answer.node));
+            if self.review(id, &answers, &awaited, now) {
+                losses.push(id);
+            }
+        }
+        if !losses.is_empty() {
+            self.effects.push_back(Effect::Announce(losses));
+        }
+    }
+
+    /// Acts on the answers about a file. Returns whether they show that this node has lost its good copy.
+    fn review(&mut self, id: Id, answers: &[Answer], awaited: &[NodeId], now: Timestamp) -> bool {
+        let Some(file) = self.files.get(&id).filter(|file| file.due.is_none()) else { return false };
+        let node = self.options.node;
+        let own = answers.iter().find(|answer| answer.node == node).filter(|_| !self.is_copying(id));
+        let Some(own) = own else {
+            self.schedule(id, now.plus(SECOND));
+            return false;
+        };
+        let was_holder = |node: NodeId| file.holders.is_none_or(|holders| holders.contains(&Some(node)));
+        let review = Review {
+            checksum: file.record.checksum,
+            own: Answer { is_leaving: self.is_leaving, ..*own },
+            answers,
+            is_complete: answers.len() > self.peers.count(),
+            awaits_holder: awaited.iter().copied().any(was_holder),
+            may_transfer: now >= file.paused_until,
+            fault: self.options.fault,
+        };
+        let condition = review.condition();
+        let is_gone = own.copy == CopyState::Absent && file.holders.is_some() && was_holder(node);
+        let is_loss = (is_gone && !review.awaits_holder)
+            || (condition.is_damaged_here && !file.condition.is_damaged_here);
+        let mut holders = review.holders().map(|holder| holder.node);
+        let holders = Some([holders.next(), holders.next()]);
+        let is_safe = condition.safety == Safety::Safe;
+        let holders = if is_safe || !review.awaits_holder { holders } else { file.holders };
+        let has_copies = is_safe || (condition.safety == Safety::Single && !self.has_peers());
+        let is_sound = has_copies && !condition.is_damaged_here;
+        let interval = (self.files.len() as u64 * INTERVAL_PER_FILE).clamp(MIN_INTERVAL, MAX_INTERVAL);
+        let (tries, due) = if is_sound && review.checksum.is_some() {
+            // Files with the same time share their questions.
+            (0, Timestamp((now.0 / interval + 1) * interval))
+        } else {
+            let longest = if is_sound { interval } else { interval.min(MAX_RETRY) };
+            (file.tries.saturating_add(1), now.plus(backoff(file.tries).min(longest)))
+        };
+        self.jobs.set(id, review.job());
+        self.update(id, |file| {
+            file.condition = condition;
+            file.holders = holders;
+            file.tries = tries;
+        });
+        self.schedule(id, due);
+        is_loss
+    }
+
+    fn work(&self, file: Id, task: Task) -> Effect {
+        Effect::Work { file, size: self.record(file).map_or(0, |record| record.size), task }
+    }
+
+    fn done(&mut self, id: Id, succeeded: bool, now: Timestamp) {
+        match self.jobs.advance(id, succeeded) {
+            None => {}
+            Some(Next::Task(task)) => self.effects.push_back(self.work(id, task)),
+            Some(Next::End(Lane::Upkeep)) if !succeeded && !self.is_leaving => {
+                self.schedule(id, now.plus(MIN_INTERVAL));
+            }
+            Some(Next::End(lane)) => {
+                let is_leaving = self.is_leaving;
+                self.update(id, |file| {
+                    if lane != Lane::Upkeep {
+                        // A failed fetch may have read the whole file, so it pauses for a microsecond per byte.
+                        let cost =
+                            if file.condition.is_damaged_here && !succeeded { file.record.size } else { 0 };
+                        file.paused_until = now.plus(backoff(file.tries / 2).min(MAX_RETRY)).plus(cost);
+                    }
+                    if is_leaving {
+                        file.condition.safety = Safety::Unconfirmed;
+                    }
+                });
+                self.schedule(id, now);
+            }
+        }
+    }
+}
+
+/// 1 s, doubled for each try, up to about an hour.
+fn backoff(tries: u8) -> u64 {
+    SECOND << tries.min(12)
+}

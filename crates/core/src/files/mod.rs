@@ -1,0 +1,163 @@
+//! Decides where the copies of uploaded files go, and when they are read, repaired and deleted.
+//!
+//! Nobody records where the copies are. Each node *reviews* every file from time to time, and at once when a link changes: it asks all
+//! nodes what their disks have, and decides what its own part is. [`Keeper`] is that state machine. It takes an [`Input`] and returns
+//! each [`Effect`].
+//!
+//! | module | content |
+//! | --- | --- |
+//! | `copy` | what a node knows about the copies on its disk |
+//! | `keeper`, `peers` | when files are reviewed, and which nodes are asked |
+//! | `review`, `summary` | what follows from the answers, for this node and for its status |
+//! | `jobs` | the work that waits or runs |
+//! | `expiry` | when files end, and which node removes their records |
+//!
+//! Invariants:
+//!
+//! * A file has two good copies, or the [`Summary`] counts it.
+//! * A copy is deleted only if its record was removed, or two other nodes have just read theirs and found them good.
+//! * A file without a checksum gets one only if all nodes have answered and all copies are equal. A checksum never changes.
+
+mod copy;
+mod expiry;
+mod fault;
+mod jobs;
+mod keeper;
+mod peers;
+mod review;
+mod summary;
+
+pub use copy::{CopyState, Digest, Readings, Stamp};
+pub use expiry::{Ending, Lifetimes};
+pub use fault::Fault;
+pub use keeper::{Keeper, Options};
+pub use summary::Summary;
+
+use crate::model::NodeId;
+use serde::{Deserialize, Serialize};
+
+/// The id of a file.
+pub type Id = u128;
+
+/// In microseconds.
+const SECOND: u64 = 1_000_000;
+
+/// A complete file on the disks of the nodes, as its records describe it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Record {
+    /// In bytes.
+    pub size: u64,
+    /// `None` if a version without checksums has stored the file.
+    pub checksum: Option<Digest>,
+}
+
+/// What a node has of one file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Holding {
+    /// The copy on its disk.
+    pub copy: CopyState,
+    /// `false` if it is sure that the file has no checksum.
+    pub has_checksum: bool,
+}
+
+/// The answer of a node to [`Effect::Ask`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Report {
+    /// One for each file of the question.
+    pub holdings: Vec<Holding>,
+    /// Whether the node is shutting down. Its copies then do not count, and it takes no new ones.
+    pub is_leaving: bool,
+    /// Whether its version has no checksums. It only knows whether a copy exists.
+    pub is_outdated: bool,
+}
+
+/// What has happened.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Input {
+    /// The other nodes. No file is reviewed before the first of these inputs.
+    Cluster {
+        /// All that are known and not forgotten.
+        members: Vec<NodeId>,
+        /// The linked ones, each with a number that differs for every new link.
+        links: Vec<(NodeId, u64)>,
+    },
+    /// The records of a file were read, or have changed.
+    Stored(Id, Record),
+    /// All records were read after the start.
+    Loaded,
+    /// The record of a file was removed.
+    Removed {
+        /// The file.
+        file: Id,
+        /// Whether the record of its checksum still exists.
+        has_checksum: bool,
+    },
+    /// The store knows no complete file on disk with this id. Its bytes stay.
+    Unknown(Id),
+    /// This node has completed an upload, and has the only copy.
+    Uploaded(Id, Record),
+    /// A copy of this file has changed, here or on another node.
+    Changed(Id),
+    /// The result of [`Effect::Ask`].
+    Reports {
+        /// The number of the question.
+        question: u64,
+        /// Those of the nodes that have answered.
+        reports: Vec<(NodeId, Report)>,
+    },
+    /// The result of [`Effect::Work`].
+    Done {
+        /// The file.
+        file: Id,
+        /// Whether the task has succeeded.
+        succeeded: bool,
+    },
+    /// This node is shutting down.
+    Leave,
+}
+
+/// What the driver has to do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Effect {
+    /// Ask nodes what they have, and answer with [`Input::Reports`].
+    Ask {
+        /// The number of the question.
+        question: u64,
+        /// This node and the linked ones.
+        nodes: Vec<NodeId>,
+        /// Ids and sizes.
+        files: Vec<(Id, u64)>,
+    },
+    /// Do a task, and answer with [`Input::Done`]. A file has one task at a time.
+    Work {
+        /// The file.
+        file: Id,
+        /// Its size in bytes.
+        size: u64,
+        /// What to do.
+        task: Task,
+    },
+    /// Give the linked nodes [`Input::Changed`] for these files, whose copies here are damaged or gone.
+    Announce(Vec<Id>),
+    /// Delete the bytes of a file or an upload whose record was removed.
+    Delete(Id),
+    /// Remove the checksum of a removed file, unless another node has.
+    DeleteChecksum(Id),
+}
+
+/// Work on one file. Transfers check all bytes against the checksum, if there is one.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Task {
+    /// Send a copy to this node.
+    Send(NodeId),
+    /// Store a new copy here, from the good blocks of all copies.
+    Fetch,
+    /// Read the copy here, and note the result in [`Readings`].
+    Read,
+    /// Have this node read its copy. Succeeds if the copy has this digest, and the node is not shutting down.
+    Verify(NodeId, Digest),
+    /// Read the copy here. If it has this digest, store its checksum as that of the file.
+    Adopt(Digest),
+    /// Delete the copy here, if it is still in this state.
+    Discard(CopyState),
+}

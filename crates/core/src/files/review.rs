@@ -1,0 +1,176 @@
+//! What follows from the answers of the nodes about one file.
+//!
+//! Rendezvous hashing ranks the nodes for each file. The node with the only good copy sends it to the first that takes it. A node deletes
+//! a good copy only if two nodes that rank before it have one, so the first two holders never do.
+
+use super::{
+    CopyState, Digest, Fault, Id, Task,
+    jobs::Lane,
+    summary::{Condition, Safety},
+};
+use crate::model::NodeId;
+use sha2::{Digest as _, Sha256};
+
+/// The place of a node in the order of a file. All versions have to agree on it.
+pub(super) fn rank(file: Id, node: NodeId) -> ([u8; 32], NodeId) {
+    let hash = Sha256::new().chain_update(file.to_be_bytes()).chain_update(node.0.to_be_bytes()).finalize();
+    (hash.into(), node)
+}
+
+/// What a node has said about the file.
+#[derive(Clone, Copy)]
+pub(super) struct Answer {
+    pub node: NodeId,
+    pub copy: CopyState,
+    pub has_checksum: bool,
+    pub is_leaving: bool,
+    pub is_outdated: bool,
+}
+
+/// Tasks for one file, in order. There is at least one.
+pub(super) struct Job {
+    pub lane: Lane,
+    pub tasks: Vec<Task>,
+}
+
+pub(super) struct Review<'a> {
+    pub checksum: Option<Digest>,
+    /// The answer of this node.
+    pub own: Answer,
+    /// All answers by rank, including that of this node.
+    pub answers: &'a [Answer],
+    /// Whether all nodes of the cluster have answered.
+    pub is_complete: bool,
+    /// Whether a node that may have a copy is away for less than `files.repair_delay`.
+    pub awaits_holder: bool,
+    /// Whether the pause after the last transfer is over.
+    pub may_transfer: bool,
+    pub fault: Option<Fault>,
+}
+
+impl Review<'_> {
+    fn is_good(&self, answer: &Answer) -> bool {
+        answer.copy.is_good(self.checksum)
+    }
+
+    /// The nodes with a good copy, by rank.
+    pub fn holders(&self) -> impl Iterator<Item = &Answer> {
+        self.answers.iter().filter(|answer| self.is_good(answer))
+    }
+
+    /// The other nodes whose good copy counts, by rank.
+    fn other_holders(&self) -> impl Iterator<Item = &Answer> {
+        let counts = |answer: &Answer| !answer.is_leaving || self.fault == Some(Fault::CountLeaving);
+        self.holders().filter(move |answer| answer.node != self.own.node && counts(answer))
+    }
+
+    /// Without a checksum, nothing says which of two different copies is right. Not even a majority does, because one of them may
+    /// have been copied.
+    fn is_disputed(&self) -> bool {
+        let mut read =
+            self.answers.iter().map(|answer| answer.copy).filter(|c| matches!(c, CopyState::Read(_)));
+        let differ = read.next().is_some_and(|first| read.any(|copy| copy != first));
+        self.checksum.is_none() && differ && self.fault != Some(Fault::AdoptDisputed)
+    }
+
+    pub fn condition(&self) -> Condition {
+        let others = self.other_holders().count();
+        let is_disputed = self.is_disputed();
+        let safety = if is_disputed {
+            Safety::Disputed
+        } else if self.holders().next().is_none() {
+            Safety::Unavailable
+        } else if others + usize::from(self.is_good(&self.own)) >= 2 || self.fault == Some(Fault::HideSingle)
+        {
+            Safety::Safe
+        } else {
+            Safety::Single
+        };
+        let is_here = self.own.copy != CopyState::Absent;
+        Condition {
+            safety,
+            is_only_here: is_here && (others == 0 || is_disputed),
+            is_damaged_here: is_here && !self.is_good(&self.own),
+        }
+    }
+
+    /// What this node has to do.
+    pub fn job(&self) -> Option<Job> {
+        let upkeep = |tasks| Job { lane: Lane::Upkeep, tasks };
+        let repair = |tasks| Job { lane: Lane::Repair, tasks };
+        if self.is_disputed() {
+            return self.read().map(upkeep);
+        }
+        if self.own.is_leaving {
+            return self.send().map(repair);
+        }
+        let discard = self.discard().map(upkeep);
+        let transfer = || self.send().or_else(|| self.fetch()).map(repair);
+        discard.or_else(transfer).or_else(|| self.read().or_else(|| self.adopt()).map(upkeep))
+    }
+
+    /// Offers the only good copy to the other nodes. Those with a damaged copy come first.
+    fn send(&self) -> Option<Vec<Task>> {
+        let waits = !self.may_transfer || (self.awaits_holder && !self.own.is_leaving);
+        if waits || !self.is_good(&self.own) || self.other_holders().next().is_some() {
+            return None;
+        }
+        let mut takers: Vec<_> =
+            self.answers.iter().filter(|answer| answer.node != self.own.node && !answer.is_leaving).collect();
+        takers.sort_by_key(|answer| answer.copy == CopyState::Absent);
+        if self.fault == Some(Fault::FirstNodeOnly) {
+            takers.truncate(1);
+        }
+        (!takers.is_empty()).then(|| takers.iter().map(|answer| Task::Send(answer.node)).collect())
+    }
+
+    /// Replaces a damaged copy. Also takes over from an outdated holder, which can miss that the other copy is lost.
+    fn fetch(&self) -> Option<Vec<Task>> {
+        let is_needed = if self.own.copy == CopyState::Absent {
+            let taker = self.answers.iter().find(|answer| !answer.is_outdated && !answer.is_leaving);
+            self.holders().count() == 1
+                && self.holders().all(|holder| holder.is_outdated)
+                && !self.awaits_holder
+                && taker.is_some_and(|taker| taker.node == self.own.node)
+        } else {
+            !self.is_good(&self.own)
+        };
+        (is_needed && self.may_transfer).then(|| vec![Task::Fetch])
+    }
+
+    /// Deletes a surplus or damaged copy, after two other nodes have read theirs again.
+    fn discard(&self) -> Option<Vec<Task>> {
+        let checksum = self.checksum.filter(|_| self.own.copy != CopyState::Absent)?;
+        let discard = Task::Discard(self.own.copy);
+        let is_good = self.is_good(&self.own);
+        if !is_good && self.fault == Some(Fault::DiscardDamaged) {
+            return Some(vec![discard]);
+        }
+        let own_rank = self.answers.iter().position(|answer| answer.node == self.own.node)?;
+        let is_ranked = is_good && self.fault != Some(Fault::IgnoreRank);
+        let candidates = if is_ranked { &self.answers[..own_rank] } else { self.answers };
+        let mut keepers = candidates.iter().filter(|answer| {
+            answer.node != self.own.node && self.is_good(answer) && !answer.is_leaving && !answer.is_outdated
+        });
+        let (first, second) = (keepers.next()?.node, keepers.next()?.node);
+        if self.fault == Some(Fault::TrustReadings) {
+            return Some(vec![discard]);
+        }
+        Some(vec![Task::Verify(first, checksum), Task::Verify(second, checksum), discard])
+    }
+
+    fn read(&self) -> Option<Vec<Task>> {
+        let skips = self.fault == Some(Fault::NeverRead) && self.checksum.is_some();
+        (self.own.copy == CopyState::Unread && !skips).then(|| vec![Task::Read])
+    }
+
+    /// The first holder gives a file its checksum, when no other copy can differ from its own.
+    fn adopt(&self) -> Option<Vec<Task>> {
+        let CopyState::Read(digest) = self.own.copy else { return None };
+        let is_settled = self.checksum.is_none()
+            && (self.is_complete || self.fault == Some(Fault::AdoptEarly))
+            && self.answers.iter().all(|answer| !answer.has_checksum && answer.copy != CopyState::Unread);
+        let is_first = self.holders().next().is_some_and(|first| first.node == self.own.node);
+        (is_settled && is_first).then(|| vec![Task::Adopt(digest)])
+    }
+}
