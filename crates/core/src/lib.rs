@@ -10,6 +10,7 @@
 //! | [`store`] | the storage interface, and a store in memory |
 //! | [`read`] | history, unread counts, conversation lists, and what a returning device lacks |
 //! | [`discussion`] | what members can change in a discussion |
+//! | [`files`] | where the copies of uploaded files go, and when they are repaired and deleted |
 //! | [`follow`] | durable readers of the log, for webhooks and push |
 //! | [`replica`] | the state machine of a node |
 //!
@@ -18,6 +19,7 @@
 
 pub mod access;
 pub mod discussion;
+pub mod files;
 pub mod follow;
 pub mod hash;
 pub mod log;

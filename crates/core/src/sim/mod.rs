@@ -11,6 +11,7 @@
 
 mod amendments;
 mod device;
+mod files;
 mod mallory;
 mod moderation;
 mod node;
