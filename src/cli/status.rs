@@ -65,7 +65,9 @@ fn fetch_settled(address: SocketAddr) -> anyhow::Result<Status> {
         let is_new = |peer: &Peer| peer.link == Link::Up && (!peer.member || peer.summary.is_none());
         let is_starting = status.summary.state == State::Starting
             || status.nodes.iter().any(|peer| peer.link == Link::Connecting || is_new(peer));
+        let counts_copies = status.files.as_ref().is_some_and(|files| files.counts.unconfirmed > 0);
         let waits = (status.uptime < SETTLE_TIME && is_starting)
+            || (begun.elapsed() < REPORT_TIME && counts_copies)
             || (begun.elapsed() < REPORT_TIME && status.nodes.iter().any(is_new));
         if !waits {
             return Ok(status);

@@ -1,10 +1,12 @@
 //! The files in `hongyan backup` and `hongyan import`. Those in a bucket stay there.
+//!
+//! Invariant: a backup gets only bytes that match their checksums.
 
 use super::{
-    Code, FileId, Files, Result,
+    Code, FileError, FileId, Files, Result,
     disk::{self, create_directory},
     record::State,
-    source::{self, blocking},
+    source::{self, Source, blocking},
 };
 use std::{
     collections::BTreeSet,
@@ -83,20 +85,42 @@ impl Files {
     }
 
     async fn add_to_backup(self: &Arc<Self>, id: FileId, root: PathBuf) -> Result<()> {
+        let size = self.live(id).await?.size;
+        let reader = self.reader(id, size).await?;
         let (from, to) = (self.disk.path(id), root.clone());
-        match blocking(move || Ok(duplicate(&from, &to, id)?)).await {
-            Err(error) if error.code == Code::NotFound => {}
-            result => return result,
+        let is_added =
+            reader.is_good_here().await && blocking(move || Ok(duplicate(&from, &to, id)?)).await.is_ok();
+        if !is_added {
+            write(reader.stream(0..size), root, id).await?;
         }
-        let stored = self.live(id).await?;
-        let mut bytes = self.bytes(id, &stored, 0..stored.size).await?;
-        let path = disk::path(&root, id);
-        let partial = path.with_extension("partial");
-        let created = partial.clone();
-        let mut file = blocking(move || Ok(File::create(created)?)).await?;
+        if self.copies.keeper.lock().is_disputed(id.0) {
+            return Err(FileError::new(
+                Code::Unavailable,
+                "its copies differ, so the one in the backup may be wrong",
+            ));
+        }
+        Ok(())
+    }
+}
+
+/// Writes a file into the directory `root`. After a failure, nothing of it is left.
+async fn write(mut bytes: Source<'static>, root: PathBuf, id: FileId) -> Result<()> {
+    let path = disk::path(&root, id);
+    let partial = path.with_extension("partial");
+    let (created, renamed) = (partial.clone(), partial.clone());
+    let written = async {
+        let create =
+            move || create_directory(&disk::shard(&root, id.shard())).and_then(|()| File::create(created));
+        let mut file = blocking(move || Ok(create()?)).await?;
         while let Some(chunk) = source::batch(&mut bytes).await? {
             file = blocking(move || Ok(file.write_all(&chunk).map(|()| file)?)).await?;
         }
-        blocking(move || Ok(file.sync_all().and_then(|()| fs::rename(partial, path))?)).await
+        blocking(move || Ok(file.sync_all().and_then(|()| fs::rename(renamed, path))?)).await
+    };
+    let written = written.await;
+    if written.is_err() {
+        // The first error is the one to report.
+        let _ = blocking(move || Ok(fs::remove_file(partial)?)).await;
     }
+    written
 }

@@ -5,8 +5,6 @@ use crate::model::{NodeId, UserKey};
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
-    fs::File,
-    sync::Arc,
     time::{Duration, Instant},
 };
 
@@ -38,11 +36,6 @@ type OfUser = HashMap<FileId, (Spool, Instant)>;
 pub(super) struct Blocks(Mutex<HashMap<UserKey, OfUser>>);
 
 impl Blocks {
-    /// The size of a user's blocks.
-    pub fn bytes(&self, owner: &UserKey) -> u64 {
-        self.0.lock().get(owner).map_or(0, |blocks| blocks.values().map(|(spool, _)| spool.size()).sum())
-    }
-
     pub fn add(&self, owner: UserKey, block: Spool) -> Result<FileId> {
         let mut all = self.0.lock();
         let blocks = all.entry(owner).or_default();
@@ -57,11 +50,11 @@ impl Blocks {
         Ok(id)
     }
 
-    /// Opens a block of `len` bytes, and forgets it.
-    pub async fn take(&self, owner: &UserKey, id: FileId, len: u64) -> Result<Arc<File>> {
+    /// Removes a block of `len` bytes.
+    pub fn take(&self, owner: &UserKey, id: FileId, len: u64) -> Result<Spool> {
         let block = self.0.lock().get_mut(owner).and_then(|blocks| blocks.remove(&id));
         match block {
-            Some((spool, _)) if spool.size() == len => spool.open().await,
+            Some((spool, _)) if spool.size() == len => Ok(spool),
             _ => Err(FileError::new(
                 Code::Incomplete,
                 "a block is unknown or has expired. Upload the file again",

@@ -3,7 +3,6 @@
 use super::{
     FileId, MIB,
     bucket::{Bucket, Failure, accepted},
-    content,
     disk::Disk,
     record::{Place, State, Stored},
 };
@@ -113,12 +112,7 @@ async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str
     // S3 tells only keys that may list the bucket that an object is missing.
     bucket.exists(id).await.map_err(|failure| explain("ask for a file that does not exist", &failure))?;
     bucket.complete(id, upload, &parts).await.map_err(|failure| explain("complete an upload", &failure))?;
-    let link = bucket.link(
-        id,
-        "text/plain",
-        &content::disposition("check", false),
-        crate::hub::now().millis() / 1_000,
-    );
+    let link = bucket.link(id, "text/plain", "check", false, crate::hub::now().millis() / 1_000).await;
     for origin in &origins {
         let response =
             bucket.request(Method::GET, &link, &[("origin", *origin)], Bytes::new()).await.and_then(accepted);

@@ -1,56 +1,58 @@
-//! Keeps each file on the disks of two nodes.
-//!
-//! Nobody records where the copies are: a node asks the others. Rendezvous hashing ranks the nodes for each file. A node that has the
-//! only copy sends it to the first that takes it. A node deletes its copy if two nodes that rank before it have one, so the first two
-//! holders never do.
+//! Runs the [`Keeper`], which decides about the copies of files: tells it what happens, and carries out its effects.
 
-use super::{Code, FileError, FileId, Files, Result, record::State};
-use crate::model::NodeId;
-use futures_util::{FutureExt as _, StreamExt as _, future, stream};
+use super::{FileId, Files, status::FilesStatus};
+use crate::{config::Config, model::NodeId};
+use futures_util::{StreamExt as _, future::join_all, stream::FuturesUnordered};
+use hongyan_core::files::{Effect, Input, Keeper, Options, Record};
 use parking_lot::Mutex;
-use sha2::{Digest as _, Sha256};
 use std::{
-    collections::HashMap,
-    sync::atomic::{AtomicBool, Ordering},
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
     time::Duration,
 };
 use tokio::{
-    sync::{mpsc, oneshot},
+    sync::watch,
     time::{Instant, sleep, timeout, timeout_at},
 };
 
 /// How long the last request of an upload waits for the second copy. It continues in the background.
 const COPY_WAIT: Duration = Duration::from_secs(20);
-/// New files that wait for their copy. The next review finds further ones.
-const QUEUE: usize = 4_096;
-/// Copies at a time, of new and of old files. Downloads need the other streams of a link.
-const NEW_COPIES: usize = 8;
-const OLD_COPIES: usize = 4;
-/// Files per question to another node.
-const BATCH: usize = 4_096;
-/// A review begins this long after a link has come up, so that the other links are up, too.
-const SETTLE: Duration = Duration::from_secs(3);
-/// Time until the next review, if files lack a copy and otherwise.
-const RETRY: Duration = Duration::from_secs(60);
-const REVIEW: Duration = Duration::from_secs(3_600);
+/// Time between two looks at the links.
+const TICK: Duration = Duration::from_millis(250);
+/// The members of the cluster are read again after this time, or when a link has changed.
+const MEMBERS_LIFETIME: Duration = Duration::from_secs(5);
+/// Effects at a time.
+const EFFECTS: usize = 64;
+/// Shortest time between two warnings in the log.
+const WARN_INTERVAL: Duration = Duration::from_secs(60);
 
-type Job = (FileId, oneshot::Sender<()>);
+/// The links that the state machine knows, and when it was told.
+type Seen = (Vec<(NodeId, u64)>, Instant);
 
 pub(super) struct Copies {
-    queue: mpsc::Sender<Job>,
-    jobs: Mutex<Option<mpsc::Receiver<Job>>>,
-    /// Whether a new file lacks its copy.
-    failed: AtomicBool,
+    options: Options,
+    pub keeper: Mutex<Keeper>,
+    /// Changes after each input.
+    progress: watch::Sender<()>,
+    has_mesh: bool,
+    /// `None` until the node is ready.
+    seen: Mutex<Option<Seen>>,
     leaving: AtomicBool,
 }
 
 impl Copies {
-    pub fn new() -> Self {
-        let (queue, jobs) = mpsc::channel(QUEUE);
+    pub fn new(config: &Config) -> Self {
+        let node = NodeId::of(&config.node);
+        let options =
+            Options { node, repair_delay: config.files.repair_delay, first: FileId::random().0, fault: None };
         Self {
-            queue,
-            jobs: Mutex::new(Some(jobs)),
-            failed: AtomicBool::new(false),
+            options,
+            keeper: Mutex::new(Keeper::new(options)),
+            progress: watch::Sender::new(()),
+            has_mesh: config.mesh.listen.is_some(),
+            seen: Mutex::new(None),
             leaving: AtomicBool::new(false),
         }
     }
@@ -59,139 +61,149 @@ impl Copies {
     pub fn is_leaving(&self) -> bool {
         self.leaving.load(Ordering::Relaxed)
     }
-}
 
-fn rank(id: FileId, node: NodeId) -> ([u8; 32], NodeId) {
-    (
-        Sha256::new().chain_update(id.0.to_be_bytes()).chain_update(node.0.to_be_bytes()).finalize().into(),
-        node,
-    )
+    /// Waits until the state machine has a result.
+    async fn until<T>(&self, result: impl Fn(&Keeper) -> Option<T>) -> T {
+        let mut progress = self.progress.subscribe();
+        loop {
+            if let Some(result) = result(&self.keeper.lock()) {
+                return result;
+            }
+            // The sender outlives this call.
+            let _ = progress.changed().await;
+        }
+    }
 }
 
 impl Files {
-    /// Has a new file copied to another node, and waits for that for a while.
-    pub(super) async fn await_copy(&self, id: FileId) {
-        let (done, copied) = oneshot::channel();
-        if self.calls.linked().is_empty() || self.copies.queue.try_send((id, done)).is_err() {
-            self.copies.failed.store(true, Ordering::Relaxed);
+    /// Gives the state machine an input.
+    pub(super) fn tell(&self, input: Input) {
+        self.copies.keeper.lock().handle(input, self.disk.now());
+        self.copies.progress.send_replace(());
+    }
+
+    /// Begins with a new state machine. The previous one would wait for effects that have ended with its task.
+    pub(super) fn reset_copies(&self) {
+        *self.copies.keeper.lock() = Keeper::new(self.copies.options);
+        *self.copies.seen.lock() = None;
+        if self.copies.is_leaving() {
+            self.tell(Input::Leave);
+        }
+    }
+
+    /// Carries out the effects of the state machine. Never returns.
+    pub(super) async fn keep_copies(self: &Arc<Self>) {
+        let mut progress = self.copies.progress.subscribe();
+        let mut running = FuturesUnordered::new();
+        loop {
+            let effects = std::iter::from_fn(|| self.copies.keeper.lock().poll(self.disk.now()));
+            let effects: Vec<_> = effects.take(EFFECTS - running.len()).collect();
+            running.extend(effects.into_iter().map(|effect| self.carry_out(effect)));
+            tokio::select! {
+                Some(()) = running.next() => {}
+                _ = progress.changed() => {}
+                () = sleep(TICK) => {}
+            }
+        }
+    }
+
+    async fn carry_out(self: &Arc<Self>, effect: Effect) {
+        match effect {
+            Effect::Ask { question, nodes, files } => {
+                let files: Vec<_> = files.into_iter().map(|(id, size)| (FileId(id), size)).collect();
+                let files = &files;
+                let ask = |node| async move { Some((node, self.report_of(node, files).await.ok()?)) };
+                let reports = join_all(nodes.into_iter().map(ask)).await.into_iter().flatten().collect();
+                // Answers over a link that has been replaced since must not count.
+                self.observe_cluster().await;
+                self.tell(Input::Reports { question, reports });
+            }
+            Effect::Work { file, size, task } => {
+                let done = self.work(FileId(file), size, task).await;
+                if let Err(error) = &done {
+                    tracing::debug!(%error, ?task, "a task for a file has failed");
+                }
+                self.observe_cluster().await;
+                self.tell(Input::Done { file, succeeded: done.is_ok() });
+            }
+            Effect::Announce(files) => self.announce(files.into_iter().map(FileId).collect()).await,
+            // Errors are logged. The next start finds what is left.
+            Effect::Delete(file) => {
+                let _ = self.disk.remove(FileId(file)).await;
+            }
+            Effect::DeleteChecksum(file) => {
+                let _ = self.remove_checksums(FileId(file)).await;
+            }
+        }
+    }
+
+    /// Follows the links, and updates the metrics. Never returns.
+    pub(super) async fn watch_cluster(&self) {
+        let mut warned = Instant::now();
+        loop {
+            self.observe_cluster().await;
+            let (summary, has_peers) = {
+                let keeper = self.copies.keeper.lock();
+                (keeper.summary().unwrap_or_default(), keeper.has_peers())
+            };
+            let without_copy = if has_peers { summary.only_here } else { 0 };
+            let metrics = self.hub.metrics();
+            metrics.files_without_copy.set(without_copy);
+            metrics.files_single.set(if has_peers { summary.single } else { 0 });
+            metrics.files_unavailable.set(summary.unavailable);
+            metrics.files_disputed.set(summary.disputed);
+            metrics.files_damaged.set(summary.damaged);
+            if without_copy == 0 {
+                warned = Instant::now();
+            } else if warned.elapsed() >= WARN_INTERVAL {
+                warned = Instant::now();
+                tracing::warn!(
+                    files = without_copy,
+                    "no other node has a copy of some files. Check their links and their free disk space"
+                );
+            }
+            sleep(TICK).await;
+        }
+    }
+
+    /// Tells the state machine about the other nodes. A node that is still starting may not know all of them.
+    async fn observe_cluster(&self) {
+        let is_known = match &*self.copies.seen.lock() {
+            Some((links, at)) => *links == self.calls.links() && at.elapsed() < MEMBERS_LIFETIME,
+            None => !self.hub.is_ready(),
+        };
+        if is_known {
             return;
         }
+        let mut members = Vec::new();
+        if self.copies.has_mesh {
+            let Some(status) = self.hub.status().await else { return };
+            members.extend(status.backlog.iter().map(|(node, _)| *node));
+        }
+        let mut seen = self.copies.seen.lock();
+        let links = self.calls.links();
+        *seen = Some((links.clone(), Instant::now()));
+        self.tell(Input::Cluster { members, links });
+    }
+
+    /// Has a file that this node has just completed copied to another node.
+    pub(super) async fn copy_new_file(&self, id: FileId, record: Record) {
+        self.observe_cluster().await;
+        self.tell(Input::Uploaded(id.0, record));
+        // If the store fails, the records are read again anyway.
+        let _ = self.notice_removal(id).await;
+    }
+
+    /// Waits for the second copy of a new file for a while.
+    pub(super) async fn await_copy(&self, id: FileId) {
+        let copied = self.copies.until(|keeper| (!keeper.is_copying(id.0)).then_some(()));
         let _ = timeout(COPY_WAIT, copied).await;
     }
 
-    pub(super) async fn copy_new_files(&self) {
-        let Some(mut jobs) = self.copies.jobs.lock().take() else { return };
-        let copy = |(id, done): Job| async move {
-            if self.copy(id).await.is_err() {
-                self.copies.failed.store(true, Ordering::Relaxed);
-            }
-            drop(done);
-        };
-        stream::poll_fn(move |context| jobs.poll_recv(context)).for_each_concurrent(NEW_COPIES, copy).await;
-    }
-
-    async fn copy(&self, id: FileId) -> Result<()> {
-        let size = self.live(id).await?.size;
-        let mut nodes = self.calls.linked();
-        nodes.sort_by_cached_key(|node| rank(id, *node));
-        for node in nodes {
-            if self.send_copy(node, id, size).await.is_ok() {
-                return Ok(());
-            }
-        }
-        Err(FileError::unreachable())
-    }
-
-    /// A linked node that has a file, other than those in `except`.
-    pub(super) async fn holder(&self, id: FileId, except: &[NodeId]) -> Result<NodeId> {
-        let mut questions = Vec::new();
-        for node in self.calls.linked().into_iter().filter(|node| !except.contains(node)) {
-            let question = async move {
-                let (has, _) = self.has_at(node, &[id]).await?;
-                if has == [true] { Ok(node) } else { Err(FileError::unreachable()) }
-            };
-            questions.push(question.boxed());
-        }
-        if questions.is_empty() {
-            return Err(FileError::unreachable());
-        }
-        future::select_ok(questions).await.map(|(node, _)| node)
-    }
-
-    /// Reviews the copies when links have changed, and every hour. A node that restarts within `files.repair_delay` causes no copies.
-    pub(super) async fn watch_copies(&self) {
-        let mut linked: Vec<NodeId> = Vec::new();
-        let mut absent: HashMap<NodeId, Instant> = HashMap::new();
-        let mut due = Instant::now() + REVIEW;
-        loop {
-            sleep(Duration::from_secs(1)).await;
-            let (now, current) = (Instant::now(), self.calls.linked());
-            if current != linked {
-                absent.extend(linked.iter().map(|node| (*node, now)));
-                (linked, due) = (current, now + SETTLE);
-            }
-            absent.retain(|node, since| !linked.contains(node) && now < *since + self.config.repair_delay);
-            if self.copies.failed.swap(false, Ordering::Relaxed) {
-                due = due.min(now + SETTLE);
-            }
-            if now < due || !absent.is_empty() || linked.is_empty() || self.copies.is_leaving() {
-                continue;
-            }
-            let lacking = self.review().await;
-            if let Ok(files) = lacking {
-                self.hub.metrics().files_without_copy.set(files);
-                if files > 0 {
-                    tracing::warn!(
-                        files,
-                        "no other node takes a copy of some files. Check their free disk space"
-                    );
-                }
-            }
-            due = Instant::now() + if lacking == Ok(0) { REVIEW } else { RETRY };
-        }
-    }
-
-    /// Copies the files that no other node has, and deletes surplus copies. Returns how many files still lack a copy.
-    async fn review(&self) -> Result<usize> {
-        let mut ids = self.disk.files().await?;
-        if ids.is_empty() {
-            return Ok(0);
-        }
-        self.wait_for_index().await?;
-        let mut lacking = 0;
-        {
-            let index = self.index.lock();
-            ids.retain(|id| index.get(*id).is_some_and(|entry| entry.state == State::Complete));
-        }
-        for batch in ids.chunks(BATCH) {
-            let mut holders = vec![Vec::new(); batch.len()];
-            let mut has_taker = false;
-            for node in self.calls.linked() {
-                let (has, is_leaving) = self.has_at(node, batch).await?;
-                has_taker |= !is_leaving;
-                for (holders, has) in holders.iter_mut().zip(has) {
-                    holders.extend((has && !is_leaving).then_some(node));
-                }
-            }
-            if !has_taker {
-                lacking += batch.len();
-                continue;
-            }
-            let mut single = Vec::new();
-            for (id, holders) in batch.iter().copied().zip(holders) {
-                let before = holders.iter().filter(|node| rank(id, **node) < rank(id, self.node)).count();
-                if holders.is_empty() {
-                    single.push(id);
-                } else if before >= 2 {
-                    self.disk.remove(id).await?;
-                }
-            }
-            let mut copies = stream::iter(single).map(|id| self.copy(id)).buffer_unordered(OLD_COPIES);
-            while let Some(copied) = copies.next().await {
-                lacking += usize::from(copied.is_err_and(|error| error.code != Code::Gone));
-            }
-        }
-        Ok(lacking)
+    /// How safe the files on disk are. `None` until their records were read.
+    #[must_use]
+    pub fn status(&self) -> Option<FilesStatus> {
+        FilesStatus::of(&self.copies.keeper.lock())
     }
 
     /// Gives other nodes the files that only this node has. Returns whether that has succeeded before the deadline.
@@ -199,7 +211,16 @@ impl Files {
         self.copies.leaving.store(true, Ordering::Relaxed);
         // Even after the deadline, there is time to find out that nothing is left to do.
         let deadline = deadline.max(Instant::now() + Duration::from_secs(1));
-        let is_complete = matches!(timeout_at(deadline, self.review()).await, Ok(Ok(0)));
+        let drained = async {
+            if self.disk.files().await.is_ok_and(|files| files.is_empty()) {
+                return true;
+            }
+            self.observe_cluster().await;
+            self.tell(Input::Leave);
+            let was_ready = self.copies.seen.lock().is_some();
+            was_ready && self.copies.until(Keeper::drained).await
+        };
+        let is_complete = timeout_at(deadline, drained).await.unwrap_or(false);
         if !is_complete {
             tracing::warn!(
                 "some files may exist only on this node. The others get them when it starts again"

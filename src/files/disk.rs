@@ -4,25 +4,28 @@
 //! | --- | --- |
 //! | `ab/ab…` | a complete file, named by its id |
 //! | `uploads/ID/data` | an unfinished upload, with its final size |
-//! | `uploads/ID/7` | an empty file: part 7 is durable |
+//! | `uploads/ID/7` | part 7 is durable. It has the checksums of its blocks as a JSON list, or is empty |
 //! | `spool/…` | temporary files, deleted at a start |
 
 use super::{
     FileError, FileId, MIB, Result,
+    checksums::{self, Checksums, block_size},
     record::Stored,
     source::{self, Source, blocking},
 };
-use crate::config::Config;
+use crate::{config::Config, model::Timestamp};
+use hongyan_core::files::{CopyState, Digest, Readings, Stamp};
 use parking_lot::{Mutex, RwLock};
 use rustix::{fs::FallocateFlags, io::Errno};
 use std::{
     collections::BTreeSet,
-    fs::{self, DirBuilder, File, OpenOptions},
+    fs::{self, DirBuilder, File, Metadata, OpenOptions},
     io::{self, ErrorKind},
-    os::unix::fs::{DirBuilderExt as _, FileExt as _},
+    os::unix::fs::{DirBuilderExt as _, FileExt as _, MetadataExt as _},
     path::{Path, PathBuf},
     str::FromStr,
     sync::{Arc, atomic::AtomicUsize},
+    time::Instant,
 };
 use tokio::sync::Semaphore;
 
@@ -38,8 +41,10 @@ pub(super) struct Disk {
     writes: Semaphore,
     /// Held from checking the free space until it is allocated.
     allocation: Mutex<()>,
-    /// Shared by writes of parts, exclusive while an upload becomes a file.
+    /// Shared by writes of parts, exclusive while a part ends, and while a file appears or is discarded.
     sealing: RwLock<()>,
+    readings: Mutex<Readings>,
+    started: Instant,
     /// Downloads in progress.
     pub downloads: Arc<AtomicUsize>,
 }
@@ -53,8 +58,15 @@ impl Disk {
             writes: Semaphore::new(WRITES),
             allocation: Mutex::new(()),
             sealing: RwLock::new(()),
+            readings: Mutex::default(),
+            started: Instant::now(),
             downloads: Arc::default(),
         }
+    }
+
+    /// A monotonic time.
+    pub fn now(&self) -> Timestamp {
+        Timestamp(self.started.elapsed().as_micros() as u64)
     }
 
     pub fn path(&self, id: FileId) -> PathBuf {
@@ -158,17 +170,45 @@ impl Disk {
         if received != len {
             return Err(FileError::wrong_length(len));
         }
+        let block = block_size(stored.size);
         self.write(move |disk| {
-            disk.open_upload(id)?.sync_data()?;
-            // If a crash loses the marker, the client sends the part again.
-            File::create(disk.upload(id).join(number.to_string()))?;
+            let file = disk.open_upload(id)?;
+            file.sync_data()?;
+            // Another request may be writing the same part.
+            let _sealing = disk.sealing.write();
+            let marker = disk.upload(id).join(number.to_string());
+            if !marker.exists() {
+                let sums = checksums::compute(&file, start..start + len, block)?;
+                // If a crash loses the marker, the client sends the part again.
+                fs::write(marker, serde_json::to_vec(&sums).unwrap_or_default())?;
+            }
             Ok(())
         })
         .await
     }
 
     fn open_upload(&self, id: FileId) -> io::Result<File> {
-        OpenOptions::new().write(true).open(self.upload(id).join(DATA))
+        OpenOptions::new().read(true).write(true).open(self.upload(id).join(DATA))
+    }
+
+    /// The checksums of an upload that has all parts. It reads only the parts whose markers have none.
+    pub async fn checksums(self: &Arc<Self>, id: FileId, stored: &Stored) -> Result<Checksums> {
+        let stored = stored.clone();
+        self.read(move |disk| {
+            let file = File::open(disk.path(id)).or_else(|_| disk.open_upload(id))?;
+            let block = block_size(stored.size);
+            let mut sums = Vec::new();
+            for number in 1..=stored.parts() {
+                let (start, len) = stored.part(number);
+                let marker = fs::read(disk.upload(id).join(number.to_string())).unwrap_or_default();
+                match serde_json::from_slice::<Vec<u32>>(&marker) {
+                    Ok(noted) if noted.len() as u64 == len.div_ceil(block) => sums.extend(noted),
+                    _ => sums.extend(checksums::compute(&file, start..start + len, block)?),
+                }
+            }
+            Ok(Checksums { size: stored.size, sums })
+        })
+        .await
     }
 
     /// The numbers of the parts that an upload lacks.
@@ -210,22 +250,57 @@ impl Disk {
         Ok(())
     }
 
-    /// Opens a file, unless it is missing or damage has changed its size.
-    pub async fn open(self: &Arc<Self>, id: FileId, size: u64) -> Result<Arc<File>> {
+    /// Opens the copy of a file, whatever its state.
+    pub async fn open(self: &Arc<Self>, id: FileId) -> Result<(Arc<File>, Stamp)> {
         self.read(move |disk| {
-            let file = File::open(disk.path(id))?;
-            if file.metadata()?.len() != size {
-                tracing::error!(path = %disk.path(id).display(), size, "a file has the wrong size. Delete it to get a new copy");
-                return Err(FileError::not_found());
-            }
-            Ok(Arc::new(file))
+            let file = File::open(disk.path(id)).inspect_err(|error| disk.note_failure(id, error))?;
+            let stamp = stamp(&file.metadata()?);
+            Ok((Arc::new(file), stamp))
         })
         .await
     }
 
-    /// For each id, whether its file is here.
-    pub async fn has(self: &Arc<Self>, ids: Vec<FileId>) -> Result<Vec<bool>> {
-        self.read(move |disk| Ok(ids.into_iter().map(|id| disk.path(id).exists()).collect())).await
+    /// A copy that cannot be opened is damaged, unless the process lacks descriptors or memory.
+    fn note_failure(&self, id: FileId, error: &io::Error) {
+        let is_passing =
+            matches!(Errno::from_io_error(error), Some(Errno::MFILE | Errno::NFILE | Errno::NOMEM));
+        if !is_passing && let Ok(metadata) = fs::metadata(self.path(id)) {
+            self.note(id, stamp(&metadata), None);
+        }
+    }
+
+    /// See [`Readings::note`].
+    pub fn note(&self, id: FileId, stamp: Stamp, digest: Option<Digest>) -> bool {
+        self.readings.lock().note(id.0, stamp, digest, self.now())
+    }
+
+    /// The state of the copy of a file of `size` bytes. Blocks.
+    fn state(&self, id: FileId, size: u64) -> CopyState {
+        let stamp = match fs::metadata(self.path(id)) {
+            Ok(metadata) => Some(stamp(&metadata)),
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            Err(_) => return CopyState::Damaged,
+        };
+        self.readings.lock().state(id.0, size, stamp, self.now())
+    }
+
+    /// The states of the copies of the files with these ids and sizes.
+    pub async fn states(self: &Arc<Self>, files: Vec<(FileId, u64)>) -> Result<Vec<CopyState>> {
+        self.read(move |disk| Ok(files.into_iter().map(|(id, size)| disk.state(id, size)).collect())).await
+    }
+
+    /// Deletes a copy if it is in this state. Returns whether it was.
+    pub async fn discard(self: &Arc<Self>, id: FileId, size: u64, state: CopyState) -> Result<bool> {
+        self.write(move |disk| {
+            let _sealing = disk.sealing.write();
+            if disk.state(id, size) != state {
+                return Ok(false);
+            }
+            fs::remove_file(disk.path(id))?;
+            disk.readings.lock().forget(id.0);
+            Ok(true)
+        })
+        .await
     }
 
     /// The complete files that are here.
@@ -241,11 +316,18 @@ impl Disk {
     /// Deletes a file or an upload, if it is here.
     pub async fn remove(self: &Arc<Self>, id: FileId) -> Result<()> {
         self.read(move |disk| {
+            disk.readings.lock().forget(id.0);
             absent_is_ok(fs::remove_dir_all(disk.upload(id)))?;
             Ok(absent_is_ok(fs::remove_file(disk.path(id)))?)
         })
         .await
     }
+}
+
+/// Renaming and linking a file keep its stamp.
+pub(super) fn stamp(metadata: &Metadata) -> Stamp {
+    let modified = metadata.mtime().wrapping_mul(1_000_000_000).wrapping_add(metadata.mtime_nsec());
+    Stamp { size: metadata.len(), version: metadata.ino().rotate_left(32) ^ modified.cast_unsigned() }
 }
 
 /// The directory for files in a data directory.

@@ -2,67 +2,25 @@
 
 use super::{
     Code, FileError, FileId, Files, Result, content,
-    peers::MAX_READ,
-    record::{Place, Stored},
+    record::Place,
     routes::{parameter, refusal},
-    source::{self, Source},
 };
-use crate::{connections::Connection, model::NodeId};
+use crate::connections::Connection;
 use axum::{
     body::Body,
     http::{HeaderName, HeaderValue, Method, StatusCode, header, request::Parts},
     response::Response,
 };
-use bytes::Bytes;
 use futures_util::{StreamExt as _, stream};
-use parking_lot::Mutex;
 use std::{
     ops::Range,
-    sync::{
-        Arc,
-        atomic::{AtomicUsize, Ordering},
-    },
+    sync::Arc,
     time::{Duration, UNIX_EPOCH},
 };
 
 /// How long a browser keeps a file, and a redirect to the bucket, in seconds.
 const MAX_AGE: u64 = 86_400;
 const REDIRECT_MAX_AGE: u64 = 600;
-/// The chunks of all downloads have about this size together, so that slow clients cannot fill the memory.
-const CHUNKS: u64 = 16 << 20;
-const MIN_CHUNK: u64 = 16 << 10;
-
-/// Divides a download into chunks, and counts it while it lasts.
-struct Chunks {
-    rest: Range<u64>,
-    downloads: Arc<AtomicUsize>,
-}
-
-impl Chunks {
-    fn new(rest: Range<u64>, downloads: &Arc<AtomicUsize>) -> Self {
-        downloads.fetch_add(1, Ordering::Relaxed);
-        Self { rest, downloads: downloads.clone() }
-    }
-}
-
-impl Iterator for Chunks {
-    /// Offset and length.
-    type Item = (u64, u64);
-
-    fn next(&mut self) -> Option<(u64, u64)> {
-        let share = CHUNKS / self.downloads.load(Ordering::Relaxed).max(1) as u64;
-        let (start, len) =
-            (self.rest.start, share.clamp(MIN_CHUNK, MAX_READ).min(self.rest.end - self.rest.start));
-        self.rest.start += len;
-        (len > 0).then_some((start, len))
-    }
-}
-
-impl Drop for Chunks {
-    fn drop(&mut self) {
-        self.downloads.fetch_sub(1, Ordering::Relaxed);
-    }
-}
 
 fn set(response: &mut Response, name: HeaderName, value: &str) {
     if let Ok(value) = HeaderValue::from_str(value) {
@@ -93,7 +51,8 @@ impl Files {
         };
         let mut response = Response::new(Body::empty());
         if matches!(stored.place, Place::Bucket(_)) && request.method == Method::GET && !is_cached {
-            let link = self.bucket()?.link(id, &stored.media_type, &disposition, self.now() / 1_000);
+            let link =
+                self.bucket()?.link(id, &stored.media_type, &name, is_inline, self.now() / 1_000).await;
             *response.status_mut() = StatusCode::FOUND;
             set(&mut response, header::LOCATION, link.as_str());
             set(&mut response, header::CACHE_CONTROL, &format!("private, max-age={REDIRECT_MAX_AGE}"));
@@ -126,7 +85,10 @@ impl Files {
                 if let Some(connection) = request.extensions.get::<Arc<Connection>>() {
                     connection.expect_large();
                 }
-                *response.body_mut() = Body::from_stream(self.bytes(id, &stored, range).await?);
+                let mut bytes = self.reader(id, stored.size).await?.stream(range);
+                // A failure of the first chunk is an error with a status. A later one breaks the response off.
+                let first = bytes.next().await.transpose()?;
+                *response.body_mut() = Body::from_stream(stream::iter(first.map(Ok)).chain(bytes));
             }
         }
         set(&mut response, header::ETAG, &tag);
@@ -139,52 +101,5 @@ impl Files {
             set(&mut response, header::CONTENT_SECURITY_POLICY, "default-src 'none'; sandbox");
         }
         Ok(response)
-    }
-
-    /// Bytes of a file on disk, from any node. The next chunk is read while one is sent.
-    pub(super) async fn bytes(
-        self: &Arc<Self>,
-        id: FileId,
-        stored: &Stored,
-        range: Range<u64>,
-    ) -> Result<Source<'static>> {
-        let chunks = stream::iter(Chunks::new(range, &self.disk.downloads));
-        let size = stored.size;
-        if let Ok(file) = self.disk.open(id, size).await {
-            return Ok(chunks
-                .map(move |(start, len)| source::read(file.clone(), start, len))
-                .buffered(2)
-                .fuse()
-                .boxed());
-        }
-        let holder = Arc::new(Mutex::new(self.holder(id, &[]).await?));
-        let files = self.clone();
-        let read = move |(start, len): (u64, u64)| {
-            let (files, holder) = (files.clone(), holder.clone());
-            async move { files.read_anywhere(&holder, id, size, start, len).await }
-        };
-        // One at a time, because a stream between nodes would stay open while the client does not read.
-        Ok(chunks.then(read).fuse().boxed())
-    }
-
-    /// Reads from `holder`. If that fails, another node becomes the holder.
-    async fn read_anywhere(
-        &self,
-        holder: &Mutex<NodeId>,
-        id: FileId,
-        size: u64,
-        start: u64,
-        len: u64,
-    ) -> Result<Bytes> {
-        let mut failed = Vec::new();
-        loop {
-            let node = *holder.lock();
-            if let Ok(bytes) = self.read_at(node, id, size, start, len).await {
-                return Ok(bytes);
-            }
-            failed.push(node);
-            let next = self.holder(id, &failed).await?;
-            *holder.lock() = next;
-        }
     }
 }

@@ -114,6 +114,10 @@ impl FileError {
         Self::new(Code::WrongLength, format!("exactly {expected} bytes were expected"))
     }
 
+    pub(super) fn damaged() -> Self {
+        Self::new(Code::Unavailable, "the file is damaged, and no reachable node has a good copy")
+    }
+
     pub(super) fn unreachable() -> Self {
         Self::new(Code::NodeUnreachable, "no reachable node has the file. Try again later")
     }

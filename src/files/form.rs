@@ -78,10 +78,12 @@ impl Files {
     ) -> Result<Spool> {
         self.wait_for_index().await?;
         let announced = announced.unwrap_or(1).max(1);
-        self.check_limits(owner, announced)?;
+        let mut claim = self.claim(owner);
+        self.extend_claim(&mut claim, announced)?;
         self.disk.check_room(announced).await?;
         let mut spool = Spool::new(&self.disk);
-        spool.append(bytes, |size| self.check_limits(owner, size.max(1))).await?;
+        spool.append(bytes, |size| self.extend_claim(&mut claim, size.max(1))).await?;
+        spool.claim = Some(claim);
         Ok(spool)
     }
 

@@ -2,13 +2,13 @@
 
 use super::{
     Code, FileError, FileId, Files, MIB, Result,
-    record::{FILES, Found, Place, State, Stored},
+    claims::Claims,
+    record::{Place, State, Stored},
 };
-use crate::{config::FilesConfig, hub::Change, model::UserKey, read::records};
+use crate::{config::FilesConfig, model::UserKey};
 use std::{
     collections::{BTreeSet, HashMap},
     ops::Bound,
-    sync::Arc,
     time::Duration,
 };
 
@@ -17,12 +17,8 @@ const MAX_FILES: usize = 100_000;
 /// A user can begin one upload in this many milliseconds, and [`BURST`] at once.
 const INTERVAL: u64 = 100;
 const BURST: u64 = 1_000;
-/// Records per read.
-const PAGE: usize = 2_000;
 /// How long a request waits for the index after a start.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(10);
-/// Pause after the store has failed.
-const RETRY: Duration = Duration::from_secs(5);
 
 #[derive(Clone)]
 pub(super) struct Entry {
@@ -49,9 +45,15 @@ pub(super) struct Index {
     apps: HashMap<String, u64>,
     /// Until when each user's recent uploads have used up the rate, in milliseconds since 1970.
     rates: HashMap<UserKey, u64>,
+    pub claims: Claims,
 }
 
 impl Index {
+    /// Takes the files of an index that was read from the store. The claims and rates stay.
+    pub fn replace(&mut self, loaded: Self) {
+        *self = Self { rates: std::mem::take(&mut self.rates), claims: self.claims.clone(), ..loaded };
+    }
+
     pub fn set(&mut self, id: FileId, stored: Option<&Stored>) {
         self.release(id);
         if let Some(old) = self.entries.remove(&id)
@@ -96,15 +98,17 @@ impl Index {
             let why = format!("the files of the {who} would exceed {limit} MiB ({key}). Delete some of them");
             Err(FileError::new(Code::Quota, why))
         };
+        let (claimed, claimed_in_app) = self.claims.of(owner);
         if !is_back_end(owner) {
             let (bytes, count) = self.owners.get(owner).map_or((0, 0), |of| (of.bytes, of.files.len()));
-            exceeds("user", bytes, config.user_quota, "files.user_quota")?;
+            exceeds("user", bytes + claimed, config.user_quota, "files.user_quota")?;
             if count >= MAX_FILES {
                 let why = format!("a user can have {MAX_FILES} files. Delete some of them");
                 return Err(FileError::new(Code::Quota, why));
             }
         }
-        exceeds("app", self.apps.get(owner.app()).copied().unwrap_or(0), config.app_quota, "files.app_quota")
+        let bytes = self.apps.get(owner.app()).copied().unwrap_or(0);
+        exceeds("app", bytes + claimed_in_app, config.app_quota, "files.app_quota")
     }
 
     /// Counts a new upload, if the limits allow it.
@@ -172,66 +176,5 @@ impl Files {
             Ok(true) if self.hub.is_ready() => Ok(()),
             _ => Err(FileError::new(Code::Busy, "this node is starting. Try again in a moment")),
         }
-    }
-
-    /// Keeps the index up to date, and deletes the bytes of removed records.
-    pub(super) async fn follow_records(&self) {
-        let mut changes = self.hub.changes(FILES);
-        let mut change = Change::Unknown;
-        loop {
-            let applied = match &change {
-                Change::Unknown => self.load().await,
-                Change::Record(_, name) => match name.parse::<FileId>() {
-                    Ok(id) => self.refresh(id).await,
-                    Err(_) => Ok(()),
-                },
-            };
-            if applied.is_ok() {
-                self.hub.metrics().files_bytes.set(self.index.lock().bytes() as usize);
-                change = changes.next().await;
-            } else {
-                tokio::time::sleep(RETRY).await;
-                change = Change::Unknown;
-            }
-        }
-    }
-
-    async fn refresh(&self, id: FileId) -> Result<()> {
-        match self.find(id).await? {
-            Found::Stored(stored) => self.index.lock().set(id, Some(&stored)),
-            Found::Unknown => self.index.lock().set(id, None),
-            Found::Removed => {
-                self.index.lock().set(id, None);
-                // The error is logged, and the next sweep tries again.
-                let _ = self.disk.remove(id).await;
-            }
-        }
-        Ok(())
-    }
-
-    async fn load(&self) -> Result<()> {
-        let mut index = Index::default();
-        let mut after: Arc<str> = "".into();
-        loop {
-            let from = after.clone();
-            let page = self.hub.read(move |view| {
-                records::page::<Stored>(view, FILES, None, Some((&UserKey::of_cluster(), &*from)), PAGE)
-            });
-            let page = page.await?;
-            for record in &page {
-                if let Ok(id) = record.name.parse() {
-                    index.set(id, Some(&record.value));
-                }
-            }
-            match page.last() {
-                Some(last) if page.len() == PAGE => after = last.name.clone(),
-                _ => break,
-            }
-        }
-        *self.index.lock() = index;
-        self.loaded.send_replace(true);
-        // As above.
-        let _ = self.sweep_disk().await;
-        Ok(())
     }
 }

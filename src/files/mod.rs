@@ -5,16 +5,18 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | `record`, `index` | what all nodes know about a file; usage per user and app |
-//! | `disk`, `spool`, `bucket` | the bytes |
+//! | `record`, `checksums`, `follow` | what all nodes know about a file |
+//! | `index`, `claims` | usage per user and app |
+//! | `disk`, `spool`, `bucket`, `xml` | the bytes |
 //! | `uploads`, `access` | uploads in parts, and who may make them |
 //! | `routes`, `download`, `content` | HTTP for clients |
 //! | `vendor`, `blocks`, `form`, `anonymous` | uploads in one request: RongCloud's upload script and the server API |
-//! | `peers`, `copies` | files on other nodes, and the second copy |
+//! | `peers`, `reader` | files on other nodes; reads that check their bytes |
+//! | `copies`, `tasks`, `status` | the driver of [`hongyan_core::files`], which decides about copies and their repair |
 //! | `removal`, `erasure`, `backup`, `check` | deletion and expiry; the commands for operators |
 //!
-//! Invariants: a record exists before its bytes, and is complete only after they are durable. Bytes are deleted because their record
-//! was removed or two other nodes have them, never because a record is unknown. A complete file never changes.
+//! Invariants: a record exists before its bytes, and is complete only after they and their checksums are durable. Bytes are deleted
+//! because their record was removed or two other nodes have good copies, never because a record is unknown. A complete file never changes.
 
 mod access;
 mod anonymous;
@@ -22,22 +24,29 @@ mod backup;
 mod blocks;
 mod bucket;
 mod check;
+mod checksums;
+mod claims;
 pub mod content;
 mod copies;
 mod disk;
 mod download;
 mod erasure;
 mod error;
+mod follow;
 mod form;
 mod index;
 mod peers;
+mod reader;
 mod record;
 mod removal;
 mod routes;
 mod source;
 mod spool;
+mod status;
+mod tasks;
 mod uploads;
 mod vendor;
+mod xml;
 
 pub use access::UploadToken;
 pub use backup::{INCOMPLETE, import};
@@ -46,6 +55,7 @@ pub use error::{Code, FileError};
 pub use form::Received;
 pub use record::{FileId, FileInfo, FilePage, back_end};
 pub use routes::{AllowsOrigin, handles};
+pub use status::FilesStatus;
 
 use crate::{
     apps::SharedApps,
@@ -79,6 +89,7 @@ pub struct Files {
     loaded: watch::Sender<bool>,
     /// Keep a file from being completed and deleted at the same time, by the first byte of its id.
     locks: Vec<tokio::sync::Mutex<()>>,
+    checksums_in_use: checksums::InUse,
     copies: copies::Copies,
     blocks: blocks::Blocks,
     /// Bytes of forms whose token has not arrived yet.
@@ -104,7 +115,8 @@ impl Files {
             index: Mutex::default(),
             loaded: watch::Sender::new(false),
             locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
-            copies: copies::Copies::new(),
+            checksums_in_use: checksums::InUse::default(),
+            copies: copies::Copies::new(config),
             blocks: blocks::Blocks::default(),
             anonymous: anonymous::Budget::default(),
         });
@@ -113,14 +125,15 @@ impl Files {
         Ok(files)
     }
 
-    /// Follows the records, makes copies, and deletes what has expired. Never returns.
+    /// Follows the records, makes copies, and deletes what has expired. Never returns. Can be called again after a panic.
     pub async fn run(self: Arc<Self>) {
+        self.reset_copies();
         tokio::join!(
             self.follow_records(),
             self.follow_erasures(),
             self.expire_regularly(),
-            self.copy_new_files(),
-            self.watch_copies()
+            self.keep_copies(),
+            self.watch_cluster()
         );
     }
 

@@ -5,24 +5,30 @@
 
 use super::{
     Code, FileError, FileId, Files, MIB, Result,
-    record::{Found, Stored},
+    record::Stored,
     source::{self, Source},
     spool::Spool,
+    tasks::READ_RATE,
 };
 use crate::{
-    calls::{Service, Stream},
+    calls::{CallError, Service, Stream},
     model::{NodeId, UserKey},
 };
 use bytes::Bytes;
-use futures_util::{StreamExt as _, stream};
+use futures_util::{FutureExt as _, StreamExt as _, future, stream};
+use hongyan_core::files::{CopyState, Digest, Holding, Input, Report};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
-use std::{fs::File, io, sync::Arc, time::Duration};
+use std::{io, ops::Range, sync::Arc, time::Duration};
 use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
 
+/// Versions without checksums use this instead of [`REPORT`], [`VERIFY`] and [`CHANGED`].
 const HAS: Service = Service(40);
 const MISSING: Service = Service(41);
 const FINISH: Service = Service(42);
 const TRANSFER: Service = Service(43);
+const REPORT: Service = Service(45);
+const VERIFY: Service = Service(46);
+const CHANGED: Service = Service(47);
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 /// Includes the wait for the second copy.
@@ -53,9 +59,27 @@ impl Files {
         self.calls.answer(HAS, move |_, ids: Vec<FileId>| {
             let files = files.clone();
             async move {
-                let has = files.disk.has(ids).await;
+                let has = files.has_good(ids).await;
                 has.map(|has| (has, files.copies.is_leaving()))
             }
+        });
+        let files = self.clone();
+        self.calls.answer(REPORT, move |_, asked: Vec<(FileId, u64)>| {
+            let files = files.clone();
+            async move { files.report(asked).await }
+        });
+        let files = self.clone();
+        self.calls.answer(VERIFY, move |_, (id, size): (FileId, u64)| {
+            let files = files.clone();
+            async move {
+                let digest = files.read_copy(id, size).await?.digest();
+                files.ensure_staying().map(|()| digest)
+            }
+        });
+        let files = self.clone();
+        self.calls.answer(CHANGED, move |_, ids: Vec<FileId>| {
+            ids.into_iter().for_each(|id| files.tell(Input::Changed(id.0)));
+            std::future::ready(())
         });
         let files = self.clone();
         self.calls.answer(MISSING, move |_, (id, parts): (FileId, u16)| {
@@ -81,9 +105,61 @@ impl Files {
         });
     }
 
-    /// For each id, whether `node` has the file. And whether the node is shutting down.
-    pub(super) async fn has_at(&self, node: NodeId, ids: &[FileId]) -> Result<(Vec<bool>, bool)> {
-        self.calls.call::<_, Result<(Vec<bool>, bool)>>(node, HAS, ids, CALL_TIMEOUT).await?
+    fn ensure_staying(&self) -> Result<()> {
+        if self.copies.is_leaving() {
+            Err(FileError::new(Code::Busy, "this node is shutting down"))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// What a node, which can be this one, has of the files with these ids and sizes.
+    pub(super) async fn report_of(&self, node: NodeId, files: &[(FileId, u64)]) -> Result<Report> {
+        if node == self.node {
+            return self.report(files.to_vec()).await;
+        }
+        match self.calls.call::<_, Result<Report>>(node, REPORT, files, CALL_TIMEOUT).await {
+            Err(CallError::UnknownService) => {}
+            report => return report?,
+        }
+        let ids: Vec<FileId> = files.iter().map(|(id, _)| *id).collect();
+        let (has, is_leaving) =
+            self.calls.call::<_, Result<(Vec<bool>, bool)>>(node, HAS, &ids, CALL_TIMEOUT).await??;
+        let holding = |has| Holding {
+            copy: if has { CopyState::Unread } else { CopyState::Absent },
+            has_checksum: false,
+        };
+        Ok(Report { holdings: has.into_iter().map(holding).collect(), is_leaving, is_outdated: true })
+    }
+
+    /// A linked node that has a copy in any state, other than those in `except`.
+    pub(super) async fn holder(&self, id: FileId, size: u64, except: &[NodeId]) -> Option<NodeId> {
+        let mut questions = Vec::new();
+        for node in self.calls.linked().into_iter().filter(|node| !except.contains(node)) {
+            let question = async move {
+                let report = self.report_of(node, &[(id, size)]).await?;
+                let has = report.holdings.iter().any(|holding| holding.copy != CopyState::Absent);
+                if has { Ok(node) } else { Err(FileError::unreachable()) }
+            };
+            questions.push(question.boxed());
+        }
+        if questions.is_empty() {
+            return None;
+        }
+        future::select_ok(questions).await.ok().map(|(node, _)| node)
+    }
+
+    /// Has a node read its copy. It gets four times as long as that takes on an idle disk.
+    pub(super) async fn digest_at(&self, node: NodeId, id: FileId, size: u64) -> Result<Digest> {
+        let timeout = CALL_TIMEOUT + Duration::from_secs(4 * size.div_ceil(READ_RATE));
+        self.calls.call::<_, Result<Digest>>(node, VERIFY, &(id, size), timeout).await?
+    }
+
+    /// Has the linked nodes review these files. One that misses this does so at its regular time.
+    pub(super) async fn announce(&self, ids: Vec<FileId>) {
+        let tell = |node| self.calls.call::<_, ()>(node, CHANGED, &ids, CALL_TIMEOUT);
+        let calls: Vec<_> = self.calls.linked().into_iter().map(tell).collect();
+        future::join_all(calls).await;
     }
 
     pub(super) async fn missing_at(&self, node: NodeId, id: FileId, parts: u16) -> Result<Vec<u16>> {
@@ -95,29 +171,31 @@ impl Files {
         serde_json::from_str(&json).map_err(|_| FileError::unreachable())
     }
 
-    /// Up to [`MAX_READ`] bytes of a file. They are read at once, so that a slow client does not occupy the stream.
+    /// Appends up to [`MAX_READ`] bytes of a file. They are read at once, so that a slow client does not occupy the stream.
     pub(super) async fn read_at(
         &self,
         node: NodeId,
         id: FileId,
         size: u64,
-        start: u64,
-        len: u64,
-    ) -> Result<Bytes> {
+        range: Range<u64>,
+        to: &mut Vec<u8>,
+    ) -> Result<()> {
+        let (start, len) = (range.start, range.end - range.start);
         let mut stream = self.transfer(node, &Transfer::Read { id, size, start, len }).await?;
-        let mut bytes = vec![0; len as usize];
-        timed(stream.read_exact(&mut bytes)).await?;
-        Ok(bytes.into())
+        let end = to.len();
+        to.resize(end + len as usize, 0);
+        timed(stream.read_exact(&mut to[end..])).await.map(drop)
     }
 
-    pub(super) async fn send_copy(&self, node: NodeId, id: FileId, size: u64) -> Result<()> {
-        let file = self.disk.open(id, size).await?;
-        self.send_file(node, &Transfer::Copy { id, size }, file, size).await
+    pub(super) async fn send_copy(self: &Arc<Self>, node: NodeId, id: FileId, size: u64) -> Result<()> {
+        let bytes = self.reader(id, size).await?.stream(0..size);
+        self.send_file(node, &Transfer::Copy { id, size }, bytes).await
     }
 
     pub(super) async fn send_part(&self, node: NodeId, id: FileId, number: u16, part: &Spool) -> Result<()> {
         let len = part.size();
-        self.send_file(node, &Transfer::Part { id, number, len }, part.open().await?, len).await
+        let bytes = source::of_file(part.open().await?, 0, len);
+        self.send_file(node, &Transfer::Part { id, number, len }, bytes).await
     }
 
     /// Appends a block that `node` has received.
@@ -134,9 +212,9 @@ impl Files {
         to.append(&mut bytes, |_| Ok(())).await
     }
 
-    async fn send_file(&self, node: NodeId, transfer: &Transfer, file: Arc<File>, len: u64) -> Result<()> {
+    async fn send_file(&self, node: NodeId, transfer: &Transfer, bytes: Source<'static>) -> Result<()> {
         let mut stream = self.transfer(node, transfer).await?;
-        send_bytes(&mut stream, source::of_file(file, 0, len)).await?;
+        send_bytes(&mut stream, bytes).await?;
         receive::<Result<()>>(&mut stream).await?
     }
 
@@ -148,22 +226,20 @@ impl Files {
         Ok(stream)
     }
 
-    async fn serve(&self, stream: &mut Stream) -> Result<()> {
+    async fn serve(self: &Arc<Self>, stream: &mut Stream) -> Result<()> {
         match receive::<Transfer>(stream).await? {
             Transfer::Read { id, size, start, len } => {
-                let file = reply(stream, self.disk.open(id, size).await).await?;
-                send_bytes(stream, source::of_file(file, start.min(size), len.min(MAX_READ))).await
+                let range = start.min(size)..start.saturating_add(len.min(MAX_READ)).min(size);
+                let read = async { self.reader(id, size).await?.read_here(range).await };
+                let bytes = reply(stream, read.await).await?;
+                timed(stream.write_all(&bytes)).await
             }
             Transfer::Block { owner, id, len } => {
-                let file = reply(stream, self.blocks.take(&owner, id, len).await).await?;
-                send_bytes(stream, source::of_file(file, 0, len)).await
+                let block = reply(stream, self.blocks.take(&owner, id, len)).await?;
+                send_bytes(stream, source::of_file(block.open().await?, 0, len)).await
             }
             Transfer::Copy { id, size } => {
-                let room = if self.copies.is_leaving() {
-                    Err(FileError::new(Code::Busy, "this node is shutting down"))
-                } else {
-                    self.disk.check_room(size).await
-                };
+                let room = self.ensure_staying().and(self.disk.check_room(size).await);
                 reply(stream, room).await?;
                 let kept = self.keep_copy(id, size, &mut receive_bytes(stream, size)).await;
                 reply(stream, kept).await
@@ -174,15 +250,6 @@ impl Files {
                 reply(stream, put).await
             }
         }
-    }
-
-    async fn keep_copy(&self, id: FileId, size: u64, bytes: &mut Source<'_>) -> Result<()> {
-        Spool::of(&self.disk, bytes, size).await?.keep(id).await?;
-        // The file may have been deleted while its bytes were on their way.
-        if matches!(self.find(id).await?, Found::Removed) {
-            self.disk.remove(id).await?;
-        }
-        Ok(())
     }
 }
 

@@ -124,6 +124,11 @@ impl Stored {
         (offset, self.size.saturating_sub(offset).min(self.part_size))
     }
 
+    /// Whether it is a complete file on the disks of nodes.
+    pub fn is_on_disk(&self) -> bool {
+        self.state == State::Complete && matches!(self.place, Place::Disk(_))
+    }
+
     pub fn info(self, id: FileId) -> FileInfo {
         let Self { owner, name, size, media_type, at, .. } = self;
         FileInfo { id, owner, name, size, media_type, at }

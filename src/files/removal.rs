@@ -9,23 +9,33 @@ use super::{
 };
 use crate::model::UserKey;
 use futures_util::{StreamExt as _, stream};
+use hongyan_core::files::{Ending, Lifetimes};
 use std::time::Duration;
 
 /// Deletions at a time. They share their commits.
 const PARALLEL: usize = 32;
-/// Shortest and longest time between two searches for expired files.
-const MIN_INTERVAL: Duration = Duration::from_secs(1);
-const MAX_INTERVAL: Duration = Duration::from_secs(60);
+
+const fn ending(state: State, kept: bool) -> Ending {
+    match state {
+        State::Uploading => Ending::Timeout,
+        State::Complete if kept => Ending::Never,
+        State::Complete => Ending::Retention,
+        State::Deleted => Ending::Ended,
+    }
+}
 
 impl Files {
+    const fn lifetimes(&self) -> Lifetimes {
+        Lifetimes { upload: self.config.upload_timeout, retention: self.config.retention }
+    }
+
+    fn age(&self, at: u64) -> Duration {
+        Duration::from_millis(self.now().saturating_sub(at))
+    }
+
     /// Whether a file with this state and time was deleted or has expired.
     pub(super) fn has_ended(&self, state: State, at: u64, kept: bool) -> bool {
-        let is_older = |age: Duration| Duration::from_millis(self.now().saturating_sub(at)) >= age;
-        match state {
-            State::Uploading => is_older(self.config.upload_timeout),
-            State::Complete => !kept && !self.config.retention.is_zero() && is_older(self.config.retention),
-            State::Deleted => true,
-        }
+        self.lifetimes().has_ended(ending(state, kept), self.age(at))
     }
 
     /// Exempts a complete file of `owner` from `files.retention`, or ends the exemption.
@@ -104,7 +114,10 @@ impl Files {
             }
         }
         self.write(id, None).await?;
-        self.disk.remove(id).await
+        self.disk.remove(id).await?;
+        // If this fails, the state machine has it repeated.
+        let _ = self.remove_checksums(id).await;
+        Ok(())
     }
 
     /// Deletes the bytes of all deleted files from the disk of this node.
@@ -127,23 +140,25 @@ impl Files {
     }
 
     pub(super) async fn expire_regularly(&self) {
-        let retention = Some(self.config.retention).filter(|retention| !retention.is_zero());
-        let shortest = retention.unwrap_or(Duration::MAX).min(self.config.upload_timeout);
+        let lifetimes = self.lifetimes();
         loop {
-            tokio::time::sleep((shortest / 4).clamp(MIN_INTERVAL, MAX_INTERVAL)).await;
+            tokio::time::sleep(lifetimes.interval()).await;
             self.blocks.retain(|_, age| age < self.config.upload_timeout);
             self.index.lock().forget_rates(self.now());
             if self.wait_for_index().await.is_err() {
                 continue;
             }
             // One node is enough to remove a record. If two do, there is no harm.
-            let is_first = self.calls.linked().iter().all(|node| self.node < *node);
-            let ids = self.index.lock().select(|entry| {
-                (is_first || entry.state == State::Uploading)
-                    && self.has_ended(entry.state, entry.at, entry.kept)
+            let linked = self.calls.linked();
+            let removes =
+                |state, at, kept| lifetimes.removes(self.node, &linked, ending(state, kept), self.age(at));
+            let ids = self.index.lock().select(|entry| match entry.state {
+                // Every node stops counting an upload that has ended.
+                State::Uploading => self.has_ended(entry.state, entry.at, entry.kept),
+                State::Complete | State::Deleted => removes(entry.state, entry.at, entry.kept),
             });
             let expire = |id: FileId| async move {
-                if let Err(error) = self.expire(id, is_first).await {
+                if let Err(error) = self.expire(id).await {
                     tracing::debug!(%error, "cannot delete an expired file");
                 }
             };
@@ -151,7 +166,7 @@ impl Files {
         }
     }
 
-    async fn expire(&self, id: FileId, is_first: bool) -> Result<()> {
+    async fn expire(&self, id: FileId) -> Result<()> {
         let _lock = self.lock(id).await;
         let Found::Stored(stored) = self.find(id).await? else {
             self.index.lock().set(id, None);
@@ -165,7 +180,14 @@ impl Files {
             // A node that is cut off must not delete an upload that another node has completed.
             let is_unfinished = match stored.place {
                 Place::Disk(node) => node == self.node,
-                Place::Bucket(_) => is_first && (self.is_alone().await || !self.bucket()?.exists(id).await?),
+                Place::Bucket(_) => {
+                    self.lifetimes().removes(
+                        self.node,
+                        &self.calls.linked(),
+                        Ending::Timeout,
+                        self.age(stored.at),
+                    ) && (self.is_alone().await || !self.bucket()?.exists(id).await?)
+                }
             };
             if !is_unfinished {
                 return Ok(());

@@ -82,18 +82,21 @@ pub(super) async fn discard(request: &Parts, body: &mut Source<'_>) {
 
 /// Starts to read `len` bytes of a file.
 pub(super) fn read(file: Arc<File>, start: u64, len: u64) -> impl Future<Output = Result<Bytes>> + Send {
-    blocking(move || {
-        // The buffer is not zeroed, which would slow down downloads.
-        let mut bytes = Vec::with_capacity(len as usize);
-        while bytes.len() < len as usize {
-            let at = start + bytes.len() as u64;
-            if rustix::io::pread(&*file, spare_capacity(&mut bytes), at).map_err(io::Error::from)? == 0 {
-                return Err(io::Error::from(io::ErrorKind::UnexpectedEof).into());
-            }
+    blocking(move || Ok(read_now(&file, start, len)?))
+}
+
+/// Reads `len` bytes of a file. Blocks.
+pub(super) fn read_now(file: &File, start: u64, len: u64) -> io::Result<Bytes> {
+    // The buffer is not zeroed, which would slow down downloads.
+    let mut bytes = Vec::with_capacity(len as usize);
+    while bytes.len() < len as usize {
+        let at = start + bytes.len() as u64;
+        if rustix::io::pread(file, spare_capacity(&mut bytes), at)? == 0 {
+            return Err(io::ErrorKind::UnexpectedEof.into());
         }
-        bytes.truncate(len as usize);
-        Ok(Bytes::from(bytes))
-    })
+    }
+    bytes.truncate(len as usize);
+    Ok(Bytes::from(bytes))
 }
 
 /// `len` bytes of a file.

@@ -2,6 +2,7 @@
 
 use super::{
     FileError, FileId, Result,
+    claims::Claim,
     disk::{Disk, create_directory},
     source::{self, Source},
 };
@@ -20,11 +21,18 @@ pub(super) struct Spool {
     disk: Arc<Disk>,
     path: PathBuf,
     len: u64,
+    /// Counts the bytes towards the quotas of their owner.
+    pub claim: Option<Claim>,
 }
 
 impl Spool {
     pub fn new(disk: &Arc<Disk>) -> Self {
-        Self { disk: disk.clone(), path: disk.spools().join(FileId::random().to_string()), len: 0 }
+        Self {
+            disk: disk.clone(),
+            path: disk.spools().join(FileId::random().to_string()),
+            len: 0,
+            claim: None,
+        }
     }
 
     /// A spool with exactly `len` bytes.

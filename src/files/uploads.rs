@@ -4,12 +4,14 @@
 
 use super::{
     Code, FileError, FileId, FileInfo, Files, MIB, Result,
+    claims::Claim,
     content::{self, SAMPLE},
     record::{Found, Place, State, Stored},
     source::{self, Source},
     spool::Spool,
 };
 use crate::model::UserKey;
+use hongyan_core::files::{Digest, Record};
 use std::time::Duration;
 use tokio::time::Instant;
 
@@ -20,6 +22,11 @@ const DISK_PART: u64 = MIB;
 const BUCKET_PART: u64 = 5 * MIB;
 /// How long a request waits for a record that another node may just have written.
 const REPLICATION: Duration = Duration::from_secs(2);
+
+/// The size of the parts of an upload to disk.
+pub(super) fn disk_part_size(size: u64) -> u64 {
+    size.div_ceil(MAX_PARTS).next_multiple_of(MIB).max(DISK_PART)
+}
 
 impl Files {
     pub(super) fn check_size(&self, size: u64) -> Result<()> {
@@ -34,7 +41,7 @@ impl Files {
     }
 
     /// Fails if `owner` may not add a file of this size.
-    pub(super) fn check_limits(&self, owner: &UserKey, size: u64) -> Result<()> {
+    fn check_limits(&self, owner: &UserKey, size: u64) -> Result<()> {
         self.check_size(size)?;
         self.index.lock().check(&self.config, owner, size)
     }
@@ -64,8 +71,15 @@ impl Files {
         self.replicated(id, |_| true).await
     }
 
-    /// Checks the limits and writes the record of a new upload.
-    async fn create(&self, id: FileId, owner: UserKey, name: &str, size: u64) -> Result<Stored> {
+    /// Checks the limits and writes the record of a new upload. The record replaces the `claim` of its bytes.
+    async fn create(
+        &self,
+        id: FileId,
+        owner: UserKey,
+        name: &str,
+        size: u64,
+        claim: Option<Claim>,
+    ) -> Result<Stored> {
         self.check_size(size)?;
         self.wait_for_index().await?;
         let smallest = if self.bucket.is_some() { BUCKET_PART } else { DISK_PART };
@@ -73,14 +87,18 @@ impl Files {
             owner,
             name: content::name(name)?,
             size,
-            part_size: size.div_ceil(MAX_PARTS).next_multiple_of(MIB).max(smallest),
+            part_size: disk_part_size(size).max(smallest),
             media_type: String::new(),
             at: self.now(),
             state: State::Uploading,
             place: Place::Disk(self.node),
             kept: false,
         };
-        self.index.lock().admit(&self.config, id, &stored)?;
+        {
+            let mut index = self.index.lock();
+            drop(claim);
+            index.admit(&self.config, id, &stored)?;
+        }
         let created = self.write_new(id, &mut stored).await;
         if created.is_err() {
             self.index.lock().set(id, None);
@@ -112,11 +130,11 @@ impl Files {
     pub(super) async fn begin(&self, owner: UserKey, name: &str, size: u64) -> Result<(FileId, Stored)> {
         let id = FileId::random();
         if self.bucket.is_some() {
-            return Ok((id, self.create(id, owner, name, size).await?));
+            return Ok((id, self.create(id, owner, name, size, None).await?));
         }
         self.check_limits(&owner, size)?;
         self.disk.check_room(size).await?;
-        let stored = self.create(id, owner, name, size).await?;
+        let stored = self.create(id, owner, name, size, None).await?;
         self.or_remove(id, self.disk.begin(id, size).await).await?;
         Ok((id, stored))
     }
@@ -194,20 +212,21 @@ impl Files {
             if let Some(number) = self.missing(id, &stored).await?.first() {
                 return Err(FileError::new(Code::Incomplete, format!("part {number} has not arrived")));
             }
-            match &stored.place {
-                Place::Disk(_) => self.disk.seal(id).await?,
+            let checksum = match &stored.place {
+                Place::Disk(_) => Some(self.seal(id, &stored).await?),
                 Place::Bucket(upload) => {
-                    let bucket = self.bucket()?;
-                    if !bucket.exists(id).await? {
-                        bucket.complete(id, upload, &bucket.parts(id, upload, &stored).await?).await?;
-                    }
+                    self.bucket()?.join(id, upload, &stored).await?;
+                    None
                 }
-            }
+            };
             stored.media_type = self.detect(id, &stored).await?;
             // Another node may have deleted the upload in the meantime.
             self.live(id).await?;
             (stored.state, stored.at) = (State::Complete, self.now());
             self.write(id, Some(&stored)).await?;
+            if checksum.is_some() {
+                self.copy_new_file(id, Record { size: stored.size, checksum }).await;
+            }
         }
         drop(lock);
         if stored.place == Place::Disk(self.node) {
@@ -216,11 +235,25 @@ impl Files {
         Ok(stored)
     }
 
+    /// Stores the checksums of an upload to disk, and turns it into a file. Can be repeated.
+    async fn seal(&self, id: FileId, stored: &Stored) -> Result<Digest> {
+        let digest = match self.checksums(id, stored.size).await? {
+            Some(checksums) => checksums.digest(),
+            None => {
+                let checksums = self.disk.checksums(id, stored).await?;
+                self.write_checksums(id, Some(&checksums)).await?;
+                checksums.digest()
+            }
+        };
+        self.disk.seal(id).await?;
+        Ok(digest)
+    }
+
     async fn detect(&self, id: FileId, stored: &Stored) -> Result<String> {
         let (size, len) = (stored.size, stored.size.min(SAMPLE));
         let (head, tail) = match stored.place {
             Place::Disk(_) => {
-                let file = self.disk.open(id, size).await?;
+                let (file, _) = self.disk.open(id).await?;
                 (source::read(file.clone(), 0, len).await?, source::read(file, size - len, len).await?)
             }
             Place::Bucket(_) => {
@@ -240,7 +273,7 @@ impl Files {
         owner: UserKey,
         key: Option<&str>,
         name: &str,
-        spool: Spool,
+        mut spool: Spool,
     ) -> Result<FileInfo> {
         let ids = key.map_or_else(|| Ok(vec![FileId::random()]), |key| self.ids_of_key(&owner, key))?;
         for id in &ids {
@@ -249,7 +282,7 @@ impl Files {
             }
         }
         let id = ids[0];
-        let stored = self.create(id, owner, name, spool.size()).await?;
+        let stored = self.create(id, owner, name, spool.size(), spool.claim.take()).await?;
         let finished = self.put_whole(id, &stored, spool).await;
         Ok(self.or_remove(id, finished).await?.info(id))
     }
@@ -261,9 +294,7 @@ impl Files {
                 let file = spool.open().await?;
                 for number in 1..=stored.parts() {
                     let (start, len) = stored.part(number);
-                    self.bucket()?
-                        .put_part(id, upload, number, len, source::of_file(file.clone(), start, len))
-                        .await?;
+                    self.bucket()?.put_part(id, upload, number, &file, start..start + len).await?;
                 }
             }
         }

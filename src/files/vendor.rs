@@ -109,9 +109,11 @@ impl Files {
     }
 
     async fn receive_block(&self, owner: UserKey, len: u64, body: &mut Source<'_>) -> Result<Value> {
-        self.check_size(len)?;
-        self.index.lock().check(&self.config, &owner, self.blocks.bytes(&owner) + len)?;
-        let id = self.blocks.add(owner, Spool::of(&self.disk, body, len).await?)?;
+        let mut claim = self.claim(&owner);
+        self.extend_claim(&mut claim, len)?;
+        let mut block = Spool::of(&self.disk, body, len).await?;
+        block.claim = Some(claim);
+        let id = self.blocks.add(owner, block)?;
         Ok(json!({ "ctx": Context { node: self.node, id, len }.text(), "offset": len }))
     }
 
@@ -124,17 +126,28 @@ impl Files {
         if blocks.iter().map(|block| block.len).fold(0, u64::saturating_add) != size {
             return Err(FileError::wrong_length(size));
         }
-        if let Err(error) = self.check_limits(owner, size) {
+        // The file takes over the claims of the blocks that are here.
+        let mut claim = self.claim(owner);
+        let mut here = Vec::new();
+        for block in blocks.iter().filter(|block| block.node == self.node) {
+            let mut block = self.blocks.take(owner, block.id, block.len)?;
+            if let Some(other) = block.claim.take() {
+                claim.absorb(other);
+            }
+            here.push(block);
+        }
+        if let Err(error) = self.extend_claim(&mut claim, size) {
             self.blocks.retain(|of, _| of != owner);
             return Err(error);
         }
         let mut spool = Spool::new(&self.disk);
+        spool.claim = Some(claim);
+        let mut here = here.into_iter();
         for Context { node, id, len } in blocks {
-            if node == self.node {
-                let mut bytes = source::of_file(self.blocks.take(owner, id, len).await?, 0, len);
-                spool.append(&mut bytes, |_| Ok(())).await?;
-            } else {
+            if node != self.node {
                 self.fetch_block(node, owner.clone(), id, len, &mut spool).await?;
+            } else if let Some(block) = here.next() {
+                spool.append(&mut source::of_file(block.open().await?, 0, len), |_| Ok(())).await?;
             }
         }
         Ok(spool)

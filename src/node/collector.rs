@@ -123,7 +123,9 @@ impl Collector {
     pub async fn collect(&self) -> Status {
         let hub = self.hub_status().await;
         let responds = hub.is_some();
-        let replicated = self.mesh.as_ref().and(hub.as_ref()).map(|hub| hub.replicated);
+        let files = self.services.files.status();
+        let has_copies = files.as_ref().is_some_and(|files| files.counts.is_replicated());
+        let replicated = self.mesh.as_ref().and(hub.as_ref()).map(|hub| hub.replicated && has_copies);
         let (members, peers) =
             self.mesh.as_ref().map(|mesh| (mesh.members(), mesh.peers())).unwrap_or_default();
         let names = self.names(&members, &peers, hub.as_ref());
@@ -131,8 +133,11 @@ impl Collector {
         let forgotten_seeds = self.mesh.iter().flat_map(MeshHandle::forgotten_seeds);
         let sessions = self.edge.sessions() as u64;
         let nodes = others(&members, peers, |peer| self.edge.peers().report(peer), &names);
-        let remaining =
-            || Drain { sessions, replicated: self.mesh.is_none() || hub.replicated, ..Drain::default() };
+        let remaining = || Drain {
+            sessions,
+            replicated: self.mesh.is_none() || replicated == Some(true),
+            ..Drain::default()
+        };
         let mut status = Status {
             node: self.node.clone(),
             region: self.region.clone(),
@@ -156,6 +161,7 @@ impl Collector {
             database: *self.database.lock(),
             webhooks: self.services.webhooks.status(),
             push: self.services.push.status(),
+            files: files.filter(|files| files.counts.total > 0),
             nodes,
         };
         if !responds && status.summary.state == State::Ready {

@@ -32,7 +32,7 @@ pub struct Status {
     /// Its phase and counters.
     #[serde(flatten)]
     pub summary: Summary,
-    /// Whether other nodes have everything that this node has stored. Omitted if `mesh.listen` is off.
+    /// Whether other nodes have everything that this node has stored, including uploaded files. Omitted if `mesh.listen` is off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub replicated: Option<bool>,
     /// The reason why its store currently refuses writes.
@@ -44,6 +44,9 @@ pub struct Status {
     /// Push notifications. Omitted until a user has registered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub push: Option<crate::push::PushStatus>,
+    /// The uploaded files on the disks of the cluster. Omitted if there are none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub files: Option<crate::files::FilesStatus>,
     /// The progress of the drain, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drain: Option<Drain>,

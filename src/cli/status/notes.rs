@@ -32,6 +32,7 @@ pub(super) fn all(status: &Status) -> Vec<String> {
             "Warning: the cluster has {epochs} of at most {MAX_ENTRIES} epochs, see docs/operations.md."
         ));
     }
+    notes.extend(status.files.iter().flat_map(crate::files::FilesStatus::notes));
     notes.extend(status.push.iter().flat_map(crate::push::PushStatus::notes));
     notes.extend(status.database.map(|database| database.to_string()));
     notes.extend(status.webhooks.iter().map(ToString::to_string));

@@ -84,6 +84,7 @@ pub(super) fn problems(status: &Status, wrong_clock: bool) -> Vec<String> {
     problems.extend(status.database.iter().flat_map(Database::problems));
     problems.extend(start_problem(status));
     problems.extend(status.webhooks.iter().flat_map(EndpointStatus::problems));
+    problems.extend(status.files.iter().flat_map(|files| files.problems(&status.node)));
     for peer in &status.nodes {
         let (label, error) = (peer.label(), peer.error.as_deref());
         match peer.link {

@@ -60,6 +60,7 @@ fn status(peers: Vec<PeerStatus>, state: State, report: &Report) -> Status {
         database: None,
         webhooks: Vec::new(),
         push: None,
+        files: None,
         drain: None,
         nodes: others(&members, peers, reports, &names),
         problems: Vec::new(),

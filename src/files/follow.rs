@@ -1,0 +1,149 @@
+//! Follows the records of files and their checksums, for the index and for the state machine of the copies.
+
+use super::{
+    FileId, Files, Result,
+    checksums::{CHECKSUMS, Checksums},
+    index::Index,
+    record::{FILES, Found, Stored},
+};
+use crate::{hub::Change, log::Table, model::UserKey, read::records};
+use hongyan_core::files::{Input, Record};
+use serde::de::DeserializeOwned;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
+
+/// Records per read, of files and of checksums. A page of checksums has at most 11 MiB.
+const FILES_PAGE: usize = 2_000;
+const CHECKSUMS_PAGE: usize = 64;
+/// Pause after the store has failed.
+const RETRY: Duration = Duration::from_secs(5);
+
+impl Files {
+    /// Never returns.
+    pub(super) async fn follow_records(&self) {
+        let mut files = self.hub.changes(FILES);
+        let mut checksums = self.hub.changes(CHECKSUMS);
+        let mut change = Change::Unknown;
+        loop {
+            let applied = match &change {
+                Change::Unknown => self.load().await,
+                Change::Record(_, name) => match name.parse::<FileId>() {
+                    Ok(id) => self.refresh(id).await,
+                    Err(_) => Ok(()),
+                },
+            };
+            if applied.is_ok() {
+                self.hub.metrics().files_bytes.set(self.index.lock().bytes() as usize);
+                change = tokio::select! {
+                    change = files.next() => change,
+                    change = checksums.next() => change,
+                };
+            } else {
+                tokio::time::sleep(RETRY).await;
+                change = Change::Unknown;
+            }
+        }
+    }
+
+    async fn refresh(&self, id: FileId) -> Result<()> {
+        let stored = match self.find(id).await? {
+            Found::Stored(stored) => Some(stored),
+            Found::Unknown => None,
+            Found::Removed => {
+                self.index.lock().set(id, None);
+                return self.tell_removed(id).await;
+            }
+        };
+        // The index may be ahead of the store: it counts an upload before its record is written.
+        if let Some(stored) = &stored {
+            self.index.lock().set(id, Some(stored));
+        }
+        match stored.filter(Stored::is_on_disk) {
+            Some(Stored { size, .. }) => {
+                let checksum = self.checksums(id, size).await?.map(|checksums| checksums.digest());
+                self.tell(Input::Stored(id.0, Record { size, checksum }));
+            }
+            None => self.tell(Input::Unknown(id.0)),
+        }
+        Ok(())
+    }
+
+    /// Has the bytes of a file deleted if its record was removed.
+    pub(super) async fn notice_removal(&self, id: FileId) -> Result<()> {
+        match self.find(id).await? {
+            Found::Removed => self.tell_removed(id).await,
+            Found::Stored(_) | Found::Unknown => Ok(()),
+        }
+    }
+
+    async fn tell_removed(&self, id: FileId) -> Result<()> {
+        let has_checksum = self.stored_checksums(id).await?.is_some();
+        self.tell(Input::Removed { file: id.0, has_checksum });
+        Ok(())
+    }
+
+    async fn load(&self) -> Result<()> {
+        let mut index = Index::default();
+        let mut on_disk = BTreeMap::new();
+        let add = |id, stored: Stored| {
+            index.set(id, Some(&stored));
+            if stored.is_on_disk() {
+                on_disk.insert(id, Record { size: stored.size, checksum: None });
+            }
+        };
+        self.read_table(FILES, FILES_PAGE, add).await?;
+        self.index.lock().replace(index);
+        self.loaded.send_replace(true);
+        // Ids that only the state machine or the checksums know. Most of them were removed.
+        let mut others = BTreeSet::new();
+        let add = |id, checksums: Checksums| match on_disk.get_mut(&id) {
+            Some(record) => record.checksum = (checksums.size == record.size).then(|| checksums.digest()),
+            None => {
+                others.insert(id);
+            }
+        };
+        self.read_table(CHECKSUMS, CHECKSUMS_PAGE, add).await?;
+        others.extend(self.copies.keeper.lock().files().map(FileId).filter(|id| !on_disk.contains_key(id)));
+        for (id, record) in on_disk {
+            self.tell(Input::Stored(id.0, record));
+            tokio::task::consume_budget().await;
+        }
+        for id in others {
+            self.refresh(id).await?;
+        }
+        self.tell(Input::Loaded);
+        // The error is logged, and the next sweep tries again.
+        let _ = self.sweep_disk().await;
+        Ok(())
+    }
+
+    /// Visits the records of a table that are named by the id of a file.
+    async fn read_table<T>(
+        &self,
+        table: Table,
+        limit: usize,
+        mut visit: impl FnMut(FileId, T) + Send,
+    ) -> Result<()>
+    where
+        T: DeserializeOwned + Send + 'static,
+    {
+        let mut after: Arc<str> = "".into();
+        loop {
+            let page = self.hub.read(move |view| {
+                records::page::<T>(view, table, None, Some((&UserKey::of_cluster(), &*after)), limit)
+            });
+            let page = page.await?;
+            let next = page.last().filter(|_| page.len() == limit).map(|last| last.name.clone());
+            for record in page {
+                if let Ok(id) = record.name.parse() {
+                    visit(id, record.value);
+                }
+            }
+            let Some(next) = next else { return Ok(()) };
+            after = next;
+        }
+    }
+}
