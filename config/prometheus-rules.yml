@@ -93,6 +93,24 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "A node has lacked data of {{ $labels.instance }} for {{ $value | humanizeDuration }}"
+      - alert: HongyanFilesWithoutCopy
+        expr: hongyan_files_single > 0 or hongyan_files_without_copy > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} finds no second copy of {{ $value }} uploaded files"
+      - alert: HongyanFilesDamaged
+        expr: hongyan_files_damaged > 0 or hongyan_files_disputed > 0
+        for: 15m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} finds damaged copies of {{ $value }} uploaded files that it cannot replace"
+      - alert: HongyanFilesUnavailable
+        expr: hongyan_files_unavailable > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: "{{ $labels.instance }} finds no good copy of {{ $value }} uploaded files"
       - alert: HongyanPushFails
         expr: increase(hongyan_push_failures_total[10m]) > 5 and increase(hongyan_push_failures_total[10m]) > 0.5 * increase(hongyan_push_requests_total[10m])
         for: 5m
