@@ -5,10 +5,9 @@ import { randomBytes } from 'node:crypto';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { MIB, apiUpload, assertContent, at, download, eventually, has, onDisk, request, run, startCluster, startNode, user } from './support/files.js';
+import { MIB, admin, apiUpload, assertContent, at, download, eventually, has, onDisk, request, run, startCluster, startNode, user } from './support/files.js';
 
 const holders = (nodes, url) => nodes.filter((node) => node.running && has(node, url));
-const admin = (node) => ['--admin-listen', new URL(node.admin).host];
 
 test('any node takes parts and answers links, and files survive their nodes', async (t) => {
   const nodes = await startCluster(t, ['a', 'b', 'c'], { 'files.repair_delay': 1 });

@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, readdirSync } from 'node:fs';
+import { createHash, randomBytes } from 'node:crypto';
+import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { basename, join } from 'node:path';
 import { client, until } from '../../../sdk/js/test/support/clients.js';
@@ -33,8 +33,8 @@ export async function startNode(t, settings, prepare = () => {}) {
   return node;
 }
 
-export async function startCluster(t, names, settings) {
-  const cluster = new Cluster(binary, names);
+export async function startCluster(t, names, settings, program = binary) {
+  const cluster = new Cluster(program, names);
   cluster.settings = variables(settings);
   t.after(() => cluster.stop());
   await cluster.start();
@@ -91,7 +91,10 @@ export function onDisk(node) {
   }
 }
 
-export const has = (node, url) => existsSync(join(node.data, 'files', basename(url).slice(0, 2), basename(url)));
+/** The path of a node's copy of a file. */
+export const pathOf = (node, url) => join(node.data, 'files', basename(url).slice(0, 2), basename(url));
+
+export const has = (node, url) => existsSync(pathOf(node, url));
 
 /** Runs a command of the program. */
 export function run(args, settings) {
@@ -126,3 +129,45 @@ export async function startProxy(t, target, onSent = () => {}) {
 }
 
 export const portOf = (url) => Number(new URL(url).port);
+
+/** Whether a node's copy has exactly these bytes. */
+export function hasBytes(node, url, bytes) {
+  try {
+    return readFileSync(pathOf(node, url)).equals(bytes);
+  } catch (error) {
+    if (error.code === 'ENOENT') return false;
+    throw error;
+  }
+}
+
+/** Changes one byte of a node's copy. */
+export function flip(node, url, offset) {
+  const [file, byte] = [openSync(pathOf(node, url), 'r+'), Buffer.alloc(1)];
+  readSync(file, byte, 0, 1, offset);
+  writeSync(file, byte.map((value) => value ^ 1), 0, 1, offset);
+  closeSync(file);
+}
+
+/** Uploads random bytes through the server API. */
+export async function randomFile(node, size) {
+  const bytes = randomBytes(size);
+  const { url, errorMessage } = await apiUpload(node, {}, bytes);
+  return { bytes, url: url ?? assert.fail(errorMessage) };
+}
+
+/** The flag that names a node of a cluster to a command. */
+export const admin = (node) => ['--admin-listen', new URL(node.admin).host];
+
+export const statusOf = async (node) => (await fetch(`${node.admin}/status`)).json();
+
+export async function metric(node, name) {
+  const text = await (await fetch(`${node.admin}/metrics`)).text();
+  return Number(new RegExp(`^${name} (.*)$`, 'm').exec(text)?.[1]);
+}
+
+/** Starts a node of a cluster again, with some other settings. */
+export async function restart(node, settings = {}) {
+  await node.kill();
+  await node.start(...Object.entries(settings).flatMap(([key, value]) => ['--set', `${key}=${value}`]));
+  await node.cluster.settled();
+}

@@ -1,0 +1,58 @@
+/** Files of a version without checksums, and clusters in which it still runs. `TEST_WITHOUT_CHECKSUMS` names its program. */
+
+import assert from 'node:assert/strict';
+import { readFileSync, rmSync } from 'node:fs';
+import { basename } from 'node:path';
+import { describe, test } from 'node:test';
+import { assertContent, at, binary, download, eventually, flip, has, hasBytes, pathOf, randomFile, restart, startCluster, statusOf } from './support/files.js';
+
+const old = process.env.TEST_WITHOUT_CHECKSUMS;
+
+function upgrade(node) {
+  node.cluster.binary = binary;
+  return restart(node);
+}
+
+const filesOf = async (node) => (await statusOf(node)).files ?? {};
+
+describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUMS names no program' }, () => {
+  test('old files get checksums when all their copies are equal, and different copies are kept', async (t) => {
+    const [a, b] = await startCluster(t, ['a', 'b'], {}, old);
+    const [equal, different] = [await randomFile(a, 200_000), await randomFile(a, 200_000)];
+    flip(a, different.url, 9);
+    const wrong = readFileSync(pathOf(a, different.url));
+    await upgrade(a);
+    await eventually(async () => (await filesOf(a)).unconfirmed === 0, 'the copies are counted');
+    assert.equal((await filesOf(a)).without_checksum, 2);
+    await assertContent(equal.url, equal.bytes);
+
+    await upgrade(b);
+    await eventually(async () => (await filesOf(a)).without_checksum === 1 && (await filesOf(a)).disputed === 1, 'one file has a checksum');
+    assert.match((await statusOf(a)).problems.join(), new RegExp(`copies that differ.*${basename(different.url)}`));
+    assert.deepEqual([hasBytes(a, different.url, wrong), hasBytes(b, different.url, different.bytes)], [true, true]);
+    flip(a, equal.url, 100_000);
+    await assertContent(equal.url, equal.bytes);
+
+    rmSync(pathOf(a, different.url));
+    await eventually(async () => hasBytes(a, different.url, different.bytes) && (await filesOf(a)).without_checksum === 0, 'the other copy is used');
+  });
+
+  test('old and new nodes exchange, replace and delete files', async (t) => {
+    const [a, b] = await startCluster(t, ['a', 'b'], {}, old);
+    await upgrade(a);
+    const files = [await randomFile(a, 200_000), await randomFile(b, 200_000)];
+    const haveCopies = () => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes));
+    assert.ok(haveCopies());
+    await a.kill();
+    rmSync(a.data, { recursive: true });
+    await a.start();
+    await eventually(haveCopies, 'the new node has its copies again');
+
+    const [{ url }] = files;
+    flip(a, url, 0);
+    rmSync(pathOf(b, url));
+    assert.notEqual((await download(at(b, url)).catch(() => ({}))).status, 200, 'the new node gives the old one no damaged bytes');
+    for (const file of files) assert.equal((await b.api('file/delete', { url: file.url })).code, 200);
+    await eventually(async () => !files.some((file) => has(a, file.url) || has(b, file.url)) && (await statusOf(a)).problems.length === 0, 'the files are gone');
+  });
+});
