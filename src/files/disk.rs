@@ -8,7 +8,7 @@
 //! | `spool/…` | temporary files, deleted at a start |
 
 use super::{
-    FileError, FileId, MIB, Result,
+    Code, FileError, FileId, MIB, Result,
     checksums::{self, Checksums, block_size},
     record::Stored,
     source::{self, Source, blocking},
@@ -32,6 +32,8 @@ use tokio::sync::Semaphore;
 /// Writes and syncs at a time. More would delay the commits of messages.
 const WRITES: usize = 2;
 const DATA: &str = "data";
+/// An upload of up to this size is read again at its end. The client would not wait that long for a larger one.
+const MAX_REREAD: u64 = 256 * MIB;
 
 pub(super) struct Disk {
     root: PathBuf,
@@ -191,7 +193,7 @@ impl Disk {
         OpenOptions::new().read(true).write(true).open(self.upload(id).join(DATA))
     }
 
-    /// The checksums of an upload that has all parts. It reads only the parts whose markers have none.
+    /// The checksums of an upload that has all parts, as they have arrived. A part that has changed since is missing again.
     pub async fn checksums(self: &Arc<Self>, id: FileId, stored: &Stored) -> Result<Checksums> {
         let stored = stored.clone();
         self.read(move |disk| {
@@ -200,10 +202,21 @@ impl Disk {
             let mut sums = Vec::new();
             for number in 1..=stored.parts() {
                 let (start, len) = stored.part(number);
-                let marker = fs::read(disk.upload(id).join(number.to_string())).unwrap_or_default();
-                match serde_json::from_slice::<Vec<u32>>(&marker) {
-                    Ok(noted) if noted.len() as u64 == len.div_ceil(block) => sums.extend(noted),
-                    _ => sums.extend(checksums::compute(&file, start..start + len, block)?),
+                let read = || checksums::compute(&file, start..start + len, block);
+                let marker = disk.upload(id).join(number.to_string());
+                let noted = serde_json::from_slice::<Vec<u32>>(&fs::read(&marker).unwrap_or_default()).ok();
+                match noted.filter(|noted| noted.len() as u64 == len.div_ceil(block)) {
+                    None => sums.extend(read()?),
+                    Some(noted) if stored.size > MAX_REREAD || read().is_ok_and(|read| read == noted) => {
+                        sums.extend(noted)
+                    }
+                    Some(_) => {
+                        fs::remove_file(marker)?;
+                        return Err(FileError::new(
+                            Code::Incomplete,
+                            format!("part {number} is damaged. Send it again"),
+                        ));
+                    }
                 }
             }
             Ok(Checksums { size: stored.size, sums })

@@ -3,8 +3,7 @@
 use super::{
     FileId, Files, Result,
     checksums::{CHECKSUMS, Checksums},
-    index::Index,
-    record::{FILES, Found, Stored},
+    record::{FILES, Found, State, Stored},
 };
 use crate::{hub::Change, log::Table, model::UserKey, read::records};
 use hongyan_core::files::{Input, Record};
@@ -26,20 +25,20 @@ impl Files {
     pub(super) async fn follow_records(&self) {
         let mut files = self.hub.changes(FILES);
         let mut checksums = self.hub.changes(CHECKSUMS);
-        let mut change = Change::Unknown;
+        let (mut table, mut change) = (FILES, Change::Unknown);
         loop {
             let applied = match &change {
                 Change::Unknown => self.load().await,
                 Change::Record(_, name) => match name.parse::<FileId>() {
-                    Ok(id) => self.refresh(id).await,
+                    Ok(id) => self.refresh(table, id).await,
                     Err(_) => Ok(()),
                 },
             };
             if applied.is_ok() {
                 self.hub.metrics().files_bytes.set(self.index.lock().bytes() as usize);
-                change = tokio::select! {
-                    change = files.next() => change,
-                    change = checksums.next() => change,
+                (table, change) = tokio::select! {
+                    change = files.next() => (FILES, change),
+                    change = checksums.next() => (CHECKSUMS, change),
                 };
             } else {
                 tokio::time::sleep(RETRY).await;
@@ -48,25 +47,24 @@ impl Files {
         }
     }
 
-    async fn refresh(&self, id: FileId) -> Result<()> {
-        let stored = match self.find(id).await? {
-            Found::Stored(stored) => Some(stored),
-            Found::Unknown => None,
-            Found::Removed => {
-                self.index.lock().set(id, None);
-                return self.tell_removed(id).await;
-            }
-        };
-        // The index may be ahead of the store: it counts an upload before its record is written.
-        if let Some(stored) = &stored {
-            self.index.lock().set(id, Some(stored));
+    /// Reads the records of a file after that in `table` has changed.
+    async fn refresh(&self, table: Table, id: FileId) -> Result<()> {
+        let found = self.find(id).await?;
+        match &found {
+            Found::Stored(stored) if table == FILES => self.index.lock().set(id, Some(stored)),
+            Found::Removed => self.index.lock().set(id, None),
+            // The index counts an upload before its record is written.
+            Found::Stored(_) | Found::Unknown => {}
         }
-        match stored.filter(Stored::is_on_disk) {
-            Some(Stored { size, .. }) => {
-                let checksum = self.checksums(id, size).await?.map(|checksums| checksums.digest());
-                self.tell(Input::Stored(id.0, Record { size, checksum }));
+        match found {
+            Found::Removed => self.tell_removed(id).await?,
+            Found::Stored(stored) if stored.is_on_disk() => {
+                let checksum = self.checksums(id, stored.size).await?.map(|checksums| checksums.digest());
+                self.tell(Input::Stored(id.0, Record { size: stored.size, checksum }));
             }
-            None => self.tell(Input::Unknown(id.0)),
+            // This node may have completed the upload since the read, and be sending its copy.
+            Found::Stored(Stored { state: State::Uploading, .. }) => {}
+            Found::Stored(_) | Found::Unknown => self.tell(Input::Unknown(id.0)),
         }
         Ok(())
     }
@@ -85,20 +83,20 @@ impl Files {
         Ok(())
     }
 
+    /// Reads all records. The index stays in use meanwhile, so that the quotas hold.
     async fn load(&self) -> Result<()> {
-        let mut index = Index::default();
+        // Ids that the records of files no longer have. Most of them were removed.
+        let mut others: BTreeSet<_> = self.index.lock().select(|_| true).into_iter().collect();
         let mut on_disk = BTreeMap::new();
         let add = |id, stored: Stored| {
-            index.set(id, Some(&stored));
+            others.remove(&id);
+            self.index.lock().set(id, Some(&stored));
             if stored.is_on_disk() {
                 on_disk.insert(id, Record { size: stored.size, checksum: None });
             }
         };
         self.read_table(FILES, FILES_PAGE, add).await?;
-        self.index.lock().replace(index);
         self.loaded.send_replace(true);
-        // Ids that only the state machine or the checksums know. Most of them were removed.
-        let mut others = BTreeSet::new();
         let add = |id, checksums: Checksums| match on_disk.get_mut(&id) {
             Some(record) => record.checksum = (checksums.size == record.size).then(|| checksums.digest()),
             None => {
@@ -112,7 +110,7 @@ impl Files {
             tokio::task::consume_budget().await;
         }
         for id in others {
-            self.refresh(id).await?;
+            self.refresh(FILES, id).await?;
         }
         self.tell(Input::Loaded);
         // The error is logged, and the next sweep tries again.

@@ -49,11 +49,6 @@ pub(super) struct Index {
 }
 
 impl Index {
-    /// Takes the files of an index that was read from the store. The claims and rates stay.
-    pub fn replace(&mut self, loaded: Self) {
-        *self = Self { rates: std::mem::take(&mut self.rates), claims: self.claims.clone(), ..loaded };
-    }
-
     pub fn set(&mut self, id: FileId, stored: Option<&Stored>) {
         self.release(id);
         if let Some(old) = self.entries.remove(&id)

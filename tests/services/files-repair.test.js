@@ -76,14 +76,17 @@ describe('copies of files', { concurrency: 3 }, () => {
     await soon(() => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes)), 'the copies are replaced');
   });
 
-  test('a part that has changed on disk before the end of its upload is not served', async (t) => {
+  test('a part that has changed on disk before the end of its upload has to be sent again', async (t) => {
     const node = await startNode(t);
     const token = await node.token('ann');
     const { id, parts: [part] } = await request(node, token, 'POST', '/v1/uploads', { size: 4 });
     await fetch(node.url + part.url, { method: 'PUT', body: 'good' });
     writeFileSync(join(node.data, 'files', 'uploads', id, 'data'), 'evil');
-    const { url } = await request(node, token, 'POST', `/v1/uploads/${id}/finish`);
-    assert.equal((await download(url)).status, 503);
+    const finish = () => request(node, token, 'POST', `/v1/uploads/${id}/finish`);
+    assert.equal((await finish()).code, 'incomplete');
+    assert.equal((await request(node, token, 'GET', `/v1/uploads/${id}`)).received, 0);
+    await fetch(node.url + part.url, { method: 'PUT', body: 'good' });
+    await assertContent((await finish()).url, 'good');
   });
 
   test('a node that returns at once with an empty disk gets copies, and a restart causes none', async (t) => {

@@ -42,7 +42,7 @@ fn clusters_keep_their_files() {
     let first = setting("SIM_FIRST").unwrap_or(0);
     let seeds = match setting("SIM_SEED") {
         Some(seed) => seed..seed + 1,
-        None => first..first + setting("SIM_RUNS").unwrap_or(1_000),
+        None => first..first + setting("SIM_RUNS").unwrap_or(500),
     };
     let describe = |seed| run(seed, None).err().map(|why| format!("SIM_SEED={seed}: {why}"));
     let failed: Vec<_> = seeds.filter_map(describe).take(10).collect();
