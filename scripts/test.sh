@@ -27,6 +27,7 @@ install_packages() {
     local missing=() fonts
     fonts=$(fc-list 2>/dev/null || true)
     command -v chromium >/dev/null || missing+=(chromium chromium-driver)
+    command -v firefox-esr >/dev/null || missing+=(firefox-esr)
     command -v node >/dev/null || missing+=(nodejs npm)
     { command -v cc && command -v make; } >/dev/null || missing+=(build-essential)
     # tests/mesh_faults runs nodes in network namespaces.
@@ -87,8 +88,7 @@ node_packages() {
     done
 }
 
-# This also builds the binary for the steps below. `cargo build` would build it again, because dev-dependencies enable additional
-# features of shared dependencies.
+# This also builds the binary for the steps below. The documentation has no examples to run.
 rust_tests() {
     export FUZZ_SECONDS=${FUZZ_SECONDS:-5}
     # As root, everything could be installed, so these tests fail instead of being skipped.
@@ -100,7 +100,6 @@ rust_tests() {
     else
         cargo test --workspace --lib --bins --tests --no-fail-fast
     fi
-    cargo test --workspace --doc
 }
 
 docs() {
@@ -126,6 +125,10 @@ service_tests() {
     TEST_WEED=$(scripts/install-s3.sh "$target/seaweedfs")
     export TEST_WEED
     (cd tests/services && TEST_HONGYAN="$binary" npm test --silent)
+}
+
+generated_tests() {
+    TEST_HONGYAN="$binary" node --test --test-reporter=spec tests/generated/generated.test.js
 }
 
 browser_tests() {
@@ -155,6 +158,7 @@ step "types of SDK and page" types
 step "SDK and page" page_tests
 step "RongCloud's server SDKs" vendor_tests
 step "push, webhooks, files, deployment" service_tests
+step "generated test of the whole product" generated_tests
 step "tarball and Debian package" package_tests
 step "browser" browser_tests
 

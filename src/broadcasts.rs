@@ -24,10 +24,6 @@ use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
 use std::{sync::Arc, time::Duration};
 
-/// The [`Job`]s that are not complete. The owner is the app, and the name is the id.
-const JOBS: Table = Table(64);
-/// The [`Progress`] of all jobs, with the same keys.
-const PROGRESS: Table = Table(65);
 /// How long a repeated id is recognised, in microseconds.
 const REPEAT_WINDOW: u64 = 60_000_000;
 /// The response while the node refuses messages.
@@ -134,7 +130,7 @@ impl Broadcasts {
         let task = Task::Send { class, content, flags, push, audience };
         let job = Job { node: self.node, takeover: Takeover::Late, from, task };
         let owner = UserKey::of_app(job.from.app());
-        Ok(self.hub.set_record(JOBS, &owner, &id.to_string(), Some(&job)).await?)
+        Ok(self.hub.set_record(Table::BROADCASTS, &owner, &id.to_string(), Some(&job)).await?)
     }
 
     /// The broadcast of the last minute whose id differs from `id` only in its time.
@@ -163,7 +159,7 @@ impl Broadcasts {
         let Some(broadcast) = self.find(from, id).await? else { return Ok(false) };
         let (owner, broadcast) = (UserKey::of_app(from.app()), Arc::<str>::from(broadcast.to_string()));
         // The node that sends the messages recalls them, so that it cannot send one after its recall.
-        let running = self.hub.record::<Job>(JOBS, &owner, &broadcast).await?;
+        let running = self.hub.record::<Job>(Table::BROADCASTS, &owner, &broadcast).await?;
         let task =
             Task::Recall { broadcast: broadcast.clone(), extra, admin: marks.admin, delete: marks.delete };
         let job = |name: String, node, takeover| {
@@ -182,7 +178,7 @@ impl Broadcasts {
             records.extend(others.chain([self.node]).map(check));
         }
         records.push((owner, broadcast, None));
-        self.hub.set_records(JOBS, records).await?;
+        self.hub.set_records(Table::BROADCASTS, records).await?;
         Ok(true)
     }
 
@@ -220,8 +216,8 @@ impl Broadcasts {
     async fn known(&self, app: &str) -> Result<Vec<(MessageId, Progress)>, StoreError> {
         let owner = UserKey::of_app(app);
         // In this order, because a job is removed after its progress was written.
-        let jobs = self.hub.records::<Job>(JOBS, &owner).await?;
-        let begun = self.hub.records::<Progress>(PROGRESS, &owner).await?;
+        let jobs = self.hub.records::<Job>(Table::BROADCASTS, &owner).await?;
+        let begun = self.hub.records::<Progress>(Table::BROADCAST_PROGRESS, &owner).await?;
         let waiting =
             |job: Record<Job>| (job.name, Progress { from: job.value.from, after: "".into(), ended: None });
         let all = jobs.into_iter().map(waiting).chain(begun.into_iter().map(|of| (of.name, of.value)));

@@ -3,7 +3,7 @@
 use crate::{
     files::Files,
     hub::{Hub, NotRegistered},
-    log::{Amend, ERASURES, FactKey, FactValue, GroupSetting, Table},
+    log::{Amend, FactKey, FactValue, GroupSetting, Table},
     model::{Conversation, MessageId, UserId, UserKey},
     read::{self, View, names, records},
     replica::{Refused, Request},
@@ -151,7 +151,7 @@ impl Erasure {
 
     /// Sweeps after the start and after each erasure. Never returns.
     pub async fn run(self: Arc<Self>) {
-        let mut changes = self.hub.changes(ERASURES);
+        let mut changes = self.hub.changes(Table::ERASURES);
         loop {
             tokio::time::sleep(DELAY).await;
             while changes.try_next().is_some() {}

@@ -92,8 +92,7 @@ impl Services {
 
     /// Starts their background work. It is aborted after the state machine has stopped.
     pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor) {
-        // It consumes the queue of new files.
-        tasks.spawn_once("files", self.files.clone().run().map(Ok));
+        tasks.spawn("files", &self.files, Files::run);
         tasks.spawn("registrations", &self.registrations, Registrations::run);
         tasks.spawn("erasure", &self.erasure, Erasure::run);
         tasks.spawn("webhooks", &self.webhooks, Webhooks::run);

@@ -88,6 +88,12 @@ impl Run for Open {
                 "is not supported here. A stream without text leaves no message",
             ));
         }
+        if batch.locked {
+            return Err(ApiError::parameter(
+                "locked",
+                "is not supported here. Lock the finished message with an edit",
+            ));
+        }
         let cid = context.hub.new_id();
         let Some((from, Request::Send(mut message))) = batch.requests(&[cid], false).pop() else {
             return Err(ApiError::internal());

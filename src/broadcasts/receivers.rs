@@ -37,7 +37,7 @@ pub(super) fn registered(view: View<'_>, app: &str, after: &str, before: Timesta
 pub(super) fn select(view: View<'_>, users: Vec<UserKey>, audience: &Audience) -> Result<Vec<UserKey>> {
     let Audience::Tagged { table, all, any } = audience else { return Ok(users) };
     let keys: Vec<_> =
-        users.iter().map(|user| FactKey::Record(Table(*table), user.clone(), "".into())).collect();
+        users.iter().map(|user| FactKey::Record(Table::stored(*table), user.clone(), "".into())).collect();
     let belongs = view.store.facts_of(&keys)?.into_iter().map(|fact| {
         let tags: Vec<String> = fact.as_ref().and_then(records::value).unwrap_or_default();
         all.iter().all(|tag| tags.contains(tag))

@@ -3,11 +3,11 @@
 //! The runner has one small batch in flight, rests as long as the batch took, and waits for linked nodes that fall behind. Apps take
 //! turns. The jobs of one app run in order.
 
-use super::{JOBS, Job, PROGRESS, Progress, Task, executor::Nodes, receivers};
+use super::{Job, Progress, Task, executor::Nodes, receivers};
 use crate::{
     access::MAX_ID_AHEAD,
     hub::{Hub, NotRegistered},
-    log::RecallMarks,
+    log::{RecallMarks, Table},
     model::{Content, Flags, Kind, MessageId, NodeId, Push, Timestamp, UserKey},
     read::records::{self, Record},
     replica::{Outgoing, Refused, Request},
@@ -59,7 +59,7 @@ impl Runner {
     }
 
     pub async fn run(mut self) {
-        let mut changes = self.hub.changes(JOBS);
+        let mut changes = self.hub.changes(Table::BROADCASTS);
         let warnings = Throttle::new();
         loop {
             while !self.hub.is_ready() {
@@ -82,7 +82,10 @@ impl Runner {
 
     /// Processes one page of each app's first job.
     async fn round(&mut self) -> Result<Round, NotRegistered> {
-        let mut jobs = self.hub.read(|view| records::page::<Job>(view, JOBS, None, None, usize::MAX)).await?;
+        let mut jobs = self
+            .hub
+            .read(|view| records::page::<Job>(view, Table::BROADCASTS, None, None, usize::MAX))
+            .await?;
         if jobs.is_empty() {
             self.nodes = Nodes::default();
             self.in_step.clear();
@@ -122,7 +125,7 @@ impl Runner {
 
     async fn page(&mut self, record: Record<Job>) -> Result<(), NotRegistered> {
         let Record { owner, name, at, value: job } = record;
-        let progress = self.hub.record::<Progress>(PROGRESS, &owner, &name).await?;
+        let progress = self.hub.record::<Progress>(Table::BROADCAST_PROGRESS, &owner, &name).await?;
         // A recall can be repeated. A broadcast that has ended only lacks the removal of its job.
         let is_send = matches!(job.task, Task::Send { .. });
         if !(is_send && progress.as_ref().is_some_and(|progress| progress.ended.is_some())) {
@@ -132,7 +135,7 @@ impl Runner {
             let (next, found_none) = self.process(&job, &name, at, after, is_in_step).await?;
             let ended = next.is_none().then(|| self.hub.new_id().time());
             let progress = Progress { from: job.from.clone(), after: next.unwrap_or_default(), ended };
-            self.hub.set_record(PROGRESS, &owner, &name, Some(&progress)).await?;
+            self.hub.set_record(Table::BROADCAST_PROGRESS, &owner, &name, Some(&progress)).await?;
             if found_none {
                 self.in_step.insert(key);
             }
@@ -140,7 +143,7 @@ impl Runner {
                 return Ok(());
             }
         }
-        self.hub.set_record::<Job>(JOBS, &owner, &name, None).await?;
+        self.hub.set_record::<Job>(Table::BROADCASTS, &owner, &name, None).await?;
         info!(app = owner.app(), id = &*name, "broadcast complete");
         Ok(())
     }

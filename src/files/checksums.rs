@@ -19,8 +19,6 @@ use std::{
     sync::{Arc, Weak},
 };
 
-pub(super) const CHECKSUMS: Table = Table(41);
-
 const MIN_BLOCK: u64 = 64 << 10;
 /// Blocks of a file. Their checksums take 171 KiB of a record.
 const MAX_BLOCKS: u64 = 32_768;
@@ -144,11 +142,11 @@ impl Files {
     }
 
     pub(super) async fn stored_checksums(&self, id: FileId) -> Result<Option<Checksums>> {
-        Ok(self.hub.record(CHECKSUMS, &UserKey::of_cluster(), &id.to_string()).await?)
+        Ok(self.hub.record(Table::CHECKSUMS, &UserKey::of_cluster(), &id.to_string()).await?)
     }
 
     pub(super) async fn write_checksums(&self, id: FileId, checksums: Option<&Checksums>) -> Result<()> {
-        Ok(self.hub.set_record(CHECKSUMS, &UserKey::of_cluster(), &id.to_string(), checksums).await?)
+        Ok(self.hub.set_record(Table::CHECKSUMS, &UserKey::of_cluster(), &id.to_string(), checksums).await?)
     }
 
     /// Removes the checksums of a file, if it has any.

@@ -3,7 +3,7 @@
 use super::{Files, Result, source};
 use crate::{
     hub::Hub,
-    log::ERASURES,
+    log::Table,
     model::{Timestamp, UserId, UserKey},
 };
 use std::time::Duration;
@@ -44,7 +44,7 @@ impl Files {
 
     /// Does that after the start and after each erasure. Never returns.
     pub(super) async fn follow_erasures(&self) {
-        let mut changes = self.hub.changes(ERASURES);
+        let mut changes = self.hub.changes(Table::ERASURES);
         loop {
             tokio::time::sleep(DELAY).await;
             while changes.try_next().is_some() {}

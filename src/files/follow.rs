@@ -2,8 +2,8 @@
 
 use super::{
     FileId, Files, Result,
-    checksums::{CHECKSUMS, Checksums},
-    record::{FILES, Found, State, Stored},
+    checksums::Checksums,
+    record::{Found, State, Stored},
 };
 use crate::{hub::Change, log::Table, model::UserKey, read::records};
 use hongyan_core::files::{Input, Record};
@@ -23,9 +23,9 @@ const RETRY: Duration = Duration::from_secs(5);
 impl Files {
     /// Never returns.
     pub(super) async fn follow_records(&self) {
-        let mut files = self.hub.changes(FILES);
-        let mut checksums = self.hub.changes(CHECKSUMS);
-        let (mut table, mut change) = (FILES, Change::Unknown);
+        let mut files = self.hub.changes(Table::FILES);
+        let mut checksums = self.hub.changes(Table::CHECKSUMS);
+        let (mut table, mut change) = (Table::FILES, Change::Unknown);
         loop {
             let applied = match &change {
                 Change::Unknown => self.load().await,
@@ -37,8 +37,8 @@ impl Files {
             if applied.is_ok() {
                 self.hub.metrics().files_bytes.set(self.index.lock().bytes() as usize);
                 (table, change) = tokio::select! {
-                    change = files.next() => (FILES, change),
-                    change = checksums.next() => (CHECKSUMS, change),
+                    change = files.next() => (Table::FILES, change),
+                    change = checksums.next() => (Table::CHECKSUMS, change),
                 };
             } else {
                 tokio::time::sleep(RETRY).await;
@@ -51,7 +51,7 @@ impl Files {
     async fn refresh(&self, table: Table, id: FileId) -> Result<()> {
         let found = self.find(id).await?;
         match &found {
-            Found::Stored(stored) if table == FILES => self.index.lock().set(id, Some(stored)),
+            Found::Stored(stored) if table == Table::FILES => self.index.lock().set(id, Some(stored)),
             Found::Removed => self.index.lock().set(id, None),
             // The index counts an upload before its record is written.
             Found::Stored(_) | Found::Unknown => {}
@@ -95,7 +95,7 @@ impl Files {
                 on_disk.insert(id, Record { size: stored.size, checksum: None });
             }
         };
-        self.read_table(FILES, FILES_PAGE, add).await?;
+        self.read_table(Table::FILES, FILES_PAGE, add).await?;
         self.loaded.send_replace(true);
         let add = |id, checksums: Checksums| match on_disk.get_mut(&id) {
             Some(record) => record.checksum = (checksums.size == record.size).then(|| checksums.digest()),
@@ -103,14 +103,14 @@ impl Files {
                 others.insert(id);
             }
         };
-        self.read_table(CHECKSUMS, CHECKSUMS_PAGE, add).await?;
+        self.read_table(Table::CHECKSUMS, CHECKSUMS_PAGE, add).await?;
         others.extend(self.copies.keeper.lock().files().map(FileId).filter(|id| !on_disk.contains_key(id)));
         for (id, record) in on_disk {
             self.tell(Input::Stored(id.0, record));
             tokio::task::consume_budget().await;
         }
         for id in others {
-            self.refresh(FILES, id).await?;
+            self.refresh(Table::FILES, id).await?;
         }
         self.tell(Input::Loaded);
         // The error is logged, and the next sweep tries again.

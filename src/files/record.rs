@@ -11,8 +11,6 @@ use crate::{
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
 use std::{fmt, str::FromStr};
 
-pub(super) const FILES: Table = Table(40);
-
 /// What precedes the id in a link.
 pub(super) const PREFIX: &str = "/v1/files/";
 
@@ -170,7 +168,7 @@ pub(super) enum Found {
 
 impl Files {
     pub(super) async fn find(&self, id: FileId) -> Result<Found> {
-        let key = FactKey::Record(FILES, UserKey::of_cluster(), id.to_string().into());
+        let key = FactKey::Record(Table::FILES, UserKey::of_cluster(), id.to_string().into());
         Ok(match self.hub.read(move |view| view.store.fact(&key)).await? {
             None => Found::Unknown,
             Some(fact) if fact.text().is_none() => Found::Removed,
@@ -194,7 +192,7 @@ impl Files {
 
     /// Writes or removes a record.
     pub(super) async fn write(&self, id: FileId, stored: Option<&Stored>) -> Result<()> {
-        self.hub.set_record(FILES, &UserKey::of_cluster(), &id.to_string(), stored).await?;
+        self.hub.set_record(Table::FILES, &UserKey::of_cluster(), &id.to_string(), stored).await?;
         self.index.lock().set(id, stored);
         Ok(())
     }
@@ -223,7 +221,8 @@ impl Files {
         let files = self.hub.read(move |view| {
             let mut files = Vec::new();
             for id in ids {
-                let stored = records::get::<Stored>(view, FILES, &UserKey::of_cluster(), &id.to_string())?;
+                let stored =
+                    records::get::<Stored>(view, Table::FILES, &UserKey::of_cluster(), &id.to_string())?;
                 files.extend(stored.map(|stored| stored.info(id)));
             }
             Ok(files)

@@ -23,8 +23,6 @@ use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
 
-/// The owner is the app, the name the id of the event.
-pub(super) const SET_ASIDE: Table = Table(12);
 /// Events are counted up to this number.
 const MAX_COUNTED: usize = 10_000;
 /// The pauses after which the event of a message is tried again without an operator. Events of the other webhooks would be outdated.
@@ -94,7 +92,9 @@ impl Webhooks {
     pub async fn outcome(&self, app: &str, item: ItemId, message: MessageId) -> Result<Outcome, StoreError> {
         let (owner, reader) = (UserKey::of_app(app), reader_name(app));
         let read = move |view: View<'_>| {
-            if let Some(record) = records::get::<SetAside>(view, SET_ASIDE, &owner, &message.to_string())? {
+            if let Some(record) =
+                records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, &owner, &message.to_string())?
+            {
                 return Ok(Outcome::SetAside(record.reason));
             }
             Ok(match follow::progress(view, &reader, item)? {
@@ -121,7 +121,7 @@ impl Webhooks {
             Source::Json(body) => (None, Some(body.clone())),
         };
         let (owner, record) = (UserKey::of_app(app), SetAside { webhook, reason, conversation, body });
-        while self.hub.set_record(SET_ASIDE, &owner, &name, Some(&record)).await.is_err() {
+        while self.hub.set_record(Table::EVENTS_SET_ASIDE, &owner, &name, Some(&record)).await.is_err() {
             sleep(5 * SECOND).await;
         }
         if webhook == Hook::Messages {
@@ -157,11 +157,11 @@ impl Webhooks {
     /// Removes an event that is set aside. Returns whether there was one.
     pub(super) async fn discard(&self, app: &str, id: MessageId) -> Result<bool, String> {
         let (owner, name) = (UserKey::of_app(app), id.to_string());
-        let record = self.hub.record::<SetAside>(SET_ASIDE, &owner, &name).await;
+        let record = self.hub.record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, &name).await;
         if record.map_err(|error| error.to_string())?.is_none() {
             return Ok(false);
         }
-        let removed = self.hub.set_record::<SetAside>(SET_ASIDE, &owner, &name, None).await;
+        let removed = self.hub.set_record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, &name, None).await;
         removed.map(|()| true).map_err(|error| error.to_string())
     }
 
@@ -175,7 +175,7 @@ impl Webhooks {
         let page = self.hub.read(move |view| {
             let after = after.map(|(app, id)| (UserKey::of_app(&app), id));
             let after = after.as_ref().map(|(owner, id)| (owner, id.as_str()));
-            records::page::<SetAside>(view, SET_ASIDE, None, after, limit)
+            records::page::<SetAside>(view, Table::EVENTS_SET_ASIDE, None, after, limit)
         });
         let listed = |Record { owner, name, at, value }: Record<SetAside>| Listed {
             app: owner.app().to_owned(),
@@ -189,7 +189,7 @@ impl Webhooks {
 
     /// Counts the events that are set aside after each change. Never returns.
     pub(super) async fn count_set_aside(&self) {
-        let mut changes = self.hub.changes(SET_ASIDE);
+        let mut changes = self.hub.changes(Table::EVENTS_SET_ASIDE);
         loop {
             if let Ok(all) = self.list(None, MAX_COUNTED).await {
                 let mut counts = BTreeMap::new();
@@ -227,7 +227,8 @@ fn load(
     owner: &UserKey,
     id: MessageId,
 ) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
-    let Some(record) = records::get::<SetAside>(view, SET_ASIDE, owner, &id.to_string())? else {
+    let Some(record) = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, &id.to_string())?
+    else {
         return Ok(None);
     };
     let Some(conversation) = record.conversation else {

@@ -2,13 +2,10 @@
 //!
 //! An erasure ends the user's sessions, which causes further events. They are removed, too, unless the id is registered again.
 
-use super::{
-    Webhooks,
-    aside::{SET_ASIDE, SetAside},
-};
+use super::{Webhooks, aside::SetAside};
 use crate::{
     hub::{Change, NotRegistered},
-    log::ERASURES,
+    log::Table,
     model::{MessageId, UserId, UserKey},
     read::{self, View, records},
     store::{Erasing, StoreError},
@@ -48,7 +45,7 @@ impl Webhooks {
             let erasures = self.hub.erasing();
             let page = self.hub.read(move |view| {
                 let from = after.as_ref().map(|(owner, name)| (owner, &**name));
-                let page = records::page::<SetAside>(view, SET_ASIDE, None, from, PAGE)?;
+                let page = records::page::<SetAside>(view, Table::EVENTS_SET_ASIDE, None, from, PAGE)?;
                 let mut erased = Vec::new();
                 for of in &page {
                     if is_erased(view, &erasures, (&of.owner, &of.name), &of.value)? {
@@ -60,7 +57,7 @@ impl Webhooks {
             });
             let (erased, next) = page.await?;
             if !erased.is_empty() {
-                self.hub.set_records(SET_ASIDE, erased).await?;
+                self.hub.set_records(Table::EVENTS_SET_ASIDE, erased).await?;
             }
             if next.is_none() {
                 return Ok(());
@@ -73,17 +70,19 @@ impl Webhooks {
     async fn concerns_erased(&self, change: Change) -> bool {
         let Change::Record(app, name) = change else { return true };
         let erasures = self.hub.erasing();
-        let found =
-            self.hub.read(move |view| match records::get::<SetAside>(view, SET_ASIDE, &app, &name)? {
+        let found = self.hub.read(move |view| {
+            match records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, &app, &name)? {
                 Some(event) => is_erased(view, &erasures, (&app, &name), &event),
                 None => Ok(false),
-            });
+            }
+        });
         found.await.unwrap_or(true)
     }
 
     /// Removes such events after the start, after each erasure, and when one is set aside. Never returns.
     pub(super) async fn follow_erasures(&self) {
-        let (mut erasures, mut events) = (self.hub.changes(ERASURES), self.hub.changes(SET_ASIDE));
+        let (mut erasures, mut events) =
+            (self.hub.changes(Table::ERASURES), self.hub.changes(Table::EVENTS_SET_ASIDE));
         loop {
             sleep(DELAY).await;
             while erasures.try_next().or_else(|| events.try_next()).is_some() {}

@@ -12,10 +12,6 @@ use crate::{
 };
 use std::{collections::BTreeSet, sync::Arc};
 
-/// The position of a node. The owner is the node, the name that of the reader.
-const POSITIONS: Table = Table(10);
-/// Its first position.
-const FIRST_POSITIONS: Table = Table(11);
 /// Records that are listed at a time.
 const RECORDS: usize = crate::small_in_tests(256, 2);
 /// Reads in which an unhandled item has to be found. It is in the first few, unless it was deleted.
@@ -30,7 +26,7 @@ fn key(table: Table, node: NodeId, name: &str) -> FactKey {
 /// The key of a node's position. Removing the fact says that the node no longer runs the reader.
 #[must_use]
 pub fn position_key(node: NodeId, name: &str) -> FactKey {
-    key(POSITIONS, node, name)
+    key(Table::POSITIONS, node, name)
 }
 
 fn vector(fact: Option<Fact>) -> Option<Vector> {
@@ -83,11 +79,11 @@ impl Unsaved {
     /// The facts to set for the reader `name`.
     #[must_use]
     pub fn facts(&self, name: &str) -> Vec<(FactKey, Option<FactValue>)> {
-        let first = self.first.iter().map(|first| (FIRST_POSITIONS, first));
+        let first = self.first.iter().map(|first| (Table::FIRST_POSITIONS, first));
         let fact = |(table, vector): (Table, &Vector)| {
             (key(table, self.node, name), Some(FactValue::Vector(vector.clone())))
         };
-        first.chain([(POSITIONS, &self.position)]).map(fact).collect()
+        first.chain([(Table::POSITIONS, &self.position)]).map(fact).collect()
     }
 }
 
@@ -108,7 +104,7 @@ pub enum Progress {
 /// If the store cannot be read.
 pub fn progress(view: View<'_>, name: &str, item: ItemId) -> Result<Progress> {
     let (positions, author) = (Positions::read(view, name)?, item.series.node);
-    let first = vector(view.store.fact(&key(FIRST_POSITIONS, author, name))?);
+    let first = vector(view.store.fact(&key(Table::FIRST_POSITIONS, author, name))?);
     Ok(if !positions.running.contains(&author) || first.is_some_and(|first| first.covers(item)) {
         Progress::NotRead
     } else if positions.handled.covers(item) {
@@ -152,13 +148,13 @@ pub fn waiting(view: View<'_>) -> Result<Vec<Waiting>> {
 
 /// The names of the readers that any node runs.
 fn names(view: View<'_>) -> Result<BTreeSet<Arc<str>>> {
-    let mut after = FactKey::Record(POSITIONS, UserKey::before_all(""), "".into());
+    let mut after = FactKey::Record(Table::POSITIONS, UserKey::before_all(""), "".into());
     let mut names = BTreeSet::new();
     loop {
         let page = view.store.facts(&after, RECORDS)?;
         let is_last = page.len() < RECORDS;
         for (key, fact) in page {
-            let FactKey::Record(POSITIONS, _, name) = &key else { return Ok(names) };
+            let FactKey::Record(Table::POSITIONS, _, name) = &key else { return Ok(names) };
             names.extend(fact.value.map(|_| name.clone()));
             after = key;
         }

@@ -7,20 +7,17 @@
 use super::{Body, Fact, FactKey, FactValue, Item, MemberSetting, Table};
 use crate::model::{Kind, Message, Timestamp, UserId, UserKey};
 
-/// The table of erasures.
-pub const ERASURES: Table = Table(0);
-
 impl FactKey {
     /// The key of a user's erasure.
     #[must_use]
     pub fn erasure(user: UserId) -> Self {
-        Self::Record(ERASURES, UserKey::of_cluster(), format!("{:032x}", user.0).into())
+        Self::Record(Table::ERASURES, UserKey::of_cluster(), format!("{:032x}", user.0).into())
     }
 
     /// The user whom a fact with this key erases.
     #[must_use]
     pub fn erases(&self) -> Option<UserId> {
-        let Self::Record(ERASURES, _, name) = self else { return None };
+        let Self::Record(Table::ERASURES, _, name) = self else { return None };
         u128::from_str_radix(name, 16).ok().map(UserId)
     }
 

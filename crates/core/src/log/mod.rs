@@ -10,7 +10,6 @@ mod vector;
 mod weight;
 
 pub use amendment::{Amend, Amended, Amendment, Keys};
-pub use erasure::ERASURES;
 pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
     Priority,

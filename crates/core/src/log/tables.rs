@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 
 /// A kind of [record](super::FactKey::Record). The module that keeps the records defines the type of their values.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct Table(pub u8);
+pub struct Table(u8);
 
 /// Whose data the records of a table are.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -57,6 +57,8 @@ tables! {
     NOTIFICATION_LEVELS = 27, Data::Personal("notificationLevels");
     /// Uploaded files.
     FILES = 40, Data::ErasedByFeature;
+    /// The checksums of uploaded files. The owner is the cluster, and the name is the id of the file.
+    CHECKSUMS = 41, Data::Shared;
     /// The positions of a user's browsers that use RongCloud's SDKs.
     VENDOR_DEVICES = 50, Data::Personal("devices");
     /// Notification levels that earlier versions have stored for RongCloud's SDKs. They are neither read nor written.
@@ -90,6 +92,18 @@ tables! {
 }
 
 impl Table {
+    /// The table with a number that a store has read. It can be one of a later version.
+    #[must_use]
+    pub const fn stored(number: u8) -> Self {
+        Self(number)
+    }
+
+    /// Its number.
+    #[must_use]
+    pub const fn number(self) -> u8 {
+        self.0
+    }
+
     /// The tables whose records belong to users, and their names in exports.
     pub fn personal() -> impl Iterator<Item = (Self, &'static str)> {
         TABLES.iter().filter_map(|(table, data)| match data {

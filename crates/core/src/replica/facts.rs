@@ -5,7 +5,7 @@
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
-    log::{ERASURES, Fact, FactKey, GroupSetting, MemberSetting, Table},
+    log::{Fact, FactKey, GroupSetting, MemberSetting, Table},
     model::{Conversation, NodeId, Timestamp, UserId},
     store::Result,
 };
@@ -52,7 +52,7 @@ impl Replica {
             FactKey::Level(_) | FactKey::Forgotten(_) => self.cluster_fact(turn, key, fact),
             FactKey::Group(GroupSetting::Dismissed, room) => self.rooms.close_room(turn, room, fact.at),
             // Devices connect again, which those with revoked tokens cannot.
-            FactKey::Record(ERASURES, ..) => {
+            FactKey::Record(Table::ERASURES, ..) => {
                 if let Some(user) = key.erases() {
                     self.sessions.kick(turn, user, Kick::Stale);
                     self.streams.erased(turn.steady, user, fact.at);

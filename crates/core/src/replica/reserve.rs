@@ -17,8 +17,6 @@ use std::collections::BTreeSet;
 const ALLOWANCE: usize = crate::small_in_tests(1 << 20, 2_000);
 /// Maximum number of users in [`Reserve::erased`].
 const MAX_ERASED: usize = 10_000;
-/// Clients write its records, but they belong to the app.
-const PUSH_ADDRESSES: Table = Table(21);
 
 /// The right of an item to the reserve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -58,7 +56,11 @@ fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
         | FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed, _)
         | FactKey::Level(_)
         | FactKey::Forgotten(_) => Claim::Always,
-        FactKey::Record(table, ..) if *table != PUSH_ADDRESSES && !is_personal() => Claim::Always,
+        FactKey::Record(table, ..) if *table != Table::PUSH_ADDRESSES && !is_personal() => Claim::Always,
+        // Only an erasure sets an empty name.
+        FactKey::Group(GroupSetting::Name, _) if fact.text().is_some_and(|name| name.is_empty()) => {
+            Claim::Always
+        }
         FactKey::Blocked(..) => removal,
         FactKey::Name(_)
         | FactKey::Portrait(_)

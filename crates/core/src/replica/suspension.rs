@@ -6,21 +6,14 @@
 
 use super::{Fault, Kick, Replica, Turn};
 use crate::{
-    log::{Body, ERASURES, Fact, FactKey, MemberSetting, Table},
+    log::{Body, Fact, FactKey, MemberSetting, Table},
     model::NodeId,
-    read::permissions::DEACTIVATED,
 };
-
-/// Removing a record deletes the file.
-const FILES: Table = Table(40);
-/// A change can disable an app or end a secret.
-const APPS: Table = Table(70);
-/// Tokens that were signed out.
-const SIGN_OUTS: Table = Table(121);
 
 /// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file.
 pub(super) fn is_revocation(body: &Body) -> bool {
-    ends_access(body) || matches!(body, Body::Fact(FactKey::Record(FILES, ..), Fact { value: None, .. }))
+    ends_access(body)
+        || matches!(body, Body::Fact(FactKey::Record(Table::FILES, ..), Fact { value: None, .. }))
 }
 
 /// Whether an item ends the access of a user or of an app.
@@ -30,8 +23,10 @@ pub(super) fn ends_access(body: &Body) -> bool {
         FactKey::Banned(_)
         | FactKey::TokensBefore(_)
         | FactKey::Member(MemberSetting::Banned, ..)
-        | FactKey::Record(ERASURES | DEACTIVATED | SIGN_OUTS, ..) => fact.value.is_some(),
-        FactKey::Record(APPS, ..) => true,
+        | FactKey::Record(Table::ERASURES | Table::DEACTIVATED | Table::SIGN_OUTS, ..) => {
+            fact.value.is_some()
+        }
+        FactKey::Record(Table::APPS, ..) => true,
         _ => false,
     }
 }

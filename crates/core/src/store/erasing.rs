@@ -1,4 +1,4 @@
-//! Makes a store obey [erasures](crate::log::ERASURES) at once: it hides erased items from readers, and does not write those that arrive
+//! Makes a store obey [erasures](Table::ERASURES) at once: it hides erased items from readers, and does not write those that arrive
 //! later, for example from a node that was away. [`Erasing::sweep`] then removes those that are stored.
 
 use super::{
@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     hash::{Map, map},
-    log::{Body, Changes, ERASURES, Fact, FactKey, Item},
+    log::{Body, Changes, Fact, FactKey, Item, Table},
     model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
 };
 use std::{
@@ -61,7 +61,8 @@ impl Erasing {
     /// # Errors
     /// If the store cannot be read.
     pub fn new(store: Arc<dyn Store>) -> Result<Self> {
-        let (mut erased, mut after) = (map(), FactKey::Record(ERASURES, UserKey::of_cluster(), "".into()));
+        let (mut erased, mut after) =
+            (map(), FactKey::Record(Table::ERASURES, UserKey::of_cluster(), "".into()));
         loop {
             let (page, before) = (store.facts(&after, PAGE)?, erased.len());
             erased.extend(page.iter().map_while(|(key, fact)| Some((key.erases()?, fact.at))));

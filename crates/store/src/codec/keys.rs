@@ -90,7 +90,7 @@ pub(crate) fn fact_key(out: &mut Vec<u8>, key: &FactKey) {
         FactKey::Level(level) => return out.extend([14].into_iter().chain(level.to_be_bytes())),
         FactKey::Forgotten(node) => return out.extend([15].into_iter().chain(node.0.to_be_bytes())),
         FactKey::Invited(..) => out.push(16),
-        FactKey::Record(table, ..) => out.extend([17, table.0]),
+        FactKey::Record(table, ..) => out.extend([17, table.number()]),
     }
     out.extend_from_slice(key.user().as_str().as_bytes());
     if let Some(other) = key.other() {
@@ -155,7 +155,7 @@ pub(crate) fn read_fact_key(key: &[u8]) -> Decoded<FactKey> {
             FactKey::Invited(user, invited.into(), discussion.into())
         }
         17 => {
-            let table = Table(reader.byte()?);
+            let table = Table::stored(reader.byte()?);
             let (owner, name) = user_and_other(reader)?;
             FactKey::Record(table, owner, name.into())
         }

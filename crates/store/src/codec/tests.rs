@@ -82,8 +82,8 @@ proptest! {
                 26 => FactKey::Level(name.len() as u32 * 200),
                 27 => FactKey::Forgotten(NodeId(name.len() as u32 * 200)),
                 28 => FactKey::Invited(user, other.into(), name.into()),
-                29 => FactKey::Record(hongyan_core::log::Table(other.len() as u8), user, other.into()),
-                30 => FactKey::Record(hongyan_core::log::Table(1), user, "".into()),
+                29 => FactKey::Record(hongyan_core::log::Table::stored(other.len() as u8), user, other.into()),
+                30 => FactKey::Record(hongyan_core::log::Table::stored(1), user, "".into()),
                 _ => FactKey::ReadUpto(group(user), other.into()),
             }
         };
