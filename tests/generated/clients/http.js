@@ -1,0 +1,53 @@
+/** HTTP requests to a node: the server API, and the routes for users. None of them throws. */
+
+import { createHash } from 'node:crypto';
+import { request } from 'node:http';
+import { Outcome } from './outcome.js';
+
+export const APP = { key: 'test', secret: 'not-a-secret-but-a-test' };
+export const SIGNED = { 'App-Key': APP.key, Nonce: '7', Timestamp: '1', Signature: createHash('sha1').update(`${APP.secret}71`).digest('hex') };
+
+/**
+ * `target` is a path at the node's address for clients, or a URL of the node.
+ * @returns {Promise<{status: number | 'lost' | 'silent', bytes?: Buffer, json?: any}>}
+ */
+export function http(node, method, target, { headers, body, ms = node.patience } = {}) {
+  return new Promise((resolve) => {
+    const outgoing = request(new URL(target, node.url), { method, headers, agent: false });
+    const timer = setTimeout(() => end({ status: 'silent' }), ms);
+    const end = (response) => {
+      clearTimeout(timer);
+      resolve(response);
+      outgoing.destroy();
+    };
+    outgoing.on('error', () => end({ status: 'lost' }));
+    outgoing.on('response', async (incoming) => {
+      const chunks = await incoming.toArray().catch(() => undefined);
+      if (!chunks) return end({ status: 'lost' });
+      const bytes = Buffer.concat(chunks);
+      const isJson = incoming.headers['content-type']?.startsWith('application/json');
+      end({ status: incoming.statusCode, bytes, json: isJson ? JSON.parse(bytes) : undefined });
+    });
+    outgoing.end(body);
+  });
+}
+
+export function outcomeOf({ status, json }) {
+  if (status === 200) return Outcome.ok(json);
+  if (status === 503 || status === 429) return Outcome.unknown('busy', json);
+  if (status < 500 || status === 507) return Outcome.refused(`${json?.code ?? status}`, json);
+  return Outcome.unknown(`${status}`, json);
+}
+
+/** Calls the server API. A field whose value is a list is repeated. */
+export async function call(node, path, fields) {
+  const pairs = Object.entries(fields).flatMap(([name, value]) => [value ?? []].flat().map((one) => [name, one]));
+  const headers = { ...SIGNED, 'content-type': 'application/x-www-form-urlencoded' };
+  return outcomeOf(await http(node, 'POST', `/${path}.json`, { headers, body: `${new URLSearchParams(pairs)}` }));
+}
+
+/** A request with a user's token. */
+export async function asUser(node, token, method, path, body) {
+  const headers = { authorization: `Bearer ${token.value}` };
+  return outcomeOf(await http(node, method, path, { headers, body: body && JSON.stringify(body) }));
+}

@@ -1,0 +1,102 @@
+/** Three real nodes on loopback, with embedded stores or with one PostgreSQL database. */
+
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { postgres } from '../../services/support/webhooks.js';
+import { call } from '../clients/http.js';
+import { repeat } from '../waiting.js';
+import { Links } from './links.js';
+import { Node } from './node.js';
+import { Receivers } from './receivers.js';
+
+const NAMES = ['east', 'west', 'north'];
+/** The feature level that the operations need. */
+const LEVEL = 2;
+
+export class Cluster {
+  directory = mkdtempSync(join(tmpdir(), 'hongyan-generated-'));
+  /** @type {Node[]} */
+  nodes = [];
+  links = new Links();
+  receivers = new Receivers();
+  /** The URL of the database, if there is one. */
+  database;
+  #stopDatabase;
+  #barriers = 0;
+
+  constructor(options) {
+    this.options = options;
+  }
+
+  /** Starts the processes. `hooks` says which webhooks the app has. */
+  async start(hooks) {
+    const certs = join(this.directory, 'certs');
+    const certify = (...words) => execFileSync(this.options.program, ['certs', ...words, '--dir', certs], { env: {}, stdio: 'pipe' });
+    certify('init');
+    for (const name of NAMES) {
+      certify('issue', '--node', name);
+      this.nodes.push(await Node.create(name, this.directory, this.options));
+    }
+    await this.receivers.start();
+    await this.links.start(this.nodes);
+    if (this.options.postgres) this.database = await postgres({ after: (stop) => (this.#stopDatabase = stop) });
+    for (const node of this.nodes) {
+      const seeds = this.nodes.filter((other) => other !== node).map((other) => `127.0.0.1:${other.ports.advertised}`);
+      const settings = { 'mesh.seeds': seeds, 'mesh.certs': certs, 'push.gateway_url': this.receivers.url, 'store.url': this.database ?? '' };
+      node.configure(settings, this.receivers.webhooks(hooks));
+      node.start();
+    }
+  }
+
+  get running() {
+    return this.nodes.filter((node) => node.state !== 'down');
+  }
+
+  get healthy() {
+    return this.nodes.filter((node) => node.state === 'healthy');
+  }
+
+  get isHealthy() {
+    return this.healthy.length === this.nodes.length;
+  }
+
+  /** Waits until all nodes are ready and linked. Returns a node that is not. */
+  async awaitReady() {
+    const isReady = async (node) => (await node.readiness()) === 200
+      && (await node.linked()) === NAMES.length - 1
+      && (await node.status())?.level >= LEVEL;
+    for (const node of this.nodes) {
+      await repeat(this.options.recovery, async () => !node.isRunning || isReady(node));
+      if (!(await repeat(node.isRunning ? this.options.patience : 0, () => isReady(node)))) return node;
+    }
+    return undefined;
+  }
+
+  /**
+   * Waits until the healthy nodes have all that `author` has accepted. Returns a node that has not.
+   *
+   * A node stores a message only after the author's earlier items and facts, so one more message proves this.
+   */
+  async barrier(author) {
+    const [reader, content] = [`barrier-${++this.#barriers}`, '{}'];
+    const message = { fromUserId: 'barrier', toUserId: reader, objectName: 'Test:Barrier', content };
+    const query = { userId: reader, targetId: 'barrier', startTime: Date.now() + 60_000, endTime: 0 };
+    const { recovery } = this.options;
+    if (!(await repeat(recovery, async () => (await call(author, 'message/private/publish', message)).isOk))) return author;
+    for (const node of this.healthy.filter((other) => other !== author)) {
+      if (!(await repeat(recovery, async () => (await call(node, 'v3/message/private/query', query)).body?.data?.length))) return node;
+    }
+    return undefined;
+  }
+
+  async remove() {
+    await Promise.all(this.nodes.map((node) => node.stop()));
+    await this.links.stop();
+    await this.#stopDatabase?.();
+    this.receivers.stop();
+    for (const node of this.nodes) node.disk.release();
+    rmSync(this.directory, { recursive: true, force: true });
+  }
+}

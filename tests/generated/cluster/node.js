@@ -1,0 +1,129 @@
+/** The process of one node, its configuration and its commands. */
+
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { freePort } from '../../../sdk/js/test/support/ports.js';
+import { APP, http } from '../clients/http.js';
+import { Disk } from './disk.js';
+
+export const RESERVE_MIB = 256;
+export const QUOTA_MIB = 2;
+/** A purge of a database takes more than a minute. */
+const COMMAND_MS = 300_000;
+
+/** Rates are off, because the test is faster than a person. Limits on sizes have their defaults. */
+const SETTINGS = {
+  'limits.sends_per_second': 0,
+  'limits.frames_per_second': 0,
+  'limits.bytes_per_second': 0,
+  'limits.read_time': 0,
+  'limits.sessions_per_user': 1000,
+  'sessions.drain_timeout': 2,
+  'groups.room_rate': 100_000,
+  'groups.sample': false,
+  'api.timezone': 0,
+  'push.delay': 0.2,
+  'store.cache_size': 8,
+  'store.reserve': RESERVE_MIB,
+  'files.reserve': 16,
+  'files.user_quota': QUOTA_MIB,
+};
+
+const toml = (settings) => Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
+
+/** The table of the app in a configuration file. */
+export function appTable(webhooks) {
+  const app = toml({ key: APP.key, secret: APP.secret });
+  return ['[[apps]]', ...app, `webhooks = { ${toml(webhooks).join(', ')} }`, 'profile = { name = true }', ''].join('\n');
+}
+
+export class Node {
+  /** What a failure has done to it: `healthy`, `down`, `cut` or `full`. */
+  state = 'healthy';
+  log = '';
+  #process;
+
+  static async create(name, directory, { program, patience }) {
+    const ports = { clients: await freePort(), admin: await freePort(), mesh: await freePort(), advertised: await freePort() };
+    return Object.assign(new Node(), {
+      name,
+      program,
+      patience,
+      ports,
+      url: `http://127.0.0.1:${ports.clients}`,
+      admin: `http://127.0.0.1:${ports.admin}`,
+      configuration: join(directory, `${name}.toml`),
+      disk: new Disk(join(directory, name)),
+    });
+  }
+
+  configure(settings, webhooks) {
+    const own = {
+      node: this.name,
+      data: this.disk.path,
+      listen: `127.0.0.1:${this.ports.clients}`,
+      admin_listen: `127.0.0.1:${this.ports.admin}`,
+      'mesh.listen': `127.0.0.1:${this.ports.mesh}`,
+      'mesh.advertise': `127.0.0.1:${this.ports.advertised}`,
+    };
+    writeFileSync(this.configuration, [...toml({ ...own, ...SETTINGS, ...settings }), appTable(webhooks)].join('\n'), { mode: 0o600 });
+  }
+
+  start() {
+    // Without an environment, the node uses no proxy and no settings of the machine.
+    this.#process = spawn(this.program, ['--config', this.configuration, 'serve'], { env: {}, stdio: ['ignore', 'pipe', 'pipe'] });
+    for (const stream of [this.#process.stdout, this.#process.stderr]) stream.on('data', (chunk) => (this.log += chunk));
+  }
+
+  get isRunning() {
+    return this.#process?.exitCode === null && this.#process.signalCode === null;
+  }
+
+  async stop(signal = 'SIGKILL') {
+    if (!this.isRunning) return;
+    this.#process.kill(signal);
+    await once(this.#process, 'exit');
+  }
+
+  /** Runs a command of the program. Returns its exit code and its output. */
+  command(...words) {
+    const options = { env: {}, timeout: COMMAND_MS, maxBuffer: 1 << 30 };
+    return new Promise((resolve) => {
+      execFile(this.program, ['--config', this.configuration, ...words], options, (error, out, err) => {
+        resolve({ code: error ? error.code ?? error.signal : 0, text: out + err });
+      });
+    });
+  }
+
+  /** The HTTP status of `/readyz`. */
+  async readiness() {
+    return (await http(this, 'GET', `${this.admin}/readyz`)).status;
+  }
+
+  /** The JSON of `/status`, or `undefined`. */
+  async status() {
+    return (await http(this, 'GET', `${this.admin}/status`)).json;
+  }
+
+  /** The number of other nodes with which it has a link. */
+  async linked() {
+    return (await this.status())?.nodes.filter((peer) => peer.link === 'up').length;
+  }
+
+  /** The largest resident memory of the process so far, in MiB. Only Linux tells it. */
+  get peakMib() {
+    if (process.platform !== 'linux' || !this.isRunning) return undefined;
+    return /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${this.#process.pid}/status`, 'utf8'))?.[1] >> 10;
+  }
+
+  /** The end of its log. */
+  get lastWords() {
+    return `${this.isRunning ? 'it runs' : 'it has ended'}. Its log ends with\n${this.log.trimEnd().split('\n').slice(-8).join('\n')}`;
+  }
+
+  toString() {
+    return this.state === 'healthy' ? this.name : `${this.name} (${this.state})`;
+  }
+}

@@ -1,0 +1,137 @@
+/**
+ * The failures. Each phase has one, and begins with healthy nodes.
+ *
+ * `run` takes the step, the node that fails, and `meanwhile`, which runs operations and readers. It repairs what it has broken.
+ */
+
+import { truncateSync, writeFileSync } from 'node:fs';
+import { RESERVE_MIB } from './cluster/node.js';
+import { YES } from './model/logic.js';
+import { CONDITIONS } from './model/visibility.js';
+import { erase } from './operations/accounts.js';
+import { keepWriting } from './operations/index.js';
+import { goodCopy } from './readers/files.js';
+import { repeat } from './waiting.js';
+
+/** Stops a node while a user writes. */
+function stop(step, node, signal) {
+  return keepWriting(step, () => {
+    node.state = 'down';
+    return node.stop(signal);
+  });
+}
+
+function start(node) {
+  node.start();
+  node.state = 'healthy';
+}
+
+/** Waits until the other nodes have noticed that `node` is gone. */
+async function awaitLoss(step, node) {
+  for (const other of step.cluster.running) {
+    const expected = other === node ? 0 : step.cluster.nodes.length - 2;
+    const hasNoticed = await repeat(step.options.recovery, async () => (await other.linked()) === expected);
+    if (!hasNoticed) step.violation('the status shows a link that does not exist', other.name);
+  }
+}
+
+async function purge(step, node) {
+  if (step.model.erased.length === 0 || step.random.chance(0.5)) await erase(step);
+  await step.settle();
+  const isGone = (text) => !text.isLate && [CONDITIONS.erasure, CONDITIONS.recall].some(({ holds }) => !holds(text));
+  const gone = [...step.model.texts.values()].filter(isGone);
+  const { code, text } = await node.command('purge');
+  if (code !== 0) return step.violation('a purge of healthy nodes fails', text);
+  for (const one of gone) {
+    one.isPurged = true;
+    one.steps.push(step);
+  }
+}
+
+const DAMAGES = {
+  'cut short': (path, file) => truncateSync(path, file.bytes.length >> 1),
+  overwritten: (path) => writeFileSync(path, 'damage', { flag: 'r+' }),
+};
+
+export const FAILURES = [
+  {
+    name: 'kill and restart at once',
+    weight: 2,
+    async run(step, node) {
+      await stop(step, node, 'SIGKILL');
+      start(node);
+    },
+  },
+  {
+    name: 'shut down and restart',
+    weight: 1,
+    async run(step, node) {
+      await stop(step, node, 'SIGTERM');
+      start(node);
+    },
+  },
+  {
+    name: 'kill and restart later',
+    weight: 2,
+    async run(step, node, meanwhile) {
+      await stop(step, node, 'SIGKILL');
+      await awaitLoss(step, node);
+      await meanwhile();
+      start(node);
+    },
+  },
+  {
+    name: 'wipe and restart at once',
+    weight: 2,
+    async run(step, node) {
+      // What only this disk has would be lost by right.
+      await step.settle();
+      await node.stop();
+      node.disk.wipe();
+      start(node);
+    },
+  },
+  {
+    name: 'cut the links',
+    weight: 2,
+    async run(step, node, meanwhile) {
+      node.state = 'cut';
+      step.cluster.links.setCut(node, true);
+      if (step.random.chance(0.7)) await awaitLoss(step, node);
+      await meanwhile();
+      step.cluster.links.setCut(node, false);
+      node.state = 'healthy';
+    },
+  },
+  {
+    name: 'fill the disk',
+    weight: 2,
+    needs: ({ cluster }) => !cluster.database && cluster.nodes.every((node) => node.disk.canFill),
+    async run(step, node, meanwhile) {
+      await step.settle();
+      node.disk.fill(RESERVE_MIB * 0.8);
+      const hasNoticed = await repeat(step.options.patience, async () => (await node.readiness()) === 503);
+      if (!hasNoticed) step.violation('a full node says that it is ready', node.name);
+      node.state = 'full';
+      await meanwhile();
+      node.state = 'healthy';
+      node.disk.makeRoom();
+    },
+  },
+  {
+    name: 'damage the copy of a file',
+    weight: 1.5,
+    needs: ({ model }) => model.files.some((file) => file.exists.value === YES),
+    async run(step, node) {
+      const hasSpare = (file) => step.cluster.nodes.some((other) => other !== node && goodCopy(other.disk.path, file));
+      const files = step.model.files.filter((file) => file.exists.value === YES && goodCopy(node.disk.path, file) && hasSpare(file));
+      for (const file of files.slice(0, 3)) {
+        const damage = step.random.pick(Object.keys(DAMAGES));
+        DAMAGES[damage](goodCopy(node.disk.path, file), file);
+        step.note(`${file.text.marker} is ${damage}`);
+      }
+    },
+  },
+  { name: 'erase and purge', weight: 2, needs: ({ cluster }) => !cluster.database, run: purge },
+  { name: 'erase and purge the database', weight: 0.5, isSlow: true, needs: ({ cluster }) => Boolean(cluster.database), run: purge },
+];

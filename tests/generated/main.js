@@ -1,0 +1,74 @@
+/** The command for long runs and for single seeds. `scripts/test-generated.sh` starts it. */
+
+import { randomInt } from 'node:crypto';
+import { resolve } from 'node:path';
+import { parseArgs } from 'node:util';
+import { binary } from '../services/support/machine.js';
+import { summarise } from './report.js';
+import { DEFAULTS, runSeed } from './run.js';
+
+const USAGE = `Usage: scripts/test-generated.sh [OPTION…]
+
+  --seed N        the first seed. Default: a random one
+  --minutes N     begin further seeds for this long. Default: only one seed
+  --phases N      phases of each seed. Default: ${DEFAULTS.phases}
+  --postgres      the nodes share a PostgreSQL database
+  --program PATH  default: TEST_HONGYAN, or target/debug/hongyan
+  --quick         leave out the slow operations and failures
+  --keep-going    go on after violations, and summarise them by kind
+  --patience S    seconds for an answer, and until a reader has to be right. Default: ${DEFAULTS.patience / 1000}
+  --verbose       print each step, and how often each operation and reader has counted`;
+
+const text = { type: 'string' };
+const flag = { type: 'boolean', default: false };
+const { values } = parseArgs({
+  options: { seed: text, minutes: text, phases: text, program: text, patience: text, postgres: flag, quick: flag, 'keep-going': flag, verbose: flag, help: flag },
+});
+
+function number(name, otherwise) {
+  const value = Number(values[name] ?? otherwise);
+  if (value >= 0) return value;
+  console.error(`--${name} must be a number\n\n${USAGE}`);
+  process.exit(2);
+}
+
+if (values.help) {
+  console.log(USAGE);
+  process.exit(0);
+}
+
+const interrupt = new AbortController();
+for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => interrupt.abort());
+const began = Date.now();
+const seconds = () => ((Date.now() - began) / 1000).toFixed(1);
+const end = began + number('minutes', 0) * 60_000;
+const options = {
+  program: resolve(values.program ?? binary),
+  phases: number('phases', DEFAULTS.phases),
+  patience: number('patience', DEFAULTS.patience / 1000) * 1000,
+  postgres: values.postgres,
+  quick: values.quick,
+  keepGoing: values['keep-going'],
+  onStep: (step) => values.verbose && console.log(`${seconds().padStart(7)} s  ${step}`),
+  signal: interrupt.signal,
+};
+
+const reports = [];
+const hasFailed = () => reports.some((report) => report.violations.length > 0);
+let seed = number('seed', randomInt(1_000_000));
+let isBroken = false;
+try {
+  do {
+    const report = await runSeed(seed, options);
+    reports.push(report);
+    console.log(`seed ${seed}: ${report.violations.length} violations (${seconds()} s so far)`);
+    if (values.verbose) console.log(Object.fromEntries([...report.counts].sort()));
+    seed += 1;
+  } while (Date.now() < end && (options.keepGoing || !hasFailed()));
+} catch (error) {
+  isBroken = true;
+  console.error(interrupt.signal.aborted ? `seed ${seed}: interrupted` : error);
+}
+if (hasFailed()) console.log(`\n${summarise(reports)}`);
+// Steps of a seed that has stopped may still wait for its nodes.
+process.stdout.write('', () => process.exit(isBroken || hasFailed() ? 1 : 0));

@@ -1,0 +1,57 @@
+/** What forbids a client to write. Each function returns a list of rules, as `node` knows them now. */
+
+import { MAYBE, NO, YES, and, not, truth } from './logic.js';
+import { WORDS } from './markers.js';
+import { KIND } from './model.js';
+
+/**
+ * @typedef {object} Rule
+ * @property {string} reason completes "a text that …"
+ * @property {number} applies
+ * @property {object[]} steps the steps that have made the rule
+ */
+
+const rule = (reason, applies, ...facts) => ({ reason, applies, steps: facts.map((fact) => fact.step) });
+
+/** The rules for a private message or an invitation. */
+export function contactRules(model, node, from, to) {
+  const blocks = model.fact('blocks', to, from);
+  const hasList = model.fact('has a white list', to);
+  const listed = model.fact('lists', to, from);
+  const muted = model.fact('muted', from);
+  // The documentation leaves open whether these rules apply to notes to oneself.
+  const bound = `${from}` === `${to}` ? MAYBE : YES;
+  return [
+    rule('its receiver has blocked', and(bound, blocks.at(node)), blocks),
+    rule('a white list excludes', and(bound, hasList.at(node), not(listed.at(node))), hasList, listed),
+    rule('a muted user has written', and(bound, muted.at(node)), muted),
+  ];
+}
+
+/** The rules for a message, or for a change of one. */
+export function writingRules(model, node, from, conversation) {
+  if (conversation.kind === KIND.private) return contactRules(model, node, from, conversation.address(from).target);
+  if (!conversation.hasMembers) return [];
+  const member = model.membership(from, conversation);
+  const muted = model.fact('muted in', from, conversation);
+  return [rule('a non-member has written', not(member.at(node)), member), rule('a muted user has written', muted.at(node), muted)];
+}
+
+/** The rules for the words of a text. `before_send` sees only messages and edits. */
+export function wordRules(model, node, text) {
+  const blocking = model.fact('word', WORDS.blocking);
+  const isChecked = model.hasBeforeSend && ['message', 'piece', 'edit'].includes(text.role);
+  return [
+    rule('has a blocking word', text.word === WORDS.blocking ? blocking.at(node) : NO, blocking),
+    rule('before_send refuses', truth(isChecked && text.word === WORDS.vetoed)),
+  ];
+}
+
+export function isCensored(model, node, text) {
+  return text.word === WORDS.replaced && model.fact('word', WORDS.replaced).at(node) === YES;
+}
+
+/** The rule that applies most certainly. */
+export function strongest(rules) {
+  return rules.reduce((best, next) => (next.applies > best.applies ? next : best), rule('', NO));
+}

@@ -1,0 +1,90 @@
+/**
+ * Who may see which text.
+ *
+ * A reader has to show a text only if all conditions are `YES`. It must not show it if a condition that this reader obeys is `NO`.
+ */
+
+import { ulidTime } from '../../../sdk/js/ulid.js';
+import { MAYBE, NO, YES, and, not, or } from './logic.js';
+import { KIND } from './model.js';
+
+/** The ids of RongCloud's clients and of the server can be this far ahead of the clock. */
+const ID_AHEAD_MS = 1000;
+
+function isFor(text, viewer) {
+  if (!viewer) return YES;
+  return or(text.audience.get(viewer) ?? NO, text.isOpenTo(viewer) ? MAYBE : NO);
+}
+
+function isErased(text) {
+  const { message, author, audience } = text;
+  // What the back end sends in a user's name after an erasure belongs to the new user.
+  const ofAuthor = and(author.erased, text.isLate ? MAYBE : YES);
+  if (message?.conversation.kind !== KIND.system) return ofAuthor;
+  return and(...[...audience].filter(([, sees]) => sees !== NO).map(([account]) => account.erased), text.isLate ? MAYBE : YES);
+}
+
+function isHidden({ message }, viewer) {
+  if (!message || !viewer) return NO;
+  const cleared = viewer.clears.filter(({ conversation }) => conversation === message.conversation).map(({ id, done, step }) => {
+    if (message.id === undefined) return and(done, MAYBE);
+    // A message can follow a `clear`, and still have an older id.
+    return message.id > id ? NO : and(done, message.steps[0].number < step.number ? YES : MAYBE);
+  });
+  const predatesViewer = viewer.previous && !(ulidTime(message.id) > viewer.born + ID_AHEAD_MS);
+  return or(message.hidden.get(viewer) ?? NO, ...cleared, predatesViewer ? MAYBE : NO);
+}
+
+function isEdited(text, viewer) {
+  const edits = text.message?.edits ?? [];
+  if (!['message', 'piece', 'edit'].includes(text.role)) return NO;
+  return or(...edits.slice(edits.indexOf(text) + 1).map((edit) => and(edit.accepted, isFor(edit, viewer))));
+}
+
+/**
+ * `holds` takes a text and the account that reads, if there is one. `otherwise` completes "a text that …".
+ * A condition that `isPermanent` never held, so waiting does not excuse a reader.
+ */
+export const CONDITIONS = {
+  acceptance: { holds: (text) => text.accepted, otherwise: (text) => text.refusal, isPermanent: true },
+  audience: {
+    holds: isFor,
+    otherwise: (text, viewer) => {
+      if (text.conversation?.barred.has(viewer)) return 'follows an invitation that a rule forbids';
+      return viewer.previous && !text.audience.has(viewer) ? 'is older than the account of its reader' : 'is for others';
+    },
+    isPermanent: true,
+  },
+  firstCopy: { holds: (text) => not(text.repeats), otherwise: () => 'repeats the id of an earlier one' },
+  erasure: { holds: (text) => not(isErased(text)), otherwise: () => 'is erased' },
+  recall: { holds: (text) => not(text.message?.recalled ?? NO), otherwise: () => 'is recalled' },
+  deletion: { holds: (text, viewer) => not(isHidden(text, viewer)), otherwise: () => 'its reader has deleted' },
+  edit: { holds: (text, viewer) => not(isEdited(text, viewer)), otherwise: () => 'an edit has replaced' },
+  message: { holds: (text) => not(text.message?.from.erased ?? NO), otherwise: () => 'belongs to an erased message' },
+};
+
+/** The conditions for a reader of the current state, for one of the log, and for one that keeps what it has once received. */
+export const OBEYS = {
+  state: Object.keys(CONDITIONS),
+  log: ['acceptance', 'audience', 'erasure', 'recall'],
+  stream: ['acceptance', 'audience'],
+};
+
+export function isCertainlyVisible(text, viewer) {
+  return Object.values(CONDITIONS).every(({ holds }) => holds(text, viewer) === YES);
+}
+
+/** The first of the named conditions that forbids the text. */
+export function forbidding(names, text, viewer) {
+  return names.map((name) => CONDITIONS[name]).find(({ holds }) => holds(text, viewer) === NO);
+}
+
+/** The steps that decide whether `viewer` sees the text. */
+export function stepsOf(model, text, viewer) {
+  const { conversation } = text;
+  const ofViewer = viewer && conversation
+    ? [viewer.previous?.erasure, model.membership(viewer, conversation).step, ...(conversation.barred.get(viewer) ?? []), ...viewer.clears.map(({ step }) => step)]
+    : [];
+  const sameId = model.messages.filter(({ id }) => id && id === text.message?.id).flatMap(({ steps }) => steps);
+  return [...sameId, ...(text.message?.steps ?? []), ...ofViewer, text.author.erasure, ...text.steps];
+}

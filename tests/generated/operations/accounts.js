@@ -1,0 +1,135 @@
+/** Tokens, sessions, push registrations, profiles and erasures. */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { call, http, outcomeOf } from '../clients/http.js';
+import { Outcome } from '../clients/outcome.js';
+import { NO, YES, or } from '../model/logic.js';
+import { Account, KIND } from '../model/model.js';
+import { repeat } from '../waiting.js';
+import { anyWord } from './inputs.js';
+import { withDevice } from './messages.js';
+import { write } from './writing.js';
+
+/** The facts about a user that an erasure resets. Bans, mutes and the blocks of others stay. */
+const PERSONAL = ['blocks', 'has a white list', 'lists', 'level', 'member', 'registered'];
+
+/** Tokens and revocations have times in milliseconds. This keeps them apart. */
+const nextMillisecond = () => sleep(2);
+
+/** Registers the account, and gives it one more token. */
+export async function issueToken(step, account) {
+  const { cluster, model, random } = step;
+  const node = random.pick(cluster.healthy);
+  await nextMillisecond();
+  const request = () => repeat(step.options.patience, () => call(node, 'user/getToken', { userId: account.id, name: account.id }), (last) => !last.isBusy);
+  const outcome = await step.change(node, [[model.fact('registered', account), YES]], async () => step.did(`${node} issues a token for ${account}`, await request()));
+  if (!outcome.isOk) return step.violation('a healthy node issues no token', `${outcome}`);
+  account.tokens.push({ value: outcome.body.token, account, step, revoked: model.fact('revoked', outcome.body.token) });
+  await nextMillisecond();
+}
+
+const revoking = (tokens) => tokens.filter(({ revoked }) => revoked.value !== YES).map(({ revoked }) => [revoked, YES]);
+
+function requestErasure(step, node, account) {
+  const entry = step.random.pick(['user/erase', 'user/delusers', 'the command']);
+  if (entry !== 'the command') return step.insist(`${node} erases ${account} with ${entry}`, () => call(node, entry, { userId: account.id }));
+  return step.insist(`${node} erases ${account} with ${entry}`, async () => {
+    const { code, text } = await node.command('user', 'erase', '--user', account.id, '--yes');
+    return code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text });
+  });
+}
+
+/** Erases the subject, and registers a new account with the same id. */
+export async function erase(step) {
+  const { cluster, model, subject: account } = step;
+  const node = step.node();
+  const personal = PERSONAL.flatMap((name) => model.facts(name, account));
+  const files = model.files.filter((file) => file.owner === account).map((file) => file.exists);
+  const changes = [...revoking(account.tokens), ...[...personal, ...files].map((fact) => [fact, NO])];
+  account.erasure = step;
+  model.streams = model.streams.filter(({ message }) => message.from !== account);
+  const outcome = await step.change(node, changes, async () => {
+    const first = await requestErasure(step, node, account);
+    return first.isOk ? first : requestErasure(step, cluster.healthy[0], account);
+  });
+  if (!outcome.isOk) step.report.abort({ kind: 'no node erases a user', subject: account.id, steps: [step] });
+  account.erased = YES;
+  // A session that remains would get the messages of the new account. The reader of sessions reports it.
+  await repeat(step.options.patience, () => account.devices.every((device) => !device.isOnline));
+  model.erased.push(account);
+  const successor = new Account(account.user);
+  for (const conversation of model.conversations) {
+    if (conversation.kind === KIND.system || (conversation.kind === KIND.private && conversation.ids.has(account.id))) {
+      model.admitToPending(successor, conversation);
+    }
+  }
+  await issueToken(step, successor);
+}
+
+export const ACCOUNTS = [
+  withDevice({ name: 'move to any node', weight: 3, run: async (step, device) => {
+    await step.connect(device);
+    step.did(`${device}`, device.isOnline ? Outcome.ok() : Outcome.refused(device.session.end));
+  } }),
+  withDevice({ name: 'go offline', weight: 2, run: (step, device) => {
+    device.session.close();
+    step.did(device.name, Outcome.ok());
+  } }),
+  { name: 'issue a token', weight: 0.5, run: (step) => issueToken(step, step.subject) },
+  {
+    name: 'sign out',
+    weight: 0.6,
+    inFailure: 2,
+    async run(step) {
+      const node = step.node();
+      const token = step.random.pick(step.subject.validTokens);
+      if (!token) return;
+      const request = async () => outcomeOf(await http(node, 'POST', '/v1/sign-out', { body: JSON.stringify({ token: token.value }) }));
+      const outcome = await step.change(node, revoking([token]), () => step.insist(`${node} signs out the token of step ${token.step.number}`, request));
+      token.isSignedOut = outcome.isOk;
+      await issueToken(step, step.subject);
+    },
+  },
+  {
+    name: 'revoke all tokens',
+    weight: 0.5,
+    inFailure: 2,
+    async run(step) {
+      const { subject } = step;
+      const node = step.node();
+      const request = () => call(node, 'user/token/expire', { userId: subject.id, time: Date.now() });
+      await step.change(node, revoking(subject.tokens), () => step.insist(`${node} revokes the tokens of ${subject}`, request));
+      await issueToken(step, subject);
+    },
+  },
+  withDevice({
+    name: 'register for push',
+    weight: 3,
+    async run(step, device) {
+      const key = `key-${step.number}`;
+      const outcome = step.did(`${device} registers ${key}`, await device.ask({ t: 'push_register', service: 'gateway', token: key, app_id: 'test' }));
+      const earlier = step.model.registrations.filter((registration) => registration.device === device);
+      for (const registration of earlier) registration.replaced = or(registration.replaced, outcome.done);
+      step.model.registrations.push({ key, device, step, done: outcome.done, replaced: NO });
+      await step.share(device.node);
+    },
+  }),
+  withDevice({
+    name: 'change the name',
+    weight: 0.7,
+    run(step, device) {
+      const text = step.model.write(step, { role: 'name of a user', author: step.subject, isPublic: true, word: anyWord(step.random) });
+      const request = async () => step.did(`${device} is called ${text.phrase}`, await device.ask({ t: 'profile_set', name: text.phrase }));
+      return write(step, text, { node: device.node }, request);
+    },
+  }),
+  {
+    name: 'erase',
+    weight: 0.5,
+    inFailure: 4,
+    concurrent: 0.5,
+    // What a user writes in a region that is cut off counts as that of a new user.
+    needs: ({ cluster }) => cluster.nodes.every((node) => node.state !== 'cut'),
+    run: erase,
+  },
+];

@@ -1,0 +1,192 @@
+/** Changes of messages: edits, reactions, expansions, recalls, and deletions for oneself. */
+
+import { call } from '../clients/http.js';
+import { MAYBE, NO, YES, and, or } from '../model/logic.js';
+import { KIND, audienceOfBoth } from '../model/model.js';
+import { writingRules } from '../model/rules.js';
+import { LIMITS, anyFiller, anyWord, withBytes, withCharacters } from './inputs.js';
+import { withDevice } from './messages.js';
+import { write } from './writing.js';
+
+/** Keys of the largest size that fit into one frame, whatever their characters. */
+const KEYS_PER_FRAME = 10;
+
+/** A recent message that the subject has received or sent. If all nodes are healthy, all of them have it afterwards. */
+async function anyMessage(step, isWanted = () => true) {
+  const isCertain = ({ id, body }) => id && body?.accepted === YES && body.repeats === NO && body.audience.get(step.subject) === YES;
+  const isAmendable = ({ conversation }) => conversation.kind === KIND.private || conversation.hasMembers;
+  const mayBeRecalled = step.random.chance(0.15);
+  const fitting = step.model.messages.filter((one) => isCertain(one) && isAmendable(one) && isWanted(one));
+  const message = step.random.recent(fitting.filter((one) => mayBeRecalled || one.recalled === NO));
+  if (message && !message.isShared) await step.share(message.node);
+  return message;
+}
+
+const ownMessage = (step, isWanted = () => true) => anyMessage(step, (message) => message.from === step.subject && isWanted(message));
+
+/** Writes a text that amends `message`. `request` takes the text's phrase. */
+async function amend(step, node, message, fields, request) {
+  const { model, subject } = step;
+  const text = model.write(step, { author: subject, message, ...fields });
+  const rules = () => (fields.device ? writingRules(model, node, subject, message.conversation) : []);
+  const audience = () => audienceOfBoth(message.body.audience, model.audience(message.conversation));
+  const description = `${fields.device ?? node} adds the ${text.role} ${text.phrase} to ${message.body.marker}`;
+  if (text.role === 'edit') message.edits.push(text);
+  if (text.role === 'edit') message.steps.push(step);
+  const { outcome } = await write(step, text, { node, rules, audience }, async () => step.did(description, await request(text.phrase)));
+  text.isLate = !fields.device && outcome.done === MAYBE;
+  return outcome;
+}
+
+/** The same through a device. `frame` takes the phrase. */
+function amendAsClient(step, device, message, fields, frame) {
+  const address = { ...message.conversation.address(step.subject), id: message.id };
+  return amend(step, device.node, message, { device, ...fields }, (phrase) => device.ask({ ...address, ...frame(phrase) }));
+}
+
+function noteRecall(step, message, done) {
+  message.recalled = or(message.recalled, done);
+  message.steps.push(step);
+}
+
+/** The fields with which the server API names a message. */
+function named(message) {
+  const { kind, target } = message.conversation.address(message.from);
+  return { fromUserId: message.from.id, conversationType: kind, targetId: target };
+}
+
+export const CHANGES = [
+  withDevice({
+    name: 'edit',
+    weight: 3,
+    async run(step, device) {
+      const message = await ownMessage(step, ({ body }) => body.isSearchable);
+      const fields = { role: 'edit', word: anyWord(step.random), isSearchable: true };
+      if (message) await amendAsClient(step, device, message, fields, (phrase) => ({ t: 'edit', content: { content: phrase } }));
+    },
+  }),
+  {
+    name: 'edit through the server API',
+    weight: 1,
+    async run(step) {
+      const message = await ownMessage(step, ({ conversation }) => conversation.kind === KIND.private);
+      const node = step.node();
+      const request = (phrase) => call(node, 'message/private/modify', { ...named(message), msgUID: message.id, content: JSON.stringify({ content: phrase }) });
+      if (message) await amend(step, node, message, { role: 'edit' }, request);
+    },
+  },
+  withDevice({
+    name: 'react',
+    weight: 2,
+    async run(step, device) {
+      const message = await anyMessage(step);
+      const fields = { role: 'reaction', word: anyWord(step.random) };
+      if (message) await amendAsClient(step, device, message, fields, (emoji) => ({ t: 'react', emoji, on: true }));
+    },
+  }),
+  withDevice({
+    name: 'expand',
+    weight: 2,
+    async run(step, device) {
+      const message = await anyMessage(step);
+      const fields = { role: 'expansion', word: anyWord(step.random) };
+      const frame = (phrase) => ({ t: 'expand', expansion: step.random.chance(0.5) ? { [phrase]: 'value' } : { [`key${step.number}`]: phrase } });
+      if (message) await amendAsClient(step, device, message, fields, frame);
+    },
+  }),
+  withDevice({
+    name: 'expand up to the limits',
+    weight: 0.08,
+    isSlow: true,
+    async run(step, device) {
+      const message = await anyMessage(step);
+      const filler = anyFiller(step.random);
+      for (let first = 0; message && first < LIMITS.keys; first += KEYS_PER_FRAME) {
+        const keys = Array.from({ length: KEYS_PER_FRAME }, (_, index) => `key${step.number}-${first + index}`);
+        const expansion = (phrase) => Object.fromEntries(keys.map((key) => [key, withCharacters(phrase, LIMITS.value, filler)]));
+        const outcome = await amendAsClient(step, device, message, { role: 'expansion' }, (phrase) => ({ t: 'expand', expansion: expansion(phrase) }));
+        if (!outcome.isOk) break;
+      }
+    },
+  }),
+  withDevice({
+    name: 'recall',
+    weight: 2.5,
+    async run(step, device) {
+      const { model, random, subject } = step;
+      const message = await ownMessage(step, ({ cid }) => cid);
+      if (!message) return;
+      const { conversation } = message;
+      const text = model.write(step, { role: 'explanation of a recall', author: subject, word: anyWord(random, 0.5) });
+      const extra = random.chance(0.2) ? withBytes(text.phrase, LIMITS.extra, anyFiller(random)) : text.phrase;
+      const frame = { t: 'recall', ...conversation.address(subject), cid: message.cid, extra };
+      const { node } = device;
+      const context = { node, rules: () => writingRules(model, node, subject, conversation), audience: () => model.audience(conversation) };
+      const description = `${device} recalls ${message.body.marker} with ${text.phrase}`;
+      const { outcome } = await write(step, text, context, async () => step.did(description, await device.ask(frame)));
+      noteRecall(step, message, outcome.done);
+    },
+  }),
+  {
+    name: 'recall through the server API',
+    weight: 1,
+    async run(step) {
+      const message = await ownMessage(step);
+      if (!message) return;
+      const node = step.node();
+      const outcome = await call(node, 'message/recall', { ...named(message), messageUID: message.id, sentTime: 0 });
+      step.did(`${node} recalls ${message.body.marker}`, outcome);
+      // A node ignores the recall of a message that it lacks.
+      noteRecall(step, message, and(outcome.done, message.isShared || message.node === node ? YES : MAYBE));
+    },
+  },
+  {
+    name: 'recall a broadcast',
+    weight: 0.4,
+    async run(step) {
+      const message = step.random.recent(step.model.messages.filter(({ broadcastId }) => broadcastId));
+      if (!message) return;
+      const node = step.node();
+      const isKnown = step.cluster.isHealthy;
+      await step.share(message.node);
+      const outcome = await call(node, 'message/broadcast/recall', { fromUserId: message.from.id, messageUID: message.broadcastId });
+      step.did(`${node} recalls ${message.body.marker}`, outcome);
+      noteRecall(step, message, and(outcome.done, isKnown ? YES : MAYBE));
+    },
+  },
+  withDevice({
+    name: 'delete for oneself',
+    weight: 1.5,
+    async run(step, device) {
+      const { subject } = step;
+      const message = await anyMessage(step);
+      if (!message) return;
+      const outcome = await device.ask({ t: 'hide', ...message.conversation.address(subject), id: message.id });
+      step.did(`${device} deletes ${message.body.marker}`, outcome);
+      message.hidden.set(subject, or(message.hidden.get(subject) ?? NO, outcome.done));
+      message.steps.push(step);
+    },
+  }),
+  withDevice({
+    name: 'clear a history',
+    weight: 0.4,
+    async run(step, device) {
+      const message = await anyMessage(step);
+      if (!message) return;
+      const { conversation, id } = message;
+      const outcome = await device.ask({ t: 'clear', ...conversation.address(step.subject), id });
+      step.did(`${device} clears ${conversation} up to ${message.body.marker}`, outcome);
+      step.subject.clears.push({ conversation, id, done: outcome.done, step });
+    },
+  }),
+  withDevice({
+    name: 'mark as read',
+    weight: 1,
+    async run(step, device) {
+      const message = await anyMessage(step);
+      if (!message) return;
+      const frame = { t: 'read', ...message.conversation.address(step.subject), upto: device.session.cursor, id: message.id };
+      step.did(`${device} reads ${message.conversation}`, await device.ask(frame));
+    },
+  }),
+];

@@ -1,0 +1,41 @@
+/**
+ * The table of operations, and the state with which a seed begins.
+ *
+ * @typedef {object} Operation
+ * @property {string} name
+ * @property {number} weight how often it is chosen
+ * @property {number} [inFailure] a factor of the weight during a failure
+ * @property {number} [concurrent] the probability that its subject writes messages meanwhile
+ * @property {boolean} [isSlow] whether quick runs leave it out
+ * @property {(run: {model: object, cluster: object}) => boolean} [needs] whether it is possible now
+ * @property {(step: import('../step.js').Step) => Promise<unknown>} run sends requests, and notes their outcomes in the model
+ */
+
+import { truth } from '../model/logic.js';
+import { WORDS } from '../model/markers.js';
+import { Account, KIND } from '../model/model.js';
+import { ACCOUNTS, issueToken } from './accounts.js';
+import { CHANGES } from './changes.js';
+import { FILES } from './files.js';
+import { GROUPS, MEMBERS, joinGroup } from './groups.js';
+import { MESSAGES } from './messages.js';
+import { RULES, setWord } from './rules.js';
+import { STREAMS } from './streams.js';
+
+export { keepWriting } from './messages.js';
+
+/** @type {Operation[]} */
+export const OPERATIONS = [...MESSAGES, ...CHANGES, ...STREAMS, ...MEMBERS, ...RULES, ...ACCOUNTS, ...FILES];
+
+/** Registers the users, and creates groups and sensitive words. `hooks` says which webhooks the app has. */
+export async function populate(step, hooks) {
+  const { model, random } = step;
+  model.hasBeforeSend = hooks.beforeSend;
+  model.fact('webhook').value = truth(hooks.messages);
+  for (const word of [WORDS.blocking, WORDS.replaced]) if (random.chance(0.7)) await setWord(step, word, true);
+  for (const user of model.users) await issueToken(step, new Account(user));
+  for (const name of GROUPS) {
+    const outsider = random.pick(model.accounts);
+    await joinGroup(step, step.node(), model.group(KIND.group, name), model.accounts.filter((account) => account !== outsider));
+  }
+}

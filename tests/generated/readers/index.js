@@ -1,0 +1,57 @@
+/**
+ * The table of readers, and the loop that runs them. Nodes work in the background, so a reader is repeated until it is right or the time is over.
+ *
+ * @typedef {object} Reader
+ * @property {string} name
+ * @property {string[]} [obeys] the conditions of `model/visibility.js` that `check.compare` applies
+ * @property {boolean} [inFailure] whether it also reads during a failure
+ * @property {(check: Check) => Promise<unknown>} [prepare] runs once. `read` gets its result
+ * @property {(check: Check, prepared: any) => Promise<unknown>} read
+ */
+
+import { setTimeout as sleep } from 'node:timers/promises';
+import { BACK_END } from './back-end.js';
+import { Check } from './check.js';
+import { CLIENTS } from './clients.js';
+import { FILES } from './files.js';
+import { NODES } from './nodes.js';
+import { RECEIVERS } from './receivers.js';
+import { SESSIONS } from './sessions.js';
+
+/** @type {Reader[]} */
+export const READERS = [...SESSIONS, ...CLIENTS, ...BACK_END, ...FILES, ...RECEIVERS, ...NODES];
+
+/** Once a reader has used up its time, the phase has failed. Later readers get only this much, in milliseconds. */
+const SHORT_PATIENCE = 1500;
+
+/** Returns whether the reader was right within `patience`. */
+async function readUntilRight(step, reader, victim, patience) {
+  const { report } = step;
+  const prepared = await reader.prepare?.(new Check(step, reader, victim));
+  const deadline = Date.now() + patience;
+  for (let pause = 100; ; pause = Math.min(2 * pause, 3000)) {
+    const isLast = Date.now() > deadline;
+    const check = new Check(step, reader, victim);
+    await check.attempt(check.node.name, () => reader.read(check, prepared));
+    for (const finding of check.findings.filter(({ isPermanent }) => isPermanent)) report.add(finding);
+    const open = check.findings.filter((finding) => !report.knows(finding));
+    if (open.length === 0 || isLast) {
+      report.count(reader.name, check.compared);
+      for (const finding of open) report.add(finding);
+      return open.length === 0;
+    }
+    await sleep(pause);
+  }
+}
+
+/** Runs the readers. `victim` has had the last failure. */
+export async function read(step, victim) {
+  let { patience } = step.options;
+  for (const reader of READERS.filter(({ inFailure }) => inFailure || step.cluster.isHealthy)) {
+    const ended = step.cluster.running.find((node) => !node.isRunning);
+    if (ended) step.report.abort({ kind: 'a node ends by itself', subject: ended.name, detail: ended.lastWords });
+    const began = Date.now();
+    if (!(await readUntilRight(step, reader, victim, patience))) patience = SHORT_PATIENCE;
+    if (Date.now() - began > 1000) step.note(`${reader.name} in ${Date.now() - began} ms`);
+  }
+}

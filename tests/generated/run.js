@@ -1,0 +1,116 @@
+/** Runs one seed: starts a cluster, and goes through the phases. Each has operations, a failure with more operations, and all readers. */
+
+import { Cluster } from './cluster/cluster.js';
+import { FAILURES } from './failures.js';
+import { Model } from './model/model.js';
+import { OPERATIONS, keepWriting, populate } from './operations/index.js';
+import { Random } from './random.js';
+import { read } from './readers/index.js';
+import { Report, Stop } from './report.js';
+import { Step } from './step.js';
+
+export const DEFAULTS = {
+  phases: 5,
+  /** Operations of a phase before its failure, and during it. */
+  operations: 120,
+  operationsInFailure: 40,
+  /** Milliseconds for an answer, or until a reader has to be right. */
+  patience: 90_000,
+  /** Milliseconds for a node to start, to link and to catch up. */
+  recovery: 180_000,
+  postgres: false,
+  /** Whether the rows that are marked `isSlow` are left out. */
+  quick: false,
+  keepGoing: false,
+  /** Takes each step when it is over. */
+  onStep: () => {},
+};
+
+/** How often the subject of an operation writes messages meanwhile. */
+const CONCURRENT = 0.12;
+/** Each seed multiplies the weight of each operation by one of these, so that rare operations meet in some seeds. */
+const EMPHASES = [0.25, 1, 1, 1, 4];
+
+class Run {
+  #steps = 0;
+
+  constructor(seed, options) {
+    this.shared = { seed, options, model: new Model(), cluster: new Cluster(options), report: new Report(seed, options) };
+    Object.assign(this, this.shared);
+    this.random = new Random(seed);
+    this.operations = OPERATIONS.map((row) => ({ ...row, weight: row.weight * new Random(seed, row.name).pick(EMPHASES) }));
+  }
+
+  async play() {
+    const hooks = { messages: this.random.chance(0.7), beforeSend: this.random.chance(0.6) };
+    await this.cluster.start(hooks);
+    await this.#step('start', (step) => step.settle());
+    await this.#step('populate', (step) => populate(step, hooks));
+    for (let phase = 0; phase < this.options.phases; phase += 1) await this.#phase();
+  }
+
+  async #phase() {
+    await this.#operate(this.options.operations);
+    const failure = this.#choose(FAILURES);
+    const victim = this.random.pick(this.cluster.nodes);
+    const meanwhile = async () => {
+      await this.#operate(this.options.operationsInFailure);
+      await this.#step('read during the failure', (step) => read(step, victim));
+    };
+    await this.#step(failure.name, async (step) => {
+      this.report.failures.push(step);
+      step.note(victim.name);
+      await failure.run(step, victim, meanwhile);
+      await step.settle();
+    });
+    await this.#step('read', (step) => read(step, victim));
+  }
+
+  async #operate(count) {
+    for (let done = 0; done < count; done += 1) {
+      const operation = this.#choose(this.operations);
+      await this.#step(operation.name, (step) => {
+        const work = () => operation.run(step);
+        return step.random.chance(operation.concurrent ?? CONCURRENT) ? keepWriting(step, work) : work();
+      });
+    }
+  }
+
+  #choose(rows) {
+    const isPossible = (row) => !(row.isSlow && this.options.quick) && (row.needs?.(this) ?? true);
+    const weightOf = (row) => row.weight * (this.cluster.isHealthy ? 1 : row.inFailure ?? 1);
+    return new Random(this.seed, this.#steps).weighted(rows.filter(isPossible).map((row) => ({ ...row, weight: weightOf(row) })));
+  }
+
+  async #step(name, work) {
+    const step = new Step(this.shared, ++this.#steps, name);
+    await work(step);
+    this.options.onStep(step);
+  }
+
+  async remove() {
+    for (const device of this.model.devices) device.session?.close();
+    await this.cluster.remove();
+  }
+}
+
+/**
+ * @param {number} seed
+ * @param {Partial<typeof DEFAULTS> & {program: string, signal?: AbortSignal}} options `signal` ends the run and removes its nodes
+ * @returns {Promise<Report>}
+ */
+export async function runSeed(seed, options) {
+  const run = new Run(seed, { ...DEFAULTS, ...options });
+  let abort;
+  const aborted = new Promise((_, reject) => (abort = () => reject(options.signal.reason)));
+  options.signal?.addEventListener('abort', abort);
+  try {
+    await Promise.race([run.play(), aborted]);
+  } catch (error) {
+    if (!(error instanceof Stop)) throw new Error(`${run.report.command}: ${error.message}`, { cause: error });
+  } finally {
+    options.signal?.removeEventListener('abort', abort);
+    await run.remove();
+  }
+  return run.report;
+}
