@@ -1,7 +1,8 @@
 /**
- * The failures. Each phase has one, and begins with healthy nodes.
+ * The table of failures. Each phase has one, which begins with healthy nodes. A seed has every failure before it repeats one.
  *
  * `run` takes the step, the node that fails, and `meanwhile`, which runs operations and readers. It repairs what it has broken.
+ * `needs` and `isSlow` are as for operations.
  */
 
 import { truncateSync, writeFileSync } from 'node:fs';
@@ -56,7 +57,6 @@ const DAMAGES = {
 export const FAILURES = [
   {
     name: 'kill and restart at once',
-    weight: 2,
     async run(step, node) {
       await stop(step, node, 'SIGKILL');
       start(node);
@@ -64,7 +64,6 @@ export const FAILURES = [
   },
   {
     name: 'shut down and restart',
-    weight: 1,
     async run(step, node) {
       await stop(step, node, 'SIGTERM');
       start(node);
@@ -72,7 +71,6 @@ export const FAILURES = [
   },
   {
     name: 'kill and restart later',
-    weight: 2,
     async run(step, node, meanwhile) {
       await stop(step, node, 'SIGKILL');
       await awaitLoss(step, node);
@@ -82,7 +80,6 @@ export const FAILURES = [
   },
   {
     name: 'wipe and restart at once',
-    weight: 2,
     async run(step, node) {
       // What only this disk has would be lost by right.
       await step.settle();
@@ -93,7 +90,6 @@ export const FAILURES = [
   },
   {
     name: 'cut the links',
-    weight: 2,
     async run(step, node, meanwhile) {
       node.state = 'cut';
       step.cluster.links.setCut(node, true);
@@ -105,11 +101,10 @@ export const FAILURES = [
   },
   {
     name: 'fill the disk',
-    weight: 2,
     needs: ({ cluster }) => !cluster.database && cluster.nodes.every((node) => node.disk.canFill),
     async run(step, node, meanwhile) {
       await step.settle();
-      node.disk.fill(RESERVE_MIB * 0.8);
+      node.disk.fill(Math.floor(RESERVE_MIB * 0.8));
       const hasNoticed = await repeat(step.options.patience, async () => (await node.readiness()) === 503);
       if (!hasNoticed) step.violation('a full node says that it is ready', node.name);
       node.state = 'full';
@@ -120,7 +115,6 @@ export const FAILURES = [
   },
   {
     name: 'damage the copy of a file',
-    weight: 1.5,
     needs: ({ model }) => model.files.some((file) => file.exists.value === YES),
     async run(step, node) {
       const hasSpare = (file) => step.cluster.nodes.some((other) => other !== node && goodCopy(other.disk.path, file));
@@ -132,6 +126,6 @@ export const FAILURES = [
       }
     },
   },
-  { name: 'erase and purge', weight: 2, needs: ({ cluster }) => !cluster.database, run: purge },
-  { name: 'erase and purge the database', weight: 0.5, isSlow: true, needs: ({ cluster }) => Boolean(cluster.database), run: purge },
+  { name: 'erase and purge', needs: ({ cluster }) => !cluster.database, run: purge },
+  { name: 'erase and purge the database', isSlow: true, needs: ({ cluster }) => Boolean(cluster.database), run: purge },
 ];

@@ -10,10 +10,10 @@ import { Report, Stop } from './report.js';
 import { Step } from './step.js';
 
 export const DEFAULTS = {
-  phases: 5,
+  phases: 8,
   /** Operations of a phase before its failure, and during it. */
-  operations: 120,
-  operationsInFailure: 40,
+  operations: 90,
+  operationsInFailure: 35,
   /** Milliseconds for an answer, or until a reader has to be right. */
   patience: 90_000,
   /** Milliseconds for a node to start, to link and to catch up. */
@@ -33,6 +33,8 @@ const EMPHASES = [0.25, 1, 1, 1, 4];
 
 class Run {
   #steps = 0;
+  /** The failures that are still to come. */
+  #failures = FAILURES;
 
   constructor(seed, options) {
     this.shared = { seed, options, model: new Model(), cluster: new Cluster(options), report: new Report(seed, options) };
@@ -51,7 +53,7 @@ class Run {
 
   async #phase() {
     await this.#operate(this.options.operations);
-    const failure = this.#choose(FAILURES);
+    const failure = this.#nextFailure();
     const victim = this.random.pick(this.cluster.nodes);
     const meanwhile = async () => {
       await this.#operate(this.options.operationsInFailure);
@@ -68,18 +70,28 @@ class Run {
 
   async #operate(count) {
     for (let done = 0; done < count; done += 1) {
-      const operation = this.#choose(this.operations);
+      const operation = this.#nextOperation();
       await this.#step(operation.name, (step) => {
-        const work = () => operation.run(step);
+        const work = async () => operation.run(step);
         return step.random.chance(operation.concurrent ?? CONCURRENT) ? keepWriting(step, work) : work();
       });
     }
   }
 
-  #choose(rows) {
-    const isPossible = (row) => !(row.isSlow && this.options.quick) && (row.needs?.(this) ?? true);
+  #possible(rows) {
+    return rows.filter((row) => !(row.isSlow && this.options.quick) && (row.needs?.(this) ?? true));
+  }
+
+  #nextOperation() {
     const weightOf = (row) => row.weight * (this.cluster.isHealthy ? 1 : row.inFailure ?? 1);
-    return new Random(this.seed, this.#steps).weighted(rows.filter(isPossible).map((row) => ({ ...row, weight: weightOf(row) })));
+    return new Random(this.seed, this.#steps).weighted(this.#possible(this.operations).map((row) => ({ ...row, weight: weightOf(row) })));
+  }
+
+  #nextFailure() {
+    if (this.#possible(this.#failures).length === 0) this.#failures = FAILURES;
+    const failure = this.random.pick(this.#possible(this.#failures));
+    this.#failures = this.#failures.filter((other) => other !== failure);
+    return failure;
   }
 
   async #step(name, work) {

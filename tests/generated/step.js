@@ -12,20 +12,19 @@ const MAX_DEVICES = 3;
 
 export class Step {
   #notes = [];
-  #aside;
+  #asides = 0;
 
   /** `run` has `seed`, `options`, `model`, `cluster` and `report`. */
-  constructor(run, number, name) {
-    Object.assign(this, run, { number, name, random: new Random(run.seed, number, name) });
+  constructor(run, number, name, aside = 0) {
+    Object.assign(this, run, { number, name, random: new Random(run.seed, number, name, aside) });
     /** The account that acts, or that the back end acts on. */
     this.subject = this.random.pick(this.model.accounts);
   }
 
-  /** A step for the messages that are written beside this one. */
-  get aside() {
+  /** A new step with the same number, for a message that is written beside this one. */
+  aside() {
     const { seed, options, model, cluster, report } = this;
-    this.#aside ??= new Step({ seed, options, model, cluster, report }, this.number, `write during "${this.name}"`);
-    return this.#aside;
+    return new Step({ seed, options, model, cluster, report }, this.number, 'send meanwhile', ++this.#asides);
   }
 
   /** Another account than the subject. */

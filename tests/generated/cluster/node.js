@@ -12,6 +12,8 @@ export const RESERVE_MIB = 256;
 export const QUOTA_MIB = 2;
 /** A purge of a database takes more than a minute. */
 const COMMAND_MS = 300_000;
+/** An upload waits up to 20 s for its second copy. */
+const MIN_ANSWER_MS = 25_000;
 
 /** Rates are off, because the test is faster than a person. Limits on sizes have their defaults. */
 const SETTINGS = {
@@ -50,7 +52,7 @@ export class Node {
     return Object.assign(new Node(), {
       name,
       program,
-      patience,
+      patience: Math.max(patience, MIN_ANSWER_MS),
       ports,
       url: `http://127.0.0.1:${ports.clients}`,
       admin: `http://127.0.0.1:${ports.admin}`,

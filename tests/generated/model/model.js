@@ -75,6 +75,8 @@ export class Message {
   recalled = NO;
   /** For each account, whether it has deleted the message for itself. */
   hidden = new Map();
+  /** Whether the back end has forbidden edits and expansions by clients. */
+  isLocked = false;
   /** Whether all nodes have it. */
   isShared = false;
   /** Whether a node may still store it, at a time that the test does not know. */
@@ -113,8 +115,11 @@ export class Text {
    * @param {Account} fields.author
    * @param {string} [fields.word] one of `WORDS`
    * @param {Message} [fields.message] the message of which it is a part
+   * @param {Conversation} [fields.sentTo] its conversation, if it is not part of a message
    * @param {Conversation} [fields.about] the conversation that it describes, for all who ever are in it
    * @param {boolean} [fields.isPublic] whether all users may see it
+   * @param {boolean} [fields.isKey] whether it is the key of a value
+   * @param {boolean} [fields.isSearchable] whether a search finds it
    * @param {object} [fields.device] the device that has sent it
    */
   constructor(step, serial, fields) {
@@ -123,7 +128,7 @@ export class Text {
   }
 
   get conversation() {
-    return this.message?.conversation ?? this.about;
+    return this.message?.conversation ?? this.sentTo ?? this.about;
   }
 
   /** Whether an account may see it without being in its audience. */

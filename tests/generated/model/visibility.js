@@ -66,8 +66,8 @@ export const CONDITIONS = {
 /** The conditions for a reader of the current state, for one of the log, and for one that keeps what it has once received. */
 export const OBEYS = {
   state: Object.keys(CONDITIONS),
-  log: ['acceptance', 'audience', 'erasure', 'recall'],
-  stream: ['acceptance', 'audience'],
+  log: ['acceptance', 'audience', 'firstCopy', 'erasure', 'recall'],
+  stream: ['acceptance', 'audience', 'firstCopy'],
 };
 
 export function isCertainlyVisible(text, viewer) {

@@ -67,14 +67,22 @@ export async function erase(step) {
 }
 
 export const ACCOUNTS = [
-  withDevice({ name: 'move to any node', weight: 3, run: async (step, device) => {
-    await step.connect(device);
-    step.did(`${device}`, device.isOnline ? Outcome.ok() : Outcome.refused(device.session.end));
-  } }),
-  withDevice({ name: 'go offline', weight: 2, run: (step, device) => {
-    device.session.close();
-    step.did(device.name, Outcome.ok());
-  } }),
+  withDevice({
+    name: 'move to any node',
+    weight: 3,
+    async run(step, device) {
+      await step.connect(device);
+      step.did(`${device}`, device.isOnline ? Outcome.ok() : Outcome.refused(device.session.end));
+    },
+  }),
+  withDevice({
+    name: 'go offline',
+    weight: 2,
+    run(step, device) {
+      device.session.close();
+      step.did(device.name, Outcome.ok());
+    },
+  }),
   { name: 'issue a token', weight: 0.5, run: (step) => issueToken(step, step.subject) },
   {
     name: 'sign out',

@@ -1,7 +1,7 @@
 /** Changes of messages: edits, reactions, expansions, recalls, and deletions for oneself. */
 
 import { call } from '../clients/http.js';
-import { MAYBE, NO, YES, and, or } from '../model/logic.js';
+import { MAYBE, NO, YES, and, or, truth } from '../model/logic.js';
 import { KIND, audienceOfBoth } from '../model/model.js';
 import { writingRules } from '../model/rules.js';
 import { LIMITS, anyFiller, anyWord, withBytes, withCharacters } from './inputs.js';
@@ -28,11 +28,14 @@ const ownMessage = (step, isWanted = () => true) => anyMessage(step, (message) =
 async function amend(step, node, message, fields, request) {
   const { model, subject } = step;
   const text = model.write(step, { author: subject, message, ...fields });
-  const rules = () => (fields.device ? writingRules(model, node, subject, message.conversation) : []);
+  const lock = { reason: 'changes a locked message', applies: truth(message.isLocked && text.role !== 'reaction'), steps: [] };
+  const rules = () => (fields.device ? [lock, ...writingRules(model, node, subject, message.conversation)] : []);
   const audience = () => audienceOfBoth(message.body.audience, model.audience(message.conversation));
   const description = `${fields.device ?? node} adds the ${text.role} ${text.phrase} to ${message.body.marker}`;
-  if (text.role === 'edit') message.edits.push(text);
-  if (text.role === 'edit') message.steps.push(step);
+  if (text.role === 'edit') {
+    message.edits.push(text);
+    message.steps.push(step);
+  }
   const { outcome } = await write(step, text, { node, rules, audience }, async () => step.did(description, await request(text.phrase)));
   text.isLate = !fields.device && outcome.done === MAYBE;
   return outcome;
@@ -89,8 +92,8 @@ export const CHANGES = [
     weight: 2,
     async run(step, device) {
       const message = await anyMessage(step);
-      const fields = { role: 'expansion', word: anyWord(step.random) };
-      const frame = (phrase) => ({ t: 'expand', expansion: step.random.chance(0.5) ? { [phrase]: 'value' } : { [`key${step.number}`]: phrase } });
+      const fields = { role: 'expansion', isKey: step.random.chance(0.5), word: anyWord(step.random) };
+      const frame = (phrase) => ({ t: 'expand', expansion: fields.isKey ? { [phrase]: 'value' } : { [`key${step.number}`]: phrase } });
       if (message) await amendAsClient(step, device, message, fields, frame);
     },
   }),
@@ -117,7 +120,7 @@ export const CHANGES = [
       const message = await ownMessage(step, ({ cid }) => cid);
       if (!message) return;
       const { conversation } = message;
-      const text = model.write(step, { role: 'explanation of a recall', author: subject, word: anyWord(random, 0.5) });
+      const text = model.write(step, { role: 'explanation of a recall', author: subject, sentTo: conversation, word: anyWord(random, 0.5) });
       const extra = random.chance(0.2) ? withBytes(text.phrase, LIMITS.extra, anyFiller(random)) : text.phrase;
       const frame = { t: 'recall', ...conversation.address(subject), cid: message.cid, extra };
       const { node } = device;

@@ -129,7 +129,7 @@ export const MEMBERS = [
       const room = model.group(KIND.room, random.pick(ROOMS));
       if (!(await device.ask({ t: 'room_join', target: room.target })).isOk) return;
       const isKey = random.chance(0.5);
-      const text = model.write(step, { role: `${isKey ? 'key' : 'value'} of an attribute`, author: subject, about: room, word: anyWord(random) });
+      const text = model.write(step, { role: `${isKey ? 'key' : 'value'} of an attribute`, author: subject, about: room, isKey, word: anyWord(random) });
       const value = random.chance(0.2) ? withCharacters(text.phrase, LIMITS.value, anyFiller(random)) : text.phrase;
       const attribute = isKey ? { key: text.phrase, value: 'value' } : { key: `key${random.below(3)}`, value };
       const frame = { t: 'room_set', target: room.target, force: true, ...attribute };

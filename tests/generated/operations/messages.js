@@ -42,8 +42,7 @@ export async function send(step, device, conversation, { form = 'plain', word, o
   const earlier = earlierMessage(model, account, conversation, cid);
   const message = earlier ?? Object.assign(newMessage(step, account, conversation, node), { cid });
   const { isText, make } = FORMS[form];
-  const text = model.write(step, { role: 'message', author: account, message, device, word: isText ? word : undefined });
-  text.isSearchable = isText;
+  const text = model.write(step, { role: 'message', author: account, message, device, isSearchable: isText, word: isText ? word : undefined });
   if (earlier) noteRepeat(step, text, node);
   const frame = { t: 'send', id: cid, ...conversation.address(account), ...make(text.phrase, random), to: only?.map(String), ...fields };
   const start = form === 'plain' ? text.phrase : `${form} ${JSON.stringify(frame.content).slice(0, 70)}`;
@@ -63,16 +62,15 @@ export async function keepWriting(step, work) {
   const conversation = anyConversation(step);
   let isWorking = true;
   const writing = async () => {
-    for (let count = 0; isWorking && session.isOpen && count < MAX_CONCURRENT; count += 1) await send(step.aside, device, conversation);
+    for (let count = 0; isWorking && session.isOpen && count < MAX_CONCURRENT; count += 1) await send(step.aside(), device, conversation);
   };
   await Promise.all([writing(), work().finally(() => (isWorking = false))]);
 }
 
 /** Sends a message through the server API. System messages need `only`. */
-export async function publish(step, node, from, conversation, { form = 'plain', only } = {}) {
-  const message = newMessage(step, from, conversation, node);
-  const text = step.model.write(step, { role: 'message', author: from, message });
-  text.isSearchable = FORMS[form].isText;
+export async function publish(step, node, from, conversation, { form = 'plain', only, isLocked = false } = {}) {
+  const message = Object.assign(newMessage(step, from, conversation, node), { isLocked });
+  const text = step.model.write(step, { role: 'message', author: from, message, isSearchable: FORMS[form].isText });
   const { type, content } = FORMS[form].make(text.phrase, step.random);
   const { kind, target } = conversation.address(from);
   const [path, receivers] = {
@@ -80,11 +78,11 @@ export async function publish(step, node, from, conversation, { form = 'plain', 
     [KIND.group]: ['message/group/publish', { toGroupId: target, toUserId: only?.map(String), isIncludeSender: 1 }],
     [KIND.system]: ['message/system/publish', { toUserId: only?.map(String) }],
   }[kind];
-  const fields = { fromUserId: from.id, objectName: type, content: JSON.stringify(content), ...receivers };
+  const fields = { fromUserId: from.id, objectName: type, content: JSON.stringify(content), locked: isLocked ? 1 : undefined, ...receivers };
   await store(step, text, { node, only, isOrdinary: form === 'plain' }, async () => {
     const outcome = await call(node, path, fields);
     message.id = outcome.body?.messageUIDs?.[0].messageUID;
-    return step.did(`${node} sends ${text.phrase} (${form}) from ${from} to ${conversation}${only ? ` only for ${only}` : ''}`, outcome);
+    return step.did(`${node} sends ${text.phrase} (${form}${isLocked ? ', locked' : ''}) from ${from} to ${conversation}${only ? ` only for ${only}` : ''}`, outcome);
   });
   return text;
 }
@@ -156,7 +154,7 @@ export const MESSAGES = [
       const { model, random, subject } = step;
       const { node } = device;
       const conversation = anyConversation(step);
-      const text = model.write(step, { role: 'status message', author: subject, word: anyWord(random) });
+      const text = model.write(step, { role: 'status message', author: subject, sentTo: conversation, word: anyWord(random) });
       const frame = { t: 'send', id: newId(random), ...conversation.address(subject), ...FORMS.plain.make(text.phrase), status: true };
       const context = { node, rules: () => writingRules(model, node, subject, conversation), audience: () => model.audience(conversation) };
       return write(step, text, context, async () => step.did(`${device} sends ${text.phrase} to ${conversation}`, await device.ask(frame)));
@@ -184,8 +182,7 @@ export const MESSAGES = [
         const form = anyForm(random);
         const { isText, make } = FORMS[form];
         const message = newMessage(step, subject, conversation, node);
-        const text = model.write(step, { role: 'message', author: subject, message, word: isText ? anyWord(random) : undefined });
-        text.isSearchable = isText;
+        const text = model.write(step, { role: 'message', author: subject, message, isSearchable: isText, word: isText ? anyWord(random) : undefined });
         const { type, content } = make(text.phrase, random);
         const { kind, target } = conversation.address(subject);
         const storedAndCounted = 3;
@@ -200,7 +197,8 @@ export const MESSAGES = [
     weight: 6,
     run(step) {
       const conversation = anyConversation(step, [KIND.private, KIND.group]);
-      return publish(step, step.node(), step.subject, conversation, { form: anyForm(step.random), only: anyReceivers(step, conversation) });
+      const options = { form: anyForm(step.random), only: anyReceivers(step, conversation), isLocked: step.random.chance(0.2) };
+      return publish(step, step.node(), step.subject, conversation, options);
     },
   },
   {
@@ -214,7 +212,7 @@ export const MESSAGES = [
     async run(step) {
       const { model } = step;
       const node = step.node();
-      const message = Object.assign(newMessage(step, model.shop, model.system, node), { isBroadcast: true, hasEvent: model.fact('webhook').at() });
+      const message = Object.assign(newMessage(step, model.shop, model.system, node), { hasEvent: model.fact('webhook').at() });
       const text = model.write(step, { role: 'message', author: model.shop, message, isSearchable: true });
       const audience = () => new Map(model.accounts.map((account) => [account, model.fact('registered', account).at(node)]));
       const fields = { fromUserId: model.shop.id, objectName: 'RC:TxtMsg', content: JSON.stringify({ content: text.phrase }) };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { APP, call } from '../clients/http.js';
 import { Outcome } from '../clients/outcome.js';
 import { appTable } from '../cluster/node.js';
-import { NO, YES, truth } from '../model/logic.js';
+import { MAYBE, NO, YES, and, truth } from '../model/logic.js';
 import { WORDS } from '../model/markers.js';
 import { KIND } from '../model/model.js';
 import { GROUPS } from './groups.js';
@@ -132,18 +132,21 @@ export const RULES = [
     },
   }),
   {
-    name: 'add the webhook for messages',
+    name: 'add or remove the webhook for messages',
     weight: 0.7,
-    needs: ({ model }) => model.fact('webhook').value !== YES,
-    run(step) {
+    async run(step) {
       const { cluster, model } = step;
       const node = step.node();
+      const fact = model.fact('webhook');
+      const isOn = fact.value !== YES || step.random.chance(0.6);
       const file = join(cluster.directory, 'app.toml');
-      writeFileSync(file, appTable(cluster.receivers.webhooks({ messages: true, beforeSend: model.hasBeforeSend })), { mode: 0o600 });
-      return step.change(node, [[model.fact('webhook'), YES]], async () => {
+      writeFileSync(file, appTable(cluster.receivers.webhooks({ messages: isOn, beforeSend: model.hasBeforeSend })), { mode: 0o600 });
+      await step.change(node, [[fact, truth(isOn)]], async () => {
         const { code, text } = await node.command('app', 'update', APP.key, '--file', file);
-        return step.did(`${node} app update`, code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text }));
+        return step.did(`${node} turns it ${isOn ? 'on' : 'off'}`, code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text }));
       });
+      // The removal drops the events that wait.
+      if (!isOn) for (const message of model.messages) message.hasEvent = and(message.hasEvent, MAYBE);
     },
   },
 ];

@@ -52,13 +52,15 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
   const full = () => ({ reason: 'a full node has accepted', applies: truth(node.state === 'full'), steps: [] });
   const rules = () => [full(), ...(byClient ? writingRules(model, node, author, message.conversation) : [])];
   const audience = () => model.audience(message.conversation, only && [...only, author]);
-  const hasEvent = model.fact('webhook').at(node);
+  const webhook = model.fact('webhook');
+  const hadWebhook = webhook.at(node);
   const { outcome, isAllowed } = await write(step, text, { node, rules, audience }, request);
   if (isOrdinary && isAllowed && outcome.done === NO && !outcome.isBusy) step.violation('a message is refused without a reason', `${outcome}`);
   text.isLate = !byClient && outcome.done === MAYBE;
   if (outcome.done === MAYBE) message.isPending = true;
   if (!message.body) {
-    Object.assign(message, { body: text, node, hasEvent, isPending: outcome.done === MAYBE });
+    const hasEvent = agreed(hadWebhook, webhook.at(node));
+    Object.assign(message, { body: text, node, byClient, hasEvent, isPending: outcome.done === MAYBE });
     message.id ??= outcome.body?.id;
   }
   return outcome;

@@ -29,12 +29,21 @@ function allPages(check, session, frame, direction = 'before') {
   });
 }
 
+/** Clients have to be able to tell the notices of the server from those of users. */
+function checkOrigin(check, { type, content, origin }) {
+  const text = marksOf(content).map((mark) => check.model.textOf(mark)).find((one) => one?.message?.byClient);
+  if (!text) return;
+  const isHonest = /^RC:.*Ntf$/.test(type) ? origin === 'client' : origin !== 'server';
+  check.expect(isHonest, "a user's message can be taken for the server's", () => ({ subject: text.marker, detail: `${type}, origin ${origin}`, steps: text.steps }));
+}
+
 async function readHistory(check, session, account, conversation) {
   const isForward = check.random.chance(0.3);
   const frame = { t: 'history', ...conversation.address(account), limit: check.random.pick(PAGE_SIZES), ...(isForward && { after: '0'.repeat(26) }) };
   const pages = await allPages(check, session, frame, isForward ? 'after' : 'before');
   const ids = pages.flatMap((page) => page.messages.map(({ id }) => id));
   check.expect(new Set(ids).size === ids.length, 'has an id twice', () => ({ subject: `${conversation}`, detail: `read by ${account} at ${check.node}` }));
+  for (const message of pages.flatMap((page) => page.messages)) checkOrigin(check, message);
   const marks = marksOf(pages);
   for (const text of marks.map((mark) => check.model.textOf(mark)).filter((one) => one?.message)) {
     const finding = () => ({ subject: text.marker, detail: `in ${conversation}`, steps: stepsOf(check.model, text, account) });

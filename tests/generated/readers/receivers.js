@@ -30,7 +30,7 @@ export const RECEIVERS = [
         const registrations = model.registrations.filter(({ device }) => device.account.user === account.user);
         if (registrations.length === 0) continue;
         const expected = registrations.map((registration) => isNotified(model, registration));
-        const text = await publish(step.aside, node, model.shop, model.system, { only: [account] });
+        const text = await publish(step.aside(), node, model.shop, model.system, { only: [account] });
         registrations.forEach((registration, index) => probes.push({ registration, text, expected: and(expected[index], text.accepted) }));
       }
       model.probes.push(...probes);

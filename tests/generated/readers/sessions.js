@@ -63,6 +63,15 @@ function checkEnds(check, device) {
   if (mustEnd) check.expect(!device.isOnline, 'a session outlasts a ban, a sign-out or an erasure', about(`${device}`));
 }
 
+/** The sender of a message learns that a word was replaced. */
+function checkCensored(check, device, marks) {
+  for (const { body } of check.model.messages) {
+    if (body?.device !== device || !body.isCensored || body.accepted !== YES) continue;
+    const finding = () => ({ subject: body.marker, steps: body.steps });
+    check.expect(marks.includes(body.marker), 'the sender does not get the text with the replaced word', finding);
+  }
+}
+
 export const SESSIONS = [
   {
     name: 'admission',
@@ -93,6 +102,7 @@ export const SESSIONS = [
         const gaps = device.sessions.flatMap((session) => session.gaps);
         const owes = (text) => canConnect && device.isOnline && text.device !== device && isEntry(text, device.since, gaps);
         check.compare(device.account, marks, owes, `${device}`);
+        checkCensored(check, device, marks);
       }));
     },
   },

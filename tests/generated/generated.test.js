@@ -1,0 +1,30 @@
+/** The seeds of the test command. README.md explains the test, and how to run other seeds. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { binary } from '../services/support/machine.js';
+import { POSTGRES } from '../services/support/webhooks.js';
+import { OPERATIONS } from './operations/index.js';
+import { READERS } from './readers/index.js';
+import { summarise } from './report.js';
+import { runSeed } from './run.js';
+
+/** A seed does not reach every rare operation. Far fewer mean that the operations no longer fit the program. */
+const ACCEPTED_SHARE = 0.7;
+
+async function play(context, seed, options) {
+  const report = await runSeed(seed, { program: binary, quick: true, signal: context.signal, ...options });
+  assert.equal(report.violations.length, 0, summarise([report]));
+  const idle = OPERATIONS.filter(({ name }) => !report.counts.get(name)).map(({ name }) => name);
+  assert.ok(idle.length <= OPERATIONS.length * (1 - ACCEPTED_SHARE), `no node has accepted: ${idle.join(', ')}`);
+  return report;
+}
+
+test('with embedded stores, all readers agree with the model after each failure', async (context) => {
+  const report = await play(context, 1, { phases: 8 });
+  assert.deepEqual(READERS.filter(({ name }) => !report.counts.get(name)).map(({ name }) => name), [], 'each reader has compared something');
+});
+
+test('with a shared database, all readers agree with the model', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (context) => {
+  await play(context, 2, { phases: 2, postgres: true });
+});
