@@ -19,9 +19,10 @@ function query(check, account, conversation) {
   const { kind, target } = conversation.address(account);
   const fields = { userId: account.id, targetId: target, endTime: 0, pageSize: check.random.pick(PAGE_SIZES) };
   return check.pages(async (previous) => {
-    const startTime = previous?.at(-1).msgTime ?? Date.now() + HOUR_MS;
-    const { data } = check.need(await call(check.node, QUERIES[kind], { ...fields, startTime }), QUERIES[kind]);
-    return data.length > 0 ? data : undefined;
+    const { pageToken } = previous ?? {};
+    const startTime = pageToken ? previous.startTime : previous?.data.at(-1).msgTime ?? Date.now() + HOUR_MS;
+    const page = check.need(await call(check.node, QUERIES[kind], { ...fields, startTime, pageToken }), QUERIES[kind]);
+    return page.data.length > 0 ? { ...page, startTime } : undefined;
   });
 }
 

@@ -1,7 +1,8 @@
 /** The nodes themselves: their disks after a purge, their status, their logs and their memory. */
 
 import { execFileSync } from 'node:child_process';
-import { join } from 'node:path';
+import { realpathSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { POSTGRES } from '../../services/support/webhooks.js';
 import { filesBelow, readIfPresent } from '../cluster/disk.js';
 import { markerOf, marksIn } from '../model/markers.js';
@@ -13,7 +14,8 @@ const ITEMS = ['message', 'piece', 'edit', 'reaction', 'expansion', 'explanation
 
 /** The markers in a dump of the database, which has bytes in hexadecimal. */
 function markersInDatabase(url) {
-  const dump = execFileSync(join(POSTGRES, 'pg_dump'), ['--data-only', url], { encoding: 'latin1', maxBuffer: 1 << 30 });
+  const programs = dirname(realpathSync(join(POSTGRES, 'initdb')));
+  const dump = execFileSync(join(programs, 'pg_dump'), ['--data-only', url], { encoding: 'latin1', maxBuffer: 1 << 30 });
   return (dump.match(/\\x[0-9a-f]+/g) ?? []).flatMap((hex) => marksIn(Buffer.from(hex.slice(2), 'hex'))).map(markerOf);
 }
 
