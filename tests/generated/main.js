@@ -61,7 +61,7 @@ try {
   do {
     const report = await runSeed(seed, options);
     reports.push(report);
-    console.log(`seed ${seed}: ${report.violations.length} violations (${seconds()} s so far)`);
+    console.log(`seed ${seed}: ${report.violations.length} violations, at most ${report.peakMib} MiB per node (${seconds()} s so far)`);
     if (values.verbose) console.log(Object.fromEntries([...report.counts].sort()));
     seed += 1;
   } while (Date.now() < end && (options.keepGoing || !hasFailed()));

@@ -21,6 +21,8 @@ export class Report {
   counts = new Map();
   /** The failures so far. They matter for every violation. */
   failures = [];
+  /** The largest resident memory of a node. */
+  peakMib = 0;
   #known = new Set();
 
   constructor(seed, options) {

@@ -50,8 +50,10 @@ export const TRANSPORTS = {
 };
 
 export class Session {
-  /** The marks of all frames that are not answers, and of the contents that answers to `send` return. */
+  /** The marks of all frames that are not answers. */
   marks = [];
+  /** The marks of its own contents that answers to `send` have returned. */
+  echoes = [];
   /** The targets of the groups for which it has received a `gap`. */
   gaps = [];
   cursor;
@@ -88,7 +90,7 @@ export class Session {
   }
 
   #answer(frame) {
-    if (frame.content) this.marks.push(...marksIn(JSON.stringify(frame.content)));
+    if (frame.content) this.echoes.push(...marksIn(JSON.stringify(frame.content)));
     const failed = frame.code === 'internal' ? Outcome.unknown : Outcome.refused;
     this.#answers.get(frame.r)?.(frame.t === 'ok' ? Outcome.ok(frame) : failed(frame.code, frame));
     this.#answers.delete(frame.r);

@@ -59,6 +59,7 @@ export const NODES = [
         const marks = marksIn(node.log);
         check.expect(!panic, 'a task panics', about(panic));
         check.expect(marks.length === 0, 'the log has content', about(node.log.split('\n').find((line) => line.includes(marks[0]))));
+        check.step.report.peakMib = Math.max(check.step.report.peakMib, node.peakMib ?? 0);
         check.expect(!(node.peakMib > MEMORY_MIB), `a node needs more than ${MEMORY_MIB} MiB`, about(`${node.peakMib} MiB`));
       }
     },

@@ -64,7 +64,8 @@ function checkEnds(check, device) {
 }
 
 /** The sender of a message learns that a word was replaced. */
-function checkCensored(check, device, marks) {
+function checkCensored(check, device) {
+  const marks = device.sessions.flatMap((session) => [...session.echoes, ...session.marks]);
   for (const { body } of check.model.messages) {
     if (body?.device !== device || !body.isCensored || body.accepted !== YES) continue;
     const finding = () => ({ subject: body.marker, steps: body.steps });
@@ -102,7 +103,7 @@ export const SESSIONS = [
         const gaps = device.sessions.flatMap((session) => session.gaps);
         const owes = (text) => canConnect && device.isOnline && text.device !== device && isEntry(text, device.since, gaps);
         check.compare(device.account, marks, owes, `${device}`);
-        checkCensored(check, device, marks);
+        checkCensored(check, device);
       }));
     },
   },
