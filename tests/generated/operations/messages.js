@@ -98,11 +98,15 @@ export function withDevice(row) {
   };
 }
 
+/** Sends messages of the largest size, for as long as the node stores them. */
 async function flood(step, device, count, idOf) {
   const conversation = anyConversation(step);
   const next = () => send(step, device, conversation, { form: 'at the size limit', id: idOf() });
   await next();
-  for (let sent = 1; sent < count && device.isOnline; sent += WINDOW) await Promise.all(Array.from({ length: WINDOW }, next));
+  for (let sent = 1; sent < count; sent += WINDOW) {
+    const outcomes = await Promise.all(Array.from({ length: WINDOW }, next));
+    if (!outcomes.some((outcome) => outcome.isOk && !outcome.body.dup)) return;
+  }
 }
 
 export const MESSAGES = [
@@ -139,8 +143,7 @@ export const MESSAGES = [
   }),
   withDevice({
     name: 'send very many large messages with one id',
-    weight: 0.02,
-    isSlow: true,
+    weight: 0.05,
     concurrent: 0,
     run(step, device) {
       const id = newId(step.random, Date.now() + 50_000);
