@@ -26,5 +26,5 @@ test('with embedded stores, all readers agree with the model after each failure'
 });
 
 test('with a shared database, all readers agree with the model', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (context) => {
-  await play(context, 2, { phases: 2, postgres: true });
+  await play(context, 2, { phases: 3, postgres: true });
 });
