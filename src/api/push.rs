@@ -80,7 +80,7 @@ impl Run for Announce {
                 let audience = if filter.0.is_empty() {
                     broadcasts::Audience::All
                 } else {
-                    broadcasts::Audience::Tagged { table: Table::USER_TAGS.0, all, any }
+                    broadcasts::Audience::Tagged { table: Table::USER_TAGS.number(), all, any }
                 };
                 let Batch { from, class, content, flags, push, .. } = batch;
                 context

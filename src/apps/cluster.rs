@@ -73,7 +73,7 @@ pub struct ClusterApps {
 /// The key of the record in which the cluster stores an app.
 #[must_use]
 pub fn record_key(app: &str) -> crate::log::FactKey {
-    crate::log::FactKey::Record(TABLE, UserKey::of_cluster(), app.into())
+    crate::log::FactKey::Record(Table::APPS, UserKey::of_cluster(), app.into())
 }
 
 /// Checks that `store.key_file` can be used.

@@ -208,7 +208,7 @@ impl Disk {
                 match noted.filter(|noted| noted.len() as u64 == len.div_ceil(block)) {
                     None => sums.extend(read()?),
                     Some(noted) if stored.size > MAX_REREAD || read().is_ok_and(|read| read == noted) => {
-                        sums.extend(noted)
+                        sums.extend(noted);
                     }
                     Some(_) => {
                         fs::remove_file(marker)?;

@@ -230,7 +230,7 @@ pub(super) fn find(
         }
         let mut places = Vec::new();
         view.each_item(&seqs, |item| {
-            places.extend(filter.matches(&item).map(|reader| (Cursor::of(&item), reader)))
+            places.extend(filter.matches(&item).map(|reader| (Cursor::of(&item), reader)));
         })?;
         places.sort_by_key(|(place, _)| Reverse(*place));
         places.dedup_by_key(|(place, _)| *place);

@@ -52,7 +52,7 @@ impl Driver {
                 );
             }
             Some(error) => {
-                tracing::error!(%error, "the store refuses writes. New messages fail as busy until it recovers")
+                tracing::error!(%error, "the store refuses writes. New messages fail as busy until it recovers");
             }
             None => tracing::info!("the store accepts writes again"),
         }

@@ -25,7 +25,7 @@ impl World {
                 self.follow_log(node, count);
             }
             68..75 => {
-                self.now = self.now.plus([SECOND / 2, SECOND, 3 * SECOND, 25 * SECOND][self.rng.below(4)])
+                self.now = self.now.plus([SECOND / 2, SECOND, 3 * SECOND, 25 * SECOND][self.rng.below(4)]);
             }
             75..77 => self.run_calmly(2 * SECOND, SECOND)?,
             77..82 if self.files.len() < MAX_FILES => {

@@ -294,7 +294,7 @@ impl World {
             Write::Complete => records.is_live = records.is_live.max(Some((position, true))),
             Write::Remove => records.is_live = records.is_live.max(Some((position, false))),
             Write::Checksum(content) => {
-                records.checksum = records.checksum.max(Some((position, Some(content))))
+                records.checksum = records.checksum.max(Some((position, Some(content))));
             }
             Write::RemoveChecksum => records.checksum = records.checksum.max(Some((position, None))),
         }
