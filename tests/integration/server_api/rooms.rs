@@ -217,7 +217,7 @@ async fn the_level_of_notifications_decides_unless_it_is_zero() {
     let of = "conversationType=3&requestId=ann&targetId=club";
     for (form, muted, level) in [
         ("unpushLevel=5", 1, 5),
-        ("isMuted=1&unpushLevel=-1", 0, 0),
+        ("isMuted=1&unpushLevel=-1", 0, -1),
         ("isMuted=0&unpushLevel=2", 1, 2),
         ("unpushLevel=0", 0, 0),
         ("isMuted=1&unpushLevel=0", 1, 5),

@@ -1,13 +1,13 @@
 //! Which item is the message. Every reader and every check asks this module.
 //!
 //! A message is identified by its conversation and its id. Its sender chooses the id, so the log can have several items for it, with
-//! any contents. Of those that a reader sees, the message is the one that was accepted first. An interrupted stream counts only while
-//! there is no complete copy. All nodes therefore choose the same item, and a later copy cannot replace a message.
+//! any contents. Of those that a reader sees, the message is the one with the lowest item number, so all nodes choose the same. An
+//! interrupted stream counts only while there is no complete copy, and a copy from a client never replaces one from the back end.
 
 use super::View;
 use crate::{
     log::Item,
-    model::{ConversationId, Message, MessageId},
+    model::{ConversationId, Flags, Message, MessageId},
     store::{HistoryRow, Result, Row},
 };
 use std::sync::Arc;
@@ -17,10 +17,10 @@ pub(super) fn copies(page: &[HistoryRow]) -> impl Iterator<Item = impl Iterator<
     page.chunk_by(|a, b| a.0 == b.0).map(|copies| copies.iter().map(|(_, row)| row))
 }
 
-/// Sorts the rows of one message by their acceptance.
+/// Sorts the rows of one message, beginning with the one that counts.
 pub(super) fn ranked<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<&'a Row> {
     let mut rows: Vec<_> = rows.collect();
-    rows.sort_unstable_by_key(|row| (row.at, row.item));
+    rows.sort_unstable_by_key(|row| (!row.flags.has(Flags::FROM_SERVER), row.item));
     rows
 }
 

@@ -42,17 +42,25 @@ fn chosen(view: View<'_>, of: &Item) -> Vec<Arc<Item>> {
 }
 
 #[test]
-fn all_readers_choose_the_first_complete_copy_in_any_order_of_arrival() {
+fn all_readers_choose_the_lowest_complete_copy_in_any_order_of_arrival() {
     let (mut east, mut west) = (Author::new(1), Author::new(2));
     let template = Author::new(3).message("ann", Kind::Private, "bo", 1_000, "hi");
     let fragment = copy(&mut east, &template, 1_000, &format!(r#"{INTERRUPTED}"content":"h"}}"#));
-    let first = copy(&mut west, &template, 1_001, r#""first""#);
-    // Its item number is lower.
-    let later = copy(&mut east, &template, 1_002, r#""later""#);
-    for items in [[&fragment, &first, &later], [&fragment, &later, &first], [&first, &fragment, &later]] {
+    let first = copy(&mut east, &template, 1_002, r#""lowest""#);
+    let other = copy(&mut west, &template, 1_001, r#""other""#);
+    for items in [[&fragment, &first, &other], [&fragment, &other, &first], [&other, &fragment, &first]] {
         let (store, end) = store(items.map(Arc::clone).into());
         assert_eq!(chosen(View { store: &store, end: &end }, &first), vec![first.clone(); 4]);
     }
+}
+
+#[test]
+fn a_copy_from_a_client_does_not_replace_a_message_of_the_back_end() {
+    let flags = Flags::STORED.with(Flags::FROM_SERVER, true);
+    let paid = Author::new(2).flagged("ann", Kind::Private, "bo", 1_000, "paid", flags);
+    let forged = Author::new(1).flagged("ann", Kind::Private, "bo", 1_000, "paid", Flags::STORED);
+    let (store, end) = store(vec![paid.clone(), forged]);
+    assert_eq!(chosen(View { store: &store, end: &end }, &paid), vec![paid; 4]);
 }
 
 #[test]

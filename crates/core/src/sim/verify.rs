@@ -184,7 +184,7 @@ pub fn verify(world: &World) -> Result<(), Failure> {
 /// The copy that counts as the message.
 fn first_complete(copies: &[&Arc<Item>]) -> Option<ItemId> {
     let is_interrupted = |item: &Item| item.message().is_some_and(Message::is_interrupted);
-    copies.iter().min_by_key(|item| (is_interrupted(item), item.at(), item.id)).map(|item| item.id)
+    copies.iter().min_by_key(|item| (is_interrupted(item), item.id)).map(|item| item.id)
 }
 
 /// The conversation list, read in small pages.
