@@ -60,8 +60,7 @@ impl Provider for Database {
 hongyan_core::store_conformance!(#[hongyan_needs::needs(postgres)] => Database { server: Server::start(), indexer: Indexer::default() });
 
 /// Appends batches until `stop`, and repeats those that fail. Returns the items that it has written and all that it has read.
-fn write(url: &str, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<ItemId>) {
-    let store = Postgres::open(url, None, Indexer::default()).unwrap();
+fn write(store: &Postgres, node: u32, stop: &AtomicBool) -> (Vec<ItemId>, Vec<ItemId>) {
     let (mut author, mut written, mut read) = (Author::new(node), Vec::new(), Vec::new());
     for ms in (1_000..).step_by(10) {
         let stops = stop.load(Ordering::Relaxed);
@@ -96,8 +95,9 @@ fn nothing_is_lost_or_stored_twice_when_the_server_crashes() {
     let (results, log) = thread::scope(|scope| {
         let writers = [1, 2, 3].map(|node| {
             scope.spawn({
-                let (url, stop) = (&url, &stop);
-                move || write(url, node, stop)
+                // Before the first crash, because a store does not repeat its first connection.
+                let (store, stop) = (Postgres::open(&url, None, Indexer::default()).unwrap(), &stop);
+                move || write(&store, node, stop)
             })
         });
         for _ in 0..5 {

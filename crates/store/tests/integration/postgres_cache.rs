@@ -51,7 +51,10 @@ fn nodes_read_the_same_log_if_copies_are_lost_late_repeated_or_changed() {
     }
     let log = open(&server.url()).log(0, u64::MAX, usize::MAX, usize::MAX).unwrap();
     for (store, _, mut read) in nodes {
-        read.extend(store.append(&Batch::default()).unwrap().items);
+        // The first call may return only cached items, see `Store::cache`.
+        for _ in 0..2 {
+            read.extend(store.append(&Batch::default()).unwrap().items);
+        }
         assert!(read.iter().eq(log.iter().map(|(_, item)| item)));
     }
 }
