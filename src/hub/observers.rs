@@ -67,7 +67,7 @@ impl Hub {
     }
 
     /// Waits until the linked nodes have stored this node's facts, and this node has all that they had stored by then. Returns a vector
-    /// of these facts, or `None` after [`SETTLE_TIME`].
+    /// of these facts, or `None` after 3 s.
     pub async fn settle(&self) -> Option<Vector> {
         let settled = async {
             let mut facts = self.inspect(|replica| Vector::clone(&replica.position().vector)).await?;

@@ -12,7 +12,7 @@ use std::{
     sync::Arc,
 };
 
-/// Reads single items for one user. It is quickest from newer messages to older ones, unless [`Self::prepare`] was called.
+/// Reads single items for one user. It is quickest from newer messages to older ones.
 pub struct Shown<'a> {
     view: View<'a>,
     amendments: BTreeMap<ConversationId, Amendments>,
