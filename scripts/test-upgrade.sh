@@ -8,6 +8,11 @@ cd "$(dirname "$0")/.."
 
 TEST_UPGRADE_FROM=$(scripts/build-commit.sh "${1:?Usage: scripts/test-upgrade.sh COMMIT}")
 export TEST_UPGRADE_FROM
+# The release e1cd786 has feature level 2, and stores files without checksums.
+if git merge-base --is-ancestor e1cd786 "$1"; then
+    export TEST_UPGRADE_HAS_LEVEL_2=1
+    if git merge-base --is-ancestor "$1" e1cd786; then export TEST_WITHOUT_CHECKSUMS=$TEST_UPGRADE_FROM; fi
+fi
 cargo test --workspace --test mesh_faults -- --ignored --nocapture --test-threads 1 upgrade::
 # That run has built the program.
-(cd tests/services && npm ci --silent && node --test upgrade-features.test.js)
+(cd tests/services && npm ci --silent && node --test upgrade-features.test.js files-upgrade.test.js)

@@ -14,6 +14,7 @@ import { Device, status } from './support/push.js';
 import { POSTGRES, postgres } from './support/webhooks.js';
 
 const older = process.env.TEST_UPGRADE_FROM;
+const olderHasFeatures = Boolean(process.env.TEST_UPGRADE_HAS_LEVEL_2);
 const MESSAGE = { fromUserId: 'bot', objectName: 'RC:TxtMsg', content: { content: 'new' } };
 
 /** Tries each feature. The result has the error, or `works`. */
@@ -58,7 +59,8 @@ async function tryFeatures(node) {
 describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs this', concurrency: true }, () => {
   for (const store of ['files', 'PostgreSQL']) {
     const skip = store === 'PostgreSQL' && !POSTGRES && 'PostgreSQL is not installed';
-    test(`with ${store}, new features name the old node until it is upgraded`, { skip }, async (t) => {
+    const behaviour = olderHasFeatures ? 'features keep working' : 'new features name the old node until it is upgraded';
+    test(`with ${store}, ${behaviour}`, { skip }, async (t) => {
       const cluster = new Cluster(older, ['east', 'west']);
       t.after(() => cluster.stop());
       cluster.settings = { ...SETTINGS, HONGYAN_STORE_RESERVE: '16', ...(store === 'PostgreSQL' && { HONGYAN_STORE_URL: await postgres(t) }) };
@@ -76,7 +78,8 @@ describe('a rolling upgrade', { skip: !older && 'scripts/test-upgrade.sh runs th
       await other.send('ann', 'bo', 'before');
       await upgrade(east);
 
-      for (const line of await tryFeatures(east)) assert.match(line, /node \S+ runs an older version/);
+      if (olderHasFeatures) await eventually(async () => (await status(east)).level >= 2);
+      for (const line of await tryFeatures(east)) assert.match(line, olderHasFeatures ? /: works$/ : /node \S+ runs an older version/);
       const [bo, vendor] = [await other.connect('bo', token), await vendorClient(east, await one.token('ann'))];
       await one.send('ann', 'bo', 'with options', { expansion: 1, extraContent: { a: 'b' }, disablePush: 1, pushExt: { title: 'a' } });
       assert.equal(await vendor.say('bo', 'of the vendor'), 0);
