@@ -148,7 +148,7 @@ impl Webhooks {
         }
     }
 
-    /// Runs a task for each configured webhook. Panics if one of them does.
+    /// Runs a task for each configured webhook. Panics if one of these tasks panics.
     async fn follow_apps(self: &Arc<Self>) {
         // After a panic, the queues of the previous tasks are closed.
         self.endpoints.lock().retain(|_, endpoint| !endpoint.is_taken());

@@ -17,7 +17,7 @@ pub(super) enum Takeover {
     Never,
     /// After 30 s, which is longer than a restart takes.
     Late,
-    /// After 3 s. For recalls, which are urgent, and harmless if they are repeated.
+    /// After 3 s. Used for recalls, because they are urgent and safe to repeat.
     Soon,
 }
 

@@ -119,7 +119,7 @@ async fn check(session: &Session, r: u64, message: &mut Outgoing) -> Result<(), 
     if checked.is_ok() || !message.again || message.flags.has(Flags::STATUS) {
         return checked;
     }
-    // A message that is stored is acknowledged again, even if the back end has changed its mind.
+    // A retry of a stored message is acknowledged, even if the check now refuses it.
     let conversation = ConversationId::of(message.kind, user.app(), user.id(), &message.to);
     let id = MessageId::of(user, message.cid);
     let stored = session.hub.read(move |view| read::message(view, conversation, id, |_| true)).await;

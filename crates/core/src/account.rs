@@ -1,6 +1,6 @@
 //! Who is admitted. Sessions, uploads, sign-in, push notifications and `hongyan why` all ask an [`Account`].
 //!
-//! [`token`](crate::token) checks the signature and the lifetime of a token. This module adds what the facts say.
+//! [`token`](crate::token) checks the signature and the lifetime of a token. This module checks the stored state of the account.
 
 use crate::{
     log::{Fact, FactKey, Table},

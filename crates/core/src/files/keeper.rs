@@ -1,4 +1,4 @@
-//! The state machine: when each file is reviewed, and what happens with the result.
+//! The state machine that schedules the review of each file's copies and acts on the result.
 //!
 //! Invariants: a file is either in `due` or in the open question. Answers count only if no link has changed since their question, and
 //! for a file only if nothing has happened to it since.

@@ -1,7 +1,7 @@
 //! Amendments: edits, reactions, expansions, and messages that a user has deleted for themselves.
 //!
 //! Each changes one *slot* of a message: its content, one user's reaction with one emoji, or one key of its expansion. The latest amendment
-//! of a slot is valid, in whatever order they arrive. A recall beats all of them. Once a message is locked, only edits that lock it are valid.
+//! of a slot applies, regardless of the order of arrival. A recall overrides all amendments. A locking edit overrides all edits that do not lock.
 
 use super::Item;
 use crate::model::{Content, Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey};

@@ -191,7 +191,7 @@ impl Streams {
         }
     }
 
-    /// Whether to request the whole text of a stream now. If so, it counts as requested.
+    /// Records a request for the whole text of a stream. Returns `false` if one is already recorded, or if `MAX_STREAMS` are.
     fn ask(&mut self, now: Timestamp, id: MessageId) -> bool {
         let is_due = self.asked.len() < MAX_STREAMS && !self.asked.contains_key(&id);
         if is_due {

@@ -1,4 +1,4 @@
-//! Nodes in trouble: replaced links, full and hanging disks, and the work that others take over.
+//! Tests of replaced links, full or unresponsive disks, and the takeover of a failed node's work.
 
 use super::*;
 use crate::{

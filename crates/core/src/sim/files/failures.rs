@@ -57,7 +57,7 @@ impl World {
         self.rng.pick(&files).copied()
     }
 
-    /// Files that a version without checksums has stored. Some of their copies differ.
+    /// Adds files without checksums, as older versions stored them. Some get copies that differ.
     pub fn add_old_files(&mut self) {
         for _ in 0..self.rng.below(4) {
             let file = self.new_file();
