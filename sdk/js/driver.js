@@ -393,8 +393,9 @@ export class Driver {
     this.#cursor = null;
     this.#unsentChanged = false;
     if (user === null || !this.#tab.hasName) return;
-    store.setReceivedIds(user, device, receivedIds.changes());
+    // The program can be killed between these writes. An answer is stored before its question counts as received.
     const keys = unsentChanged ? this.#tab.saveUnsent(user, outbox.unsent()) : [];
+    store.setReceivedIds(user, device, receivedIds.changes());
     if (cursor !== null) store.setCursor(user, device, cursor);
     // With a connection, the messages leave soon.
     if (keys.length > 0 && this.state !== 'connected') this.#run({ type: 'drop', keys, onlyNew: true, error: storageFull() });

@@ -44,6 +44,36 @@ afterEach(async () => {
   await server.stop();
 });
 
+test('a program that is killed between two writes receives the message again, or still has its answer', async () => {
+  const storage = limitedStorage();
+  const ann = start({ storage });
+  await ann.connect('token-ann');
+  await until(() => events(ann, 'live').length > 0);
+  const states = [];
+  const { setItem } = storage;
+  storage.setItem = (key, value) => {
+    setItem(key, value);
+    states.push(afterReload(storage));
+  };
+  ann.addEventListener('message', () => {
+    ann.send(text('answer')).catch(() => {});
+    server.fault = () => true;
+    server.cut();
+  });
+  server.service.deliver('bo', 'ann', { content: 'question' });
+  await until(() => ann.state !== 'connected');
+  storage.setItem = setItem;
+  ann.disconnect();
+  server.fault = () => false;
+  assert.ok(states.length >= 3, 'the answer, the id and the cursor are separate writes');
+  for (const [index, state] of states.entries()) {
+    const next = start({ storage: state });
+    await next.connect('token-ann');
+    await until(() => next.texts().includes('question') || events(next, 'sent').length > 0, `after write ${index}`);
+    next.disconnect();
+  }
+});
+
 describe('unsent messages', () => {
   const large = Array.from({ length: 12 }, (_, i) => `${i}`.padEnd(10_000));
 
