@@ -7,6 +7,8 @@
  * Pure: no clock, no I/O.
  */
 
+import { messageKey } from './message.js';
+
 /** @typedef {import('./message.js').Message} Message */
 
 /**
@@ -38,7 +40,8 @@ const REMEMBERED = 1000;
 export function applyAmendment(message, amendment) {
   const { what, id, by, at, emoji = '' } = amendment;
   if (message.kind !== amendment.kind || message.target !== amendment.target) return message;
-  if (what === 'clear' ? message.id <= id : what === 'hide' && message.id === id) return null;
+  if ((what === 'clear' || what === 'hide') && message.id === id) return null;
+  if (what === 'clear' && message.id < id && !(message.at > at)) return null; // a later message can have an older id
   if (message.id !== id || message.recalled) return message;
   if (what === 'complete') return message.edited ? message : { ...message, content: amendment.content };
   if (what === 'edit') return at > (message.edited ?? 0) ? { ...message, content: amendment.content, edited: at } : message;
@@ -68,7 +71,8 @@ export class Amendments {
    * @returns {Amendment | null} what is new in it; null: the page has later amendments
    */
   add(amendment) {
-    const { what, id, by, emoji } = amendment;
+    const { what, by, emoji } = amendment;
+    const id = messageKey(amendment);
     if (what === 'clear') return amendment;
     const slots = this.#latest.get(id) ?? new Map();
     this.#latest.delete(id);
@@ -83,7 +87,7 @@ export class Amendments {
 
   /** Applies the amendments that have arrived before a message. @param {Message} message @returns {Message | null} */
   apply(message) {
-    const early = [...(this.#latest.get(message.id)?.values() ?? [])].filter(({ at }) => at > (message.amended ?? 0));
+    const early = [...(this.#latest.get(messageKey(message))?.values() ?? [])].filter(({ at }) => at > (message.amended ?? 0));
     return early.reduce((/** @type {Message | null} */ result, amendment) => result && applyAmendment(result, amendment), message);
   }
 }

@@ -219,7 +219,7 @@ export class Hongyan extends Emitter {
   async read(kind, target, id) {
     this.#push.close(kind, target);
     const { session } = this.#driver;
-    const live = !id || !session.receivedIds.has(id);
+    const live = !id || !session.receivedIds.hasMessage({ kind, target, id });
     const upto = session.isCovered(live) ? session.cursor : await this.#driver.awaitCursor(live);
     if (id) return void (await this.#request({ t: 'read', kind, target, id, upto }));
     // What arrives during the next requests stays unread.

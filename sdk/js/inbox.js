@@ -10,7 +10,7 @@
 
 import { Amendments } from './amendments.js';
 import { applyDelta } from './cursor.js';
-import { toMessage } from './message.js';
+import { messageKey, toMessage } from './message.js';
 import { ReceivedIds } from './received-ids.js';
 import { Pieces } from './streams.js';
 
@@ -164,7 +164,7 @@ export class Inbox {
     if (original.status) return this.#listener.event('message', original);
     const message = this.#amendments.apply(original);
     const own = original.mine && original.cid ? this.#outbox.arrived(original.cid) : null;
-    const isNew = receivedIds.add(original.id);
+    const isNew = receivedIds.addMessage(original);
     this.#streamEnded(original, isNew);
     if (own?.send) this.#listener.settleSend(own.send, message ?? original);
     else if (isNew && message) this.#listener.event(own ? 'sent' : 'message', message);
@@ -178,17 +178,21 @@ export class Inbox {
 
   /** @param {any} piece */
   #piece(piece) {
-    const m = this.receivedIds.has(piece.id) ? null : this.#pieces.add(piece);
-    if (m) this.#listener.event('stream', toMessage(m, this.#user));
+    const m = this.#pieces.add(piece);
+    if (!m) return;
+    const message = toMessage(m, this.#user);
+    if (this.receivedIds.hasMessage(message)) this.#pieces.end(piece.id);
+    else this.#listener.event('stream', message);
   }
 
   /** @param {import('./message.js').Message} message @param {boolean} isNew */
   #streamEnded({ kind, target, id, from, at, content }, isNew) {
+    const key = messageKey({ kind, target, id });
     this.#pieces.end(id);
     if (content?.interrupted === true) {
-      if (isNew) this.#interrupted.add(id);
+      if (isNew) this.#interrupted.add(key);
       if (this.#interrupted.size > MAX_INTERRUPTED) this.#interrupted.delete(/** @type {string} */ (this.#interrupted.keys().next().value));
-    } else if (this.#interrupted.delete(id)) {
+    } else if (this.#interrupted.delete(key)) {
       this.#listener.event('amended', { what: 'complete', kind, target, id, by: from, at, content });
     }
   }

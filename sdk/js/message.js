@@ -108,3 +108,12 @@ export function utf8Length(text) {
   }
   return bytes;
 }
+
+/**
+ * Identifies a message. Its sender can use the same id in another conversation.
+ *
+ * @param {{kind: number, target: string, id: string}} message
+ */
+export function messageKey({ kind, target, id }) {
+  return `${id} ${kind} ${target}`;
+}

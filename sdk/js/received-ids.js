@@ -9,6 +9,10 @@
  * Pure: no clock, no I/O.
  */
 
+import { messageKey } from './message.js';
+
+/** @typedef {{kind: number, target: string, id: string}} Named a message and its conversation */
+
 /** At least this many messages are remembered. */
 export const REMEMBERED_IDS = 4096;
 
@@ -41,9 +45,19 @@ export class ReceivedIds {
     this.#changed.clear();
   }
 
-  /** Whether the page has received this message. @param {string} id */
+  /** Whether this id was added. @param {string} id */
   has(id) {
     return this.#hashes.has(hash53(id));
+  }
+
+  /** Whether the page has received a message. Earlier versions have stored ids without their conversation. @param {Named} message */
+  hasMessage(message) {
+    return this.has(messageKey(message)) || this.has(message.id);
+  }
+
+  /** @param {Named} message @returns {boolean} false: the page has already received it */
+  addMessage(message) {
+    return !this.has(message.id) && this.add(messageKey(message));
   }
 
   /**

@@ -10,6 +10,7 @@
  * Pure: time is an argument; events, messages and requests go to the listener.
  */
 
+import { CHATROOM } from './message.js';
 import { ReceivedIds } from './received-ids.js';
 
 /** Number of messages that the client requests when it joins a room again: the maximum. */
@@ -91,7 +92,7 @@ export class Rooms {
     if (!room) return; // the page has left it in the meantime
     if (!room.joined) room.since = messages[0]?.id ?? '';
     room.joined = true;
-    for (const { id } of messages) room.receivedIds.add(id);
+    for (const { id } of messages) room.receivedIds.addMessage({ kind: CHATROOM, target, id });
     room.attributes = byKey(attributes);
     this.#deliver(room, []);
   }
@@ -101,7 +102,8 @@ export class Rooms {
     const room = this.#rooms.get(target);
     if (!room) return;
     const [oldest] = messages;
-    if ((more || messages.length >= REJOIN_COUNT) && oldest?.id > room.since && !room.receivedIds.has(oldest.id)) this.#listener.event('room', { target, missed: true });
+    const isNew = oldest?.id > room.since && !room.receivedIds.hasMessage({ kind: CHATROOM, target, id: oldest.id });
+    if (isNew && (more || messages.length >= REJOIN_COUNT)) this.#listener.event('room', { target, missed: true });
     this.#deliver(room, messages.filter((/** @type {any} */ m) => m.id > room.since));
     const before = room.attributes;
     room.attributes = byKey(attributes);
@@ -140,7 +142,7 @@ export class Rooms {
 
   /** The server has stored a message from this client. @param {import('./message.js').Message} message */
   sent({ target, id }) {
-    this.#rooms.get(target)?.receivedIds.add(id);
+    this.#rooms.get(target)?.receivedIds.addMessage({ kind: CHATROOM, target, id });
   }
 
   /** When the client tries again to join a room, or Infinity. */

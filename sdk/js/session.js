@@ -387,7 +387,7 @@ export class Session {
     if (send) {
       const message = ok ? sentMessage(send.frame, ok, this.user ?? '') : undefined;
       if (message?.kind === CHATROOM) this.#rooms.sent(message);
-      else if (message) this.#inbox.receivedIds.add(message.id);
+      else if (message) this.#inbox.receivedIds.addMessage(message);
       this.#settleSend(send, message, error);
     } else if (request) {
       if (request.frame.t === 'watch' && ok) this.#inbox.watching(request.frame.users, ok.online ?? [], request.key === REPEATED_WATCH);

@@ -14,6 +14,16 @@ test('messages have the origin and the lock of their frames', () => {
   assert.deepEqual(harness.events('message').map(({ origin, locked }) => [origin, locked]), [['server', true], ['client', undefined], [undefined, undefined]]);
 });
 
+test('an id that is used in two conversations is two messages, each with its own amendments', () => {
+  const harness = new SessionHarness();
+  harness.connect();
+  const inGroup = entry(1, { kind: 3, to: 'club' });
+  const edit = (kind, target, at) => ({ t: 'amend', what: 'edit', kind, target, id: 'M1', by: 'bo', at, content: { content: `edit ${at}` } });
+  harness.push('C1', entry(1), inGroup, entry(1), inGroup, edit(1, 'bo', 9), edit(3, 'club', 8));
+  assert.deepEqual(harness.events('message').map(({ target }) => target), ['bo', 'club']);
+  assert.deepEqual(harness.events('amended').map(({ target }) => target), ['bo', 'club']);
+});
+
 test('the result of a send has the content that the server has delivered', () => {
   const harness = new SessionHarness();
   harness.connect();
