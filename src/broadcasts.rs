@@ -171,8 +171,8 @@ impl Broadcasts {
         };
         let node = running.as_ref().map_or(self.node, |job| job.node);
         let mut records = vec![job(format!("{broadcast}-recall"), node, Takeover::Soon)];
-        if running.is_some() && !self.is_alone {
-            // Any node may have sent messages that the others lack. Each looks for them afterwards, or when it returns.
+        if !self.is_alone {
+            // Any node may have messages that this one lacks. Each looks for them afterwards, or when it returns.
             let others = self.hub.status().await.ok_or(BUSY)?.backlog.into_iter().map(|(node, _)| node);
             let check = |node| job(format!("{broadcast}-recall-{node}"), node, Takeover::Never);
             records.extend(others.chain([self.node]).map(check));

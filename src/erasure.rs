@@ -2,12 +2,13 @@
 
 use crate::{
     files::Files,
+    follow,
     hub::{Hub, NotRegistered},
-    log::{Amend, FactKey, FactValue, GroupSetting, Table},
-    model::{Conversation, MessageId, UserId, UserKey},
+    log::{Amend, FactKey, FactValue, GroupKey, GroupSetting, Table},
+    model::{Conversation, MessageId, Timestamp, UserId, UserKey},
     read::{self, View, names, records},
     replica::{Refused, Request},
-    store::{GroupOf, Result as StoreResult, Seq, StoreError},
+    store::{GroupOf, Note, Result as StoreResult, Seq, StoreError},
 };
 use serde::de::IgnoredAny;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -83,19 +84,14 @@ impl Erasure {
         let (hub, key) = (&self.hub, user.clone());
         let found = hub.read(move |view| {
             Ok((
-                names::named_by(view, &key)?,
+                names::named_by(view, &key, Timestamp::MAX)?,
                 personal_facts(view, &key)?,
                 view.store.groups(&key, usize::MAX)?,
                 read::all_summaries(view, &key)?,
             ))
         });
         let (named, facts, groups, conversations) = found.await?;
-        for groups in named.chunks(BATCH) {
-            // A group without the fact would not exist.
-            let unnamed =
-                |group| (FactKey::Group(GroupSetting::Name, group), Some(FactValue::Text("".into())));
-            hub.set(groups.iter().cloned().map(unnamed).collect()).await?;
-        }
+        self.remove_names(&named).await?;
         self.remove(facts).await?;
         let leave = |of: &GroupOf| Request::Member { kind: of.kind, group: of.group.clone(), joined: false };
         let mut requests: Vec<_> = groups.iter().filter(|of| of.changes.is_member()).map(leave).collect();
@@ -108,15 +104,47 @@ impl Erasure {
             requests.push(Request::Amend { conversation: conversation.clone(), id, change: Amend::Clear });
             requests.push(Request::Read { conversation, upto: upto.clone(), newest: None, removed: true });
         }
-        for requests in requests.chunks(BATCH) {
-            let answers =
-                hub.call_all(requests.iter().map(|request| (user.clone(), request.clone())).collect()).await;
-            answers.into_iter().collect::<Result<Vec<_>, Refused>>()?;
-        }
+        self.call_all(user, &requests).await?;
         self.files.delete_all_of(user).await.map_err(|error| {
             tracing::error!(%error, "cannot delete the files of an erased user. Erase the user again");
             Refused::Failed
         })?;
+        Ok(())
+    }
+
+    /// Removes the memberships and names of groups that the erasure has missed, because only a node that was away had them.
+    async fn remove_from_groups(&self, user: &UserKey, erased: Timestamp) -> Result<(), NotRegistered> {
+        let key = user.clone();
+        let found = self.hub.read(move |view| {
+            Ok((names::named_by(view, &key, erased)?, view.store.groups(&key, usize::MAX)?))
+        });
+        let (named, groups) = found.await?;
+        self.remove_names(&named).await?;
+        let missed = groups.iter().filter(|of| of.changes.joined().is_some_and(|joined| joined <= erased));
+        let leave = |of: &GroupOf| {
+            Some(Request::LeaveAt(GroupKey::new(of.kind, user.sibling(&of.group).ok()?), erased.plus(1)))
+        };
+        self.call_all(user, &missed.filter_map(leave).collect::<Vec<_>>()).await
+    }
+
+    async fn remove_names(&self, groups: &[GroupKey]) -> Result<(), NotRegistered> {
+        for groups in groups.chunks(BATCH) {
+            // The name becomes empty, because a group without this fact would not exist.
+            let unnamed =
+                |group| (FactKey::Group(GroupSetting::Name, group), Some(FactValue::Text("".into())));
+            self.hub.set(groups.iter().cloned().map(unnamed).collect()).await?;
+        }
+        Ok(())
+    }
+
+    async fn call_all(&self, user: &UserKey, requests: &[Request]) -> Result<(), NotRegistered> {
+        for requests in requests.chunks(BATCH) {
+            let answers = self
+                .hub
+                .call_all(requests.iter().map(|request| (user.clone(), request.clone())).collect())
+                .await;
+            answers.into_iter().collect::<Result<Vec<_>, Refused>>()?;
+        }
         Ok(())
     }
 
@@ -139,9 +167,15 @@ impl Erasure {
             .read(move |view| Ok::<_, StoreError>((store.unswept()?, view.store.state()?.seq)))
             .await?;
         let mut next: Option<Seq> = (!open.is_empty()).then_some(0);
+        let mut unchecked: BTreeSet<_> = open.iter().cloned().collect();
         while let Some(after) = next {
             let store = self.hub.erasing();
             let swept = self.hub.read(move |_| store.sweep(after, end, STEP)).await?;
+            for (user, erased) in swept.members {
+                if unchecked.remove(&Note::swept(UserId::of(&user), erased)) {
+                    self.remove_from_groups(&user, erased).await?;
+                }
+            }
             self.remove(swept.facts).await?;
             next = swept.next;
         }
@@ -151,19 +185,15 @@ impl Erasure {
 
     /// Sweeps after the start and after each erasure. Never returns.
     pub async fn run(self: Arc<Self>) {
-        let mut changes = self.hub.changes(Table::ERASURES);
+        let mut watch = self.hub.watch(&[Table::ERASURES], DELAY);
         loop {
-            tokio::time::sleep(DELAY).await;
-            while changes.try_next().is_some() {}
-            match self.sweep().await {
-                Ok(()) => drop(changes.next().await),
-                Err(error) => {
-                    if self.hub.is_ready() {
-                        tracing::error!(%error, "cannot remove the data of erased users. The node tries again");
-                    }
-                    tokio::time::sleep(RETRY).await;
-                }
+            watch.next().await;
+            follow::ready(&self.hub).await;
+            let swept = self.sweep().await;
+            if swept.is_err() {
+                tokio::time::sleep(RETRY).await;
             }
+            watch.done("remove the data of erased users", swept);
         }
     }
 }

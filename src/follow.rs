@@ -80,7 +80,7 @@ pub async fn feed(hub: &Hub, name: &str, delay: Duration, begin: Begin, batches:
     tokio::join!(read(hub, &reader, PAUSE.max(delay / 10), batches), save(hub, &reader));
 }
 
-/// Where the reader `name` starts if it is new, and the fact `switch` has switched it on. `None` if the reader is not new, or there is no such fact.
+/// The first position of the new reader `name`, which the fact `switch` has enabled. `None` if the reader is not new, or there is no such fact.
 ///
 /// The fact is on disk before the reader's first position is. A node that crashes in between still finds the items after it.
 pub async fn begin_at(hub: &Hub, name: &str, switch: FactKey) -> Option<Begin> {

@@ -39,5 +39,7 @@ pub mod webhooks;
 pub mod why;
 pub mod words;
 
-pub use hongyan_core::{access, account, discussion, log, model, notification, read, replica, store, token};
+pub use hongyan_core::{
+    access, account, discussion, log, model, notification, read, replica, signature, store, token,
+};
 pub use hongyan_support::listen;

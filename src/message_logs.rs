@@ -15,6 +15,7 @@ use crate::{
     log::Table,
     model::{Timestamp, UserKey},
     replica::Refused,
+    signature::Purpose,
     store::StoreError,
 };
 use axum::{
@@ -27,8 +28,6 @@ use axum::{
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use bytes::Bytes;
-use hmac::{Hmac, Mac as _};
-use sha2::Sha256;
 use std::sync::Arc;
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use zip::Zip;
@@ -80,7 +79,7 @@ impl MessageLogs {
         }
         let mut bytes = [start.0.to_be_bytes(), hub.now().plus(LINK_LIFETIME).0.to_be_bytes()].concat();
         bytes.extend_from_slice(app.key.as_bytes());
-        let signature = signer(app.secret.reveal(), &bytes).finalize().into_bytes();
+        let signature = Purpose::MessageLog.sign(app.secret.reveal(), &bytes);
         bytes.extend_from_slice(&signature);
         Ok(Some(format!("/v1/logs/{}/{}.zip", URL_SAFE_NO_PAD.encode(bytes), self.name(start))))
     }
@@ -127,15 +126,10 @@ impl MessageLogs {
         let apps = self.apps.now();
         let app = apps.get(std::str::from_utf8(key).ok()?).filter(|app| !app.disabled)?;
         let is_signed =
-            app.secrets().any(|secret| signer(secret.reveal(), signed).verify_slice(signature).is_ok());
+            app.secrets().any(|secret| Purpose::MessageLog.verify(secret.reveal(), signed, signature));
         (is_signed && self.hub.now().0 < u64::from_be_bytes(*expires))
             .then(|| (app.key.clone(), Timestamp(u64::from_be_bytes(*start))))
     }
-}
-
-fn signer(secret: &str, signed: &[u8]) -> Hmac<Sha256> {
-    let signer = Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC keys can have any length");
-    signer.chain_update(b"hongyan-message-log").chain_update(signed)
 }
 
 async fn download(

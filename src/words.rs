@@ -11,7 +11,7 @@ pub use list::Word;
 pub use normal::normalise;
 
 use crate::{
-    hub::{Change, Hub, NotRegistered},
+    hub::{Changed, Hub, NotRegistered},
     log::{FactKey, Table},
     model::{Content, UserKey},
     read::records,
@@ -27,8 +27,6 @@ use std::{
 
 /// After this time without changes, the recent words of a list are added to its main index.
 const QUIET: Duration = Duration::from_secs(1);
-/// Pause after a failed read.
-const RETRY: Duration = Duration::from_secs(1);
 
 /// The result of a check.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -203,26 +201,13 @@ impl Words {
 
     /// Loads the words, and then the changes that any node makes. Never returns.
     pub async fn run(self: Arc<Self>) {
-        let mut changes = self.hub.changes(Table::WORDS);
-        let mut next = Some(Change::Unknown);
+        let mut watch = self.hub.watch(&[Table::WORDS], Duration::ZERO);
         loop {
-            let done = match next {
-                Some(first) => {
-                    let all = std::iter::once(first).chain(std::iter::from_fn(|| changes.try_next()));
-                    let all = all.collect();
-                    self.follow(all).await
-                }
-                None => self.merge().await,
+            let done = tokio::select! {
+                changed = watch.next() => self.follow(changed).await,
+                () = tokio::time::sleep(QUIET), if self.has_recent() => self.merge().await,
             };
-            next = if let Err(error) = done {
-                tracing::warn!(%error, "cannot read the sensitive words. The previous ones stay in effect");
-                tokio::time::sleep(RETRY).await;
-                Some(Change::Unknown)
-            } else if self.has_recent() {
-                tokio::time::timeout(QUIET, changes.next()).await.ok()
-            } else {
-                Some(changes.next().await)
-            };
+            watch.done("read the changes of the sensitive words", done);
         }
     }
 
@@ -230,13 +215,11 @@ impl Words {
         self.lists.read().values().any(List::has_recent)
     }
 
-    async fn follow(&self, changes: Vec<Change>) -> Result<(), StoreError> {
+    async fn follow(&self, changed: Changed) -> Result<(), StoreError> {
+        let Changed::Records(records) = changed else { return self.load().await };
         let mut names: BTreeMap<UserKey, BTreeSet<_>> = BTreeMap::new();
-        for change in changes {
-            match change {
-                Change::Record(owner, name) => names.entry(owner).or_default().insert(name),
-                Change::Unknown => return self.load().await,
-            };
+        for (_, owner, name) in records {
+            names.entry(owner).or_default().insert(name);
         }
         for (owner, names) in names {
             self.update(&owner, names).await?;

@@ -218,6 +218,13 @@ call! {
         id: MessageUid = "msgUID",
         /// The page of 300 keys. Default: 1.
         page: Option<Number<1, 1_000>> = "pageNo",
+        /// A user of the message's conversation. Its sender can use the same id in other conversations, so name the conversation if the
+        /// expansion matters, as that of a payment does. Unless `conversationType` and `targetId` are given too, the call selects the oldest message with this id that has an expansion.
+        user: Option<UserKey> = "userId",
+        /// With `userId`, the kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom.
+        kind: Option<ConversationType> = "conversationType",
+        /// With `userId`, the other user or the group.
+        to: Option<UserKey> = "targetId",
     }
     response: r#"{"extraContent":{"state":{"v":"paid","ts":1764000000000}}}"#
 }
@@ -226,7 +233,14 @@ impl Run for Expansion {
     async fn run(self, context: Context) -> Outcome {
         const PAGE: usize = 300;
         let (app, id) = (context.app.key.clone(), self.id.0.unwrap_or_default());
-        let keys = context.hub.read(move |view| read::expansion(view, &app, id)).await?.expansion;
+        let conversation = match (self.user, self.kind.and_then(|kind| kind.0), self.to) {
+            (Some(user), Some(kind), Some(to)) => {
+                Some(Conversation { kind, target: to.id().into() }.id(&user))
+            }
+            _ => None,
+        };
+        let keys =
+            context.hub.read(move |view| read::expansion(view, &app, conversation, id)).await?.expansion;
         let page = keys.iter().skip(self.page.map_or(0, |page| page.0 as usize - 1) * PAGE).take(PAGE);
         let page: Map<_, _> = page
             .map(|(key, (value, at))| (key.to_string(), json!({"v": value, "ts": at.millis()})))

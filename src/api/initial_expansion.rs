@@ -70,11 +70,14 @@ impl InitialExpansion {
         let mut messages = sent_messages(kind, &response);
         if may_be_repeated {
             // A repetition must not undo later changes.
-            let app = context.app.key.clone();
+            let sender = from.clone();
             let without_keys = context.hub.read(move |view| {
                 let mut kept = Vec::new();
                 for (conversation, id) in messages {
-                    if read::expansion(view, &app, id)?.expansion.is_empty() {
+                    if read::expansion(view, sender.app(), Some(conversation.id(&sender)), id)?
+                        .expansion
+                        .is_empty()
+                    {
                         kept.push((conversation, id));
                     }
                 }

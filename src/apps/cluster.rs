@@ -21,8 +21,6 @@ use tracing::{error, info, warn};
 
 /// Earlier secrets of an app that can be valid at a time.
 const MAX_PREVIOUS: usize = 8;
-/// Pause after a failed read.
-const RETRY: Duration = Duration::from_secs(1);
 /// Longest wait for the end of an overlap without a look at the clock, which can be set meanwhile.
 const CLOCK_INTERVAL: Duration = Duration::from_secs(60);
 
@@ -147,21 +145,16 @@ impl ClusterApps {
 
     /// Follows the changes that any node makes, and ends overlaps. Never returns.
     pub async fn run(self: Arc<Self>) {
-        let mut changes = self.hub.changes(Table::APPS);
+        let mut watch = self.hub.watch(&[Table::APPS], Duration::ZERO);
+        let mut loaded = self.hub.now();
         loop {
-            while changes.try_next().is_some() {}
-            let (updating, before) = (self.updating.lock().await, self.hub.now());
-            let loaded = self.load().await;
-            drop(updating);
-            if let Err(error) = loaded {
-                warn!(%error, "cannot read the apps of the cluster. The previous ones stay valid");
-                tokio::time::sleep(RETRY).await;
-            } else if let Some(end) = self.next_end(before) {
-                let wait = Duration::from_micros(end.since(self.hub.now())).min(CLOCK_INTERVAL);
-                let _ = tokio::time::timeout(wait, changes.next()).await;
-            } else {
-                changes.next().await;
-            }
+            let end = self.next_end(loaded).map(|end| Duration::from_micros(end.since(self.hub.now())));
+            let _ =
+                tokio::time::timeout(end.map_or(Duration::MAX, |end| end.min(CLOCK_INTERVAL)), watch.next())
+                    .await;
+            let _updating = self.updating.lock().await;
+            loaded = self.hub.now();
+            watch.done("read the changes of the cluster's apps", self.load().await);
         }
     }
 

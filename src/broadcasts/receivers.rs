@@ -46,8 +46,8 @@ pub(super) fn select(view: View<'_>, users: Vec<UserKey>, audience: &Audience) -
     Ok(users.into_iter().zip(belongs).filter_map(|(user, belongs)| belongs.then_some(user)).collect())
 }
 
-/// The time in the ids of the messages that a broadcast sends now. It is that of the broadcast, so that all nodes select the same one. It
-/// advances in steps of several days, because older ids are refused.
+/// The time for the ids of a broadcast's messages. It is derived from the broadcast's id, so that all nodes choose the same ids. It
+/// advances every few days, because older ids are refused.
 pub(super) const fn time(broadcast: MessageId, now: Timestamp) -> Timestamp {
     const STEP: u64 = MAX_ID_AGE / 2;
     broadcast.time().plus(now.since(broadcast.time()) / STEP * STEP)

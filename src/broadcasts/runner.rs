@@ -6,21 +6,21 @@
 use super::{Job, Progress, Task, executor::Nodes, receivers};
 use crate::{
     access::MAX_ID_AHEAD,
+    follow,
     hub::{Hub, NotRegistered},
     log::{RecallMarks, Table},
-    model::{Content, Flags, Kind, MessageId, NodeId, Push, Timestamp, UserKey},
+    model::{Content, Flags, Kind, MessageId, NodeId, Push, Timestamp, UserId, UserKey},
     read::records::{self, Record},
     replica::{Outgoing, Refused, Request},
 };
 use bytes::Bytes;
-use hongyan_support::throttle::Throttle;
 use std::{
     collections::HashSet,
     sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::time::{sleep, timeout};
-use tracing::{info, warn};
+use tracing::info;
 
 /// Largest number of messages in a batch.
 const BATCH: usize = 128;
@@ -31,8 +31,6 @@ const MAX_LAG: usize = 4;
 /// Longest wait for such a node.
 const MAX_LAG_WAIT: Duration = Duration::from_secs(1);
 const LAG_INTERVAL: Duration = Duration::from_millis(10);
-/// Pause after a failure, and while the node is starting.
-const RETRY: Duration = Duration::from_millis(500);
 /// How often the runner checks whether it has to continue the job of another node.
 const TAKEOVER_INTERVAL: Duration = Duration::from_secs(1);
 
@@ -59,24 +57,20 @@ impl Runner {
     }
 
     pub async fn run(mut self) {
-        let mut changes = self.hub.changes(Table::BROADCASTS);
-        let warnings = Throttle::new();
+        let mut watch = self.hub.watch(&[Table::BROADCASTS], Duration::ZERO);
+        let mut pause = Duration::ZERO;
         loop {
-            while !self.hub.is_ready() {
-                sleep(RETRY).await;
+            if !pause.is_zero() {
+                let _ = timeout(pause, watch.next()).await;
             }
-            while changes.try_next().is_some() {}
-            match self.round().await {
-                Ok(Round::Worked) => {}
-                Ok(Round::Others) => drop(timeout(TAKEOVER_INTERVAL, changes.next()).await),
-                Ok(Round::Nothing) => drop(changes.next().await),
-                Err(error) => {
-                    if warnings.allows() {
-                        warn!(%error, "a broadcast has paused. It continues by itself");
-                    }
-                    sleep(RETRY).await;
-                }
-            }
+            follow::ready(&self.hub).await;
+            let round = self.round().await;
+            pause = match round {
+                Ok(Round::Worked) => Duration::ZERO,
+                Ok(Round::Others) => TAKEOVER_INTERVAL,
+                Ok(Round::Nothing) | Err(_) => Duration::MAX,
+            };
+            watch.done("continue a broadcast", round);
         }
     }
 
@@ -91,6 +85,11 @@ impl Runner {
             self.in_step.clear();
             return Ok(Round::Nothing);
         }
+        let erased = jobs.extract_if(.., |job| self.is_erased(&job.value, job.at));
+        let erased: Vec<_> = erased.map(|job| (job.owner, job.name, None::<Job>)).collect();
+        if !erased.is_empty() {
+            self.hub.set_records(Table::BROADCASTS, erased).await?;
+        }
         self.select(&mut jobs).await;
         self.in_step.retain(|(owner, name)| jobs.iter().any(|job| job.owner == *owner && job.name == *name));
         jobs.dedup_by(|later, first| later.owner == first.owner);
@@ -99,6 +98,11 @@ impl Runner {
             self.page(job).await?;
         }
         Ok(round)
+    }
+
+    /// Whether the sender of a job was erased after it was accepted. Any node removes such a job.
+    fn is_erased(&self, job: &Job, accepted: Timestamp) -> bool {
+        self.hub.erasing().erased_at(UserId::of(&job.from)).is_some_and(|erased| accepted <= erased)
     }
 
     /// Keeps the jobs that this node carries out now.
@@ -113,7 +117,7 @@ impl Runner {
         jobs.retain(|Record { name, value: job, .. }| {
             let can_begin = match &job.task {
                 Task::Send { .. } => status.store.is_none(),
-                // The checks of single nodes follow the recall itself.
+                // Each node's own pass over a recall waits until the main job has finished.
                 Task::Recall { broadcast, .. } => {
                     let recall = format!("{broadcast}-recall");
                     **name == *recall || !names.contains(&recall)
@@ -181,6 +185,9 @@ impl Runner {
                 let content = Content::trusted(Bytes::copy_from_slice(content.get().as_bytes()));
                 let size = (BATCH_BYTES / content.json().len().max(1)).clamp(1, BATCH);
                 for users in users.chunks(size) {
+                    if self.is_erased(job, accepted) {
+                        return Ok((None, true));
+                    }
                     let time = receivers::time(broadcast, self.hub.now());
                     // Only a message that is sent again may have an old id. It costs a read.
                     let again = self.hub.now().since(time) > MAX_ID_AHEAD / 4 * 3;
@@ -248,7 +255,7 @@ impl Runner {
         let waiting = Instant::now();
         while waiting.elapsed() < MAX_LAG_WAIT
             && let Some(status) = self.hub.status().await
-            && status.lag.iter().any(|(_, lag)| *lag > MAX_LAG * size)
+            && status.lag.iter().any(|(node, lag)| *lag > MAX_LAG * size && !status.refusing.contains(node))
         {
             sleep(LAG_INTERVAL).await;
         }

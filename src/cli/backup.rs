@@ -22,7 +22,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let response = http::post_within(None, address, &path, &[], &[]).with_context(|| {
         format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
     })?;
-    if response.body.starts_with(crate::files::INCOMPLETE) {
+    if response.body.starts_with(crate::files::INCOMPLETE) || response.body.starts_with(crate::admin::BEHIND)
+    {
         bail!("{}", response.body.trim());
     }
     if response.status != 200 {

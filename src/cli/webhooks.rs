@@ -106,16 +106,24 @@ fn table(listing: &Listing) -> String {
     lines.join("\n")
 }
 
-/// The events with these ids, or all. An id can have the prefix that it has in the header `webhook-id`.
+/// The events with these ids, or all.
 fn select(mut events: Vec<Listed>, ids: &[String]) -> Result<Vec<Listed>, UsageError> {
-    let ids: Vec<_> = ids.iter().map(|id| id.split('_').nth(1).unwrap_or(id)).collect();
+    let ids: Vec<_> = ids.iter().map(|id| listed_id(&events, id)).collect();
     if let Some(unknown) = ids.iter().find(|id| !events.iter().any(|event| event.id == **id)) {
         return Err(UsageError(format!(
             "no event with the id {unknown:?} is set aside. List them with: hongyan webhooks"
         )));
     }
-    events.retain(|event| ids.is_empty() || ids.contains(&event.id.as_str()));
+    events.retain(|event| ids.is_empty() || ids.contains(&event.id));
     Ok(events)
+}
+
+/// An id as the list has it. `given` can be the value of the header `webhook-id`, which has a prefix and can have suffixes.
+fn listed_id(events: &[Listed], given: &str) -> String {
+    let has_prefix = given.starts_with(|first: char| first.is_ascii_lowercase()) && given.contains('_');
+    let parts: Vec<_> = given.split('_').skip(usize::from(has_prefix)).take(2).collect();
+    let long = parts.join("_");
+    if !has_prefix || events.iter().any(|event| event.id == long) { long } else { parts[0].to_owned() }
 }
 
 fn change(address: SocketAddr, action: &str, events: &[Listed]) -> anyhow::Result<()> {

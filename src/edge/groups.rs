@@ -73,6 +73,14 @@ pub(super) async fn create(
     Ok(Response::Created(target))
 }
 
+async fn check_unmuted(session: &Session, group: &GroupKey) -> Result<()> {
+    let (key, user, now) = (group.clone(), session.client.user.clone(), session.hub.now());
+    if session.hub.read(move |view| read::is_muted(view, &key, &user, now)).await? {
+        return Err((&Refused::Muted { group: group.key.id().into() }).into());
+    }
+    Ok(())
+}
+
 /// Records that the user names a group, so that an erasure finds the name.
 async fn record_name(session: &Session, group: &GroupKey, name: &str) -> Result<()> {
     match session.hub.set(vec![names::authorship(&session.client.user, group, name)]).await {
@@ -98,13 +106,13 @@ async fn invite(
     }
     let (discussion, by, now) = (discussion.clone(), session.client.user.clone(), hub.now());
     let locks = &session.edge.inviting;
-    let _alone = locks[UserId::of(&by).short() as usize % locks.len()].lock().await;
-    let found = hub.read(move |view| {
-        Ok((discussion.invitations(view, &by, &users, now), discussion::unregistered(view, &users)?))
-    });
-    let (requests, unregistered) = found.await?;
     // Members see the ids in the notice, and anybody can invent one.
-    unregistered.iter().try_for_each(|user| texts::key(session, user.id()))?;
+    let invited = users.clone();
+    let unregistered = hub.read(move |view| discussion::unregistered(view, &invited)).await?;
+    let conversation = Conversation { kind: Kind::Discussion, target: discussion.key.key.id().into() };
+    texts::check_ids(session, &conversation, unregistered.iter().map(UserKey::id).collect()).await?;
+    let _alone = locks[UserId::of(&by).short() as usize % locks.len()].lock().await;
+    let requests = hub.read(move |view| Ok(discussion.invitations(view, &by, &users, now))).await?;
     for answer in hub.call_all(requests.map_err(|why| ClientError::from(&why))?).await {
         match answer {
             // During an upgrade, invitations are not counted.
@@ -132,6 +140,7 @@ pub(super) async fn change(session: Arc<Session>, group: Conversation, changes: 
         let requests = discussion.change(&session.client.user, change.clone(), session.hub.new_id());
         let requests = requests.map_err(|why| ClientError::from(&why))?;
         if let Change::Rename(name) = &change {
+            check_unmuted(&session, &discussion.key).await?;
             record_name(&session, &discussion.key, name).await?;
         }
         invite(&session, &discussion, new, discussion.members.len()).await?;

@@ -50,8 +50,8 @@ pub async fn open_with(
     if edge.is_draining() {
         return Err(leaving());
     }
-    if !edge.hub.is_ready() {
-        return Err(ClientError::new(Code::Busy, "this node is starting; connect again in a moment"));
+    if let Some(why) = edge.hub.why_not_ready() {
+        return Err(ClientError::new(Code::Busy, format!("{why}; connect again in a moment")));
     }
     let window = match hello.window {
         None => edge.config.limits.window,

@@ -2,7 +2,7 @@
 //!
 //! Frames are encoded into chunks, each of which becomes one transport message. An empty outbox uses no memory.
 //!
-//! A single frame can be larger than any limit of the outbox, such as a message with a full expansion. Its receiver is not to blame, so
+//! A single frame can be larger than any limit of the outbox, such as a message with a full expansion. That must not end the receiver's session, so
 //! the limits apply to the [backlog](Outbox::backlog).
 
 use super::codec::Delimiters;

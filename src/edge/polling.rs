@@ -16,13 +16,12 @@ use super::{
 use crate::{
     apps::{App, Apps},
     model::NodeId,
+    signature::Purpose,
 };
 use bytes::Bytes;
 use futures_util::future::poll_fn;
-use hmac::{Hmac, Mac as _};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
-use sha2::Sha256;
 use std::{
     collections::HashMap,
     net::IpAddr,
@@ -215,7 +214,7 @@ pub fn create_sid(node: NodeId, secret: &str) -> Result<String, getrandom::Error
     let mut random = [0; 16];
     getrandom::fill(&mut random)?;
     let text = format!("{node}{:032x}", u128::from_be_bytes(random));
-    let signature = signer(secret, &text).finalize().into_bytes();
+    let signature = Purpose::Poll.sign(secret, &text);
     Ok(signature[..SIGNATURE].iter().fold(text, |text, byte| text + &format!("{byte:02x}")))
 }
 
@@ -226,15 +225,9 @@ pub fn is_genuine(sid: &str, apps: &Apps) -> bool {
     };
     let Ok(signature) = u64::from_str_radix(signature, 16) else { return false };
     let is_signed = |app: &App| {
-        let mut signers = app.secrets().map(|secret| signer(secret.reveal(), text));
-        signers.any(|signer| signer.verify_truncated_left(&signature.to_be_bytes()).is_ok())
+        app.secrets().any(|secret| Purpose::Poll.verify(secret.reveal(), text, &signature.to_be_bytes()))
     };
     apps.iter().any(|app| !app.disabled && is_signed(app))
-}
-
-fn signer(secret: &str, text: &str) -> Hmac<Sha256> {
-    let signer = Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC keys can have any length");
-    signer.chain_update(b"hongyan-poll").chain_update(text)
 }
 
 /// The node of a session. Its id is the first eight hexadecimal digits of the secret.

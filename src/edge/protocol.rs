@@ -372,7 +372,7 @@ pub struct Welcome<'a> {
 pub enum Response {
     /// An answer of the state machine.
     Answer(Answer),
-    /// The same for a message that was sent with another content than its client has given it.
+    /// The answer to a send whose content was changed by a word list or by `before_send`, and the new content.
     Replaced(Answer, Content),
     /// To [`PushRequest::Key`].
     PushKey(String),

@@ -352,7 +352,7 @@ impl Session {
         self.waker.wake();
     }
 
-    /// The message of the request `r` is sent with another content. The response tells the client.
+    /// Records that the content of the request `r` was changed. The response then includes the new content.
     pub(super) fn replaced(&self, r: u64, content: &Content) {
         // The vendor's protocol has no field for it.
         if self.tap.is_none() {
@@ -613,7 +613,7 @@ impl Port for Session {
         };
         self.edge.hub.metrics().requests_refused.get(code.word()).inc();
         if why == Kick::TokenRevoked {
-            // Whoever has a revoked token must not use up the sessions that the user may open.
+            // A revoked token must not use up the user's rate of new sessions.
             self.quota.frames.lock().refund_open();
         }
         // The client continues from its cursor, so it does not need what is still waiting.

@@ -121,23 +121,64 @@ pub(super) fn filter(session: &Session, r: u64, request: &mut ClientRequest) -> 
 pub(super) fn needs_back_end(session: &Session, request: &mut ClientRequest) -> bool {
     !matches!(request, ClientRequest::Send(_))
         && session.edge.services.webhooks.checks_texts(session.client.user.app())
-        && texts(request).1.iter().any(|text| matches!(text, Text::Plain(_, text) if !text.is_empty()))
+        && texts(request).1.iter().any(|text| match text {
+            Text::Plain(_, text) => !text.is_empty(),
+            Text::Key(_) => true,
+            Text::Message(_) => false,
+        })
 }
 
 /// Passes the texts other than messages to `before_send`, and applies its changes.
 pub(super) async fn ask_back_end(session: &Session, request: &mut ClientRequest) -> Result<(), ClientError> {
-    let (client, webhooks) = (&session.client, &session.edge.services.webhooks);
     let (conversation, texts) = texts(request);
+    let mut keys = Vec::new();
     for text in texts {
-        if let Text::Plain(class, text) = text
-            && !text.is_empty()
-        {
-            let checked =
-                webhooks.before_text(&client.user, client.address, conversation.as_ref(), class, text);
-            *text = checked.await.map_err(|why| checks::refusal(&why))?;
+        match text {
+            Text::Plain(class, text) if !text.is_empty() => {
+                *text = ask(session, conversation.as_ref(), class, text).await?
+            }
+            Text::Key(key) => keys.push(key),
+            Text::Plain(..) | Text::Message(_) => {}
         }
     }
-    Ok(())
+    ask_about_keys(session, conversation.as_ref(), &keys).await
+}
+
+/// Checks ids that a client has invented and others will read.
+pub(super) async fn check_ids(
+    session: &Session,
+    conversation: &Conversation,
+    ids: Vec<&str>,
+) -> Result<(), ClientError> {
+    ids.iter().try_for_each(|id| key(session, id))?;
+    if !session.edge.services.webhooks.checks_texts(session.client.user.app()) {
+        return Ok(());
+    }
+    ask_about_keys(session, Some(conversation), &ids).await
+}
+
+/// Passes keys to `before_send` as one text. Keys cannot be replaced, so a replacement refuses them.
+async fn ask_about_keys(
+    session: &Session,
+    conversation: Option<&Conversation>,
+    keys: &[&str],
+) -> Result<(), ClientError> {
+    let text = keys.join("\n");
+    if keys.is_empty() || *ask(session, conversation, "hongyan:keys", &text).await? == *text {
+        return Ok(());
+    }
+    Err(ClientError::new(Code::NotAllowed, "the application has refused a key or an id"))
+}
+
+async fn ask(
+    session: &Session,
+    conversation: Option<&Conversation>,
+    class: &str,
+    text: &str,
+) -> Result<Arc<str>, ClientError> {
+    let (client, webhooks) = (&session.client, &session.edge.services.webhooks);
+    let checked = webhooks.before_text(&client.user, client.address, conversation, class, text).await;
+    checked.map_err(|why| checks::refusal(&why))
 }
 
 /// Applies the words to a content. Returns whether something was replaced.
@@ -145,7 +186,7 @@ pub(super) fn content(session: &Session, class: &str, content: &mut Content) -> 
     apply(session.edge.services.words.check(session.client.user.app(), class, content), content)
 }
 
-/// The same for a plain text.
+/// Applies the words to a plain text. Returns whether something was replaced.
 pub(super) fn plain<T: AsRef<str> + From<String>>(
     session: &Session,
     text: &mut T,
@@ -154,7 +195,7 @@ pub(super) fn plain<T: AsRef<str> + From<String>>(
 }
 
 /// Refuses a key or an id with a blocking word.
-pub(super) fn key(session: &Session, key: &str) -> Result<(), ClientError> {
+fn key(session: &Session, key: &str) -> Result<(), ClientError> {
     plain(session, &mut key.to_owned()).map(drop)
 }
 

@@ -6,11 +6,10 @@ use super::{Code, FileError, FileId, Files, Result, bucket::LINK_LIFETIME};
 use crate::{
     account::{self, Denied},
     model::{Timestamp, UserKey},
+    signature::Purpose,
     token::{self, Claims, TokenError},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use hmac::{Hmac, Mac as _};
-use sha2::Sha256;
 use std::{net::IpAddr, sync::Arc};
 use subtle::ConstantTimeEq as _;
 
@@ -87,25 +86,22 @@ impl Files {
     }
 
     /// The signature of a text with each of [`Self::secrets`].
-    fn sign(&self, user: &UserKey, text: &str) -> Result<Vec<[u8; 16]>> {
+    fn sign(&self, user: &UserKey, purpose: Purpose, text: &str) -> Result<Vec<[u8; 16]>> {
         let sign = |secret: Arc<str>| {
-            let hmac =
-                Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC keys can have any length");
-            let mut signature = [0; 16];
-            signature.copy_from_slice(&hmac.chain_update(text).finalize().into_bytes()[..16]);
-            signature
+            let signature = purpose.sign(&secret, text);
+            std::array::from_fn(|i| signature[i])
         };
         Ok(self.secrets(user)?.into_iter().map(sign).collect())
     }
 
     /// The ids that the file for which a page has chosen `key` can have. A new file gets the first. Keys are unique within an app.
     pub(super) fn ids_of_key(&self, user: &UserKey, key: &str) -> Result<Vec<FileId>> {
-        let signatures = self.sign(user, &format!("hongyan-key\0{}\0{key}", user.app()))?;
+        let signatures = self.sign(user, Purpose::FileKey, &format!("{}\0{key}", user.app()))?;
         Ok(signatures.into_iter().map(|signature| FileId(u128::from_be_bytes(signature))).collect())
     }
 
     fn part_signatures(&self, owner: &UserKey, id: FileId, number: u16, expires: u64) -> Result<Vec<String>> {
-        let signatures = self.sign(owner, &format!("hongyan-part\0{id}/{number}/{expires}"))?;
+        let signatures = self.sign(owner, Purpose::UploadPart, &format!("{id}/{number}/{expires}"))?;
         Ok(signatures.iter().map(|signature| URL_SAFE_NO_PAD.encode(signature)).collect())
     }
 

@@ -36,9 +36,11 @@ const VALID: Duration = Duration::from_secs(LINK_LIFETIME);
 /// The pauses before a request is repeated after a temporary failure.
 const PAUSES: [Duration; 3] =
     [Duration::from_millis(100), Duration::from_millis(400), Duration::from_millis(1_600)];
-/// How long a download waits to learn whether the bucket sets types. How long its answer is kept, and the lack of one.
+/// How long a download waits to learn whether the bucket lets links set the type.
 const PROBE_TIMEOUT: Duration = Duration::from_secs(3);
+/// How long the result is cached.
 const PROBE_LIFETIME: Duration = Duration::from_secs(3_600);
+/// Time until a probe that has failed is repeated.
 const PROBE_RETRY: Duration = Duration::from_secs(30);
 /// The headers with which objects are stored.
 const HARMLESS: [(&str, &str); 2] =

@@ -107,7 +107,7 @@ impl Checksums {
         range.start / block * block..range.end.next_multiple_of(block).min(self.size)
     }
 
-    /// Whether these are the bytes of the blocks from the offset `start` on.
+    /// Whether `bytes` match the checksums of the blocks that begin at the offset `start`.
     pub fn confirm(&self, start: u64, bytes: &[u8]) -> bool {
         let block = block_size(self.size);
         let mut sums = self.sums.iter().skip((start / block) as usize);

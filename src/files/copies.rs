@@ -19,11 +19,11 @@ use tokio::{
 
 /// How long the last request of an upload waits for the second copy. It continues in the background.
 const COPY_WAIT: Duration = Duration::from_secs(20);
-/// Time between two looks at the links.
+/// Interval at which the links are polled.
 const TICK: Duration = Duration::from_millis(250);
 /// The members of the cluster are read again after this time, or when a link has changed.
 const MEMBERS_LIFETIME: Duration = Duration::from_secs(5);
-/// Effects at a time.
+/// Maximum number of effects that run concurrently.
 const EFFECTS: usize = 64;
 /// Shortest time between two warnings in the log.
 const WARN_INTERVAL: Duration = Duration::from_secs(60);
@@ -186,7 +186,7 @@ impl Files {
         self.tell(Input::Cluster { members, links });
     }
 
-    /// Has a file that this node has just completed copied to another node.
+    /// Starts copying a file that this node has just completed to another node.
     pub(super) async fn copy_new_file(&self, id: FileId, record: Record) {
         self.observe_cluster().await;
         self.tell(Input::Uploaded(id.0, record));
@@ -194,7 +194,7 @@ impl Files {
         let _ = self.notice_removal(id).await;
     }
 
-    /// Waits for the second copy of a new file for a while.
+    /// Waits up to [`COPY_WAIT`] for the second copy of a new file.
     pub(super) async fn await_copy(&self, id: FileId) {
         let copied = self.copies.until(|keeper| (!keeper.is_copying(id.0)).then_some(()));
         let _ = timeout(COPY_WAIT, copied).await;

@@ -8,7 +8,7 @@ use crate::{
 };
 use std::time::Duration;
 
-/// One search serves all erasures of this time. It is also the pause after a failure.
+/// One search serves all erasures of this time.
 const DELAY: Duration = Duration::from_secs(3);
 
 /// When a user was last erased, in milliseconds since 1970.
@@ -44,13 +44,10 @@ impl Files {
 
     /// Does that after the start and after each erasure. Never returns.
     pub(super) async fn follow_erasures(&self) {
-        let mut changes = self.hub.changes(Table::ERASURES);
+        let mut watch = self.hub.watch(&[Table::ERASURES], DELAY);
         loop {
-            tokio::time::sleep(DELAY).await;
-            while changes.try_next().is_some() {}
-            if self.remove_erased().await.is_ok() {
-                changes.next().await;
-            }
+            watch.next().await;
+            watch.done("delete the files of erased users", self.remove_erased().await);
         }
     }
 }

@@ -5,46 +5,37 @@ use super::{
     checksums::Checksums,
     record::{Found, State, Stored},
 };
-use crate::{hub::Change, log::Table, model::UserKey, read::records};
+use crate::{hub::Changed, log::Table, read::records};
 use hongyan_core::files::{Input, Record};
 use serde::de::DeserializeOwned;
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::Arc,
     time::Duration,
 };
 
 /// Records per read, of files and of checksums. A page of checksums has at most 11 MiB.
 const FILES_PAGE: usize = 2_000;
 const CHECKSUMS_PAGE: usize = 64;
-/// Pause after the store has failed.
-const RETRY: Duration = Duration::from_secs(5);
 
 impl Files {
     /// Never returns.
     pub(super) async fn follow_records(&self) {
-        let mut files = self.hub.changes(Table::FILES);
-        let mut checksums = self.hub.changes(Table::CHECKSUMS);
-        let (mut table, mut change) = (Table::FILES, Change::Unknown);
+        let mut watch = self.hub.watch(&[Table::FILES, Table::CHECKSUMS], Duration::ZERO);
         loop {
-            let applied = match &change {
-                Change::Unknown => self.load().await,
-                Change::Record(_, name) => match name.parse::<FileId>() {
-                    Ok(id) => self.refresh(table, id).await,
-                    Err(_) => Ok(()),
-                },
-            };
-            if applied.is_ok() {
-                self.hub.metrics().files_bytes.set(self.index.lock().bytes() as usize);
-                (table, change) = tokio::select! {
-                    change = files.next() => (Table::FILES, change),
-                    change = checksums.next() => (Table::CHECKSUMS, change),
-                };
-            } else {
-                tokio::time::sleep(RETRY).await;
-                change = Change::Unknown;
+            let changed = watch.next().await;
+            watch.done("read the records of files", self.apply(changed).await);
+            self.hub.metrics().files_bytes.set(self.index.lock().bytes() as usize);
+        }
+    }
+
+    async fn apply(&self, changed: Changed) -> Result<()> {
+        let Changed::Records(records) = changed else { return self.load().await };
+        for (table, _, name) in records {
+            if let Ok(id) = name.parse() {
+                self.refresh(table, id).await?;
             }
         }
+        Ok(())
     }
 
     /// Reads the records of a file after that in `table` has changed.
@@ -69,7 +60,7 @@ impl Files {
         Ok(())
     }
 
-    /// Has the bytes of a file deleted if its record was removed.
+    /// Schedules the deletion of a file's bytes if its record was removed.
     pub(super) async fn notice_removal(&self, id: FileId) -> Result<()> {
         match self.find(id).await? {
             Found::Removed => self.tell_removed(id).await,
@@ -128,20 +119,11 @@ impl Files {
     where
         T: DeserializeOwned + Send + 'static,
     {
-        let mut after: Arc<str> = "".into();
-        loop {
-            let page = self.hub.read(move |view| {
-                records::page::<T>(view, table, None, Some((&UserKey::of_cluster(), &*after)), limit)
-            });
-            let page = page.await?;
-            let next = page.last().filter(|_| page.len() == limit).map(|last| last.name.clone());
-            for record in page {
-                if let Ok(id) = record.name.parse() {
-                    visit(id, record.value);
-                }
+        let visit = |record: records::Record<T>| {
+            if let Ok(id) = record.name.parse() {
+                visit(id, record.value);
             }
-            let Some(next) = next else { return Ok(()) };
-            after = next;
-        }
+        };
+        Ok(self.hub.each_record(table, limit, visit).await?)
     }
 }

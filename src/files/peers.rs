@@ -13,6 +13,7 @@ use super::{
 use crate::{
     calls::{CallError, Service, Stream},
     model::{NodeId, UserKey},
+    store::{Space, Store as _},
 };
 use bytes::Bytes;
 use futures_util::{FutureExt as _, StreamExt as _, future, stream};
@@ -113,6 +114,15 @@ impl Files {
         }
     }
 
+    /// Refuses a copy at once if it cannot be stored, so that the sender offers it to another node.
+    async fn accepts_copy(&self, size: u64) -> Result<()> {
+        self.ensure_staying()?;
+        if self.hub.erasing().space() == Space::Unresponsive {
+            return Err(FileError::new(Code::Busy, "the disk of this node does not respond"));
+        }
+        self.disk.check_room(size).await
+    }
+
     /// What a node, which can be this one, has of the files with these ids and sizes.
     pub(super) async fn report_of(&self, node: NodeId, files: &[(FileId, u64)]) -> Result<Report> {
         if node == self.node {
@@ -149,13 +159,13 @@ impl Files {
         future::select_ok(questions).await.ok().map(|(node, _)| node)
     }
 
-    /// Has a node read its copy. It gets four times as long as that takes on an idle disk.
+    /// Asks a node to read its copy and return the digest. The timeout is four times the duration on an idle disk.
     pub(super) async fn digest_at(&self, node: NodeId, id: FileId, size: u64) -> Result<Digest> {
         let timeout = CALL_TIMEOUT + Duration::from_secs(4 * size.div_ceil(READ_RATE));
         self.calls.call::<_, Result<Digest>>(node, VERIFY, &(id, size), timeout).await?
     }
 
-    /// Has the linked nodes review these files. One that misses this does so at its regular time.
+    /// Asks the linked nodes to review these files now. A node that misses the call reviews them at the regular time.
     pub(super) async fn announce(&self, ids: Vec<FileId>) {
         let tell = |node| self.calls.call::<_, ()>(node, CHANGED, &ids, CALL_TIMEOUT);
         let calls: Vec<_> = self.calls.linked().into_iter().map(tell).collect();
@@ -239,7 +249,7 @@ impl Files {
                 send_bytes(stream, source::of_file(block.open().await?, 0, len)).await
             }
             Transfer::Copy { id, size } => {
-                let room = self.ensure_staying().and(self.disk.check_room(size).await);
+                let room = self.accepts_copy(size).await;
                 reply(stream, room).await?;
                 let kept = self.keep_copy(id, size, &mut receive_bytes(stream, size)).await;
                 reply(stream, kept).await

@@ -67,7 +67,7 @@ impl FilesStatus {
         problems
     }
 
-    /// The sentences that are no problems.
+    /// Remarks on states that need no action.
     #[must_use]
     pub fn notes(&self) -> Vec<String> {
         let Summary { unconfirmed, without_checksum, .. } = self.counts;

@@ -12,7 +12,7 @@ use super::{
     observers::Observers,
     peers::{Arrived, Peers},
     reads::Reads,
-    records::Watchers,
+    watch::Watchers,
 };
 use crate::{
     follow::Readers,
@@ -302,6 +302,7 @@ impl Driver {
             replicated: self.replica.is_replicated(),
             items: self.replica.position().seq,
             store: self.store_problem(),
+            refusing: self.replica.refusing_peers(),
             skewed: self.replica.skewed(),
             level: self.replica.level(),
             outdated: self.replica.outdated(),

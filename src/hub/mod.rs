@@ -16,12 +16,14 @@ mod records;
 mod register;
 #[cfg(test)]
 mod tests;
+mod watch;
 
 pub use driver::DriverEnd;
 pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};
 pub use reads::ReadQuota;
-pub use records::{Change, Changes, MAX_RECORD};
+pub use records::MAX_RECORD;
 pub use register::NotRegistered;
+pub use watch::{Change, Changed, Changes, Watch};
 
 use crate::{
     log::{ConversationSetting, Item},
@@ -137,7 +139,7 @@ struct Inner {
     reads: reads::Reads,
     erasing: Arc<Erasing>,
     observers: Arc<observers::Observers>,
-    watchers: records::Watchers,
+    watchers: watch::Watchers,
     next_session: AtomicU64,
     /// Time in the last result of [`Hub::new_id`], in milliseconds since 1970.
     last_id: AtomicU64,
@@ -163,6 +165,8 @@ pub struct HubStatus {
     pub items: u64,
     /// Why the store currently refuses writes. `None` if it accepts them.
     pub store: Option<String>,
+    /// The linked nodes whose stores refuse messages.
+    pub refusing: Vec<NodeId>,
     /// Number of timestamps from other nodes that were more than 5 s ahead, because a clock is wrong.
     pub skewed: u64,
     /// The feature level of the cluster.

@@ -20,6 +20,11 @@ use tokio::sync::oneshot;
 const SETTLE_TIME: Duration = Duration::from_secs(3);
 const SETTLE_PAUSE: Duration = Duration::from_millis(10);
 
+/// How long [`Hub::catch_up`] waits.
+const CATCH_UP_TIME: Duration = Duration::from_secs(10);
+/// Every linked node reports its new items within this time.
+const REPORT_TIME: Duration = Duration::from_millis(1_500);
+
 /// A question to the state machine. It runs in the driver, so it has to be quick.
 pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
 
@@ -89,6 +94,26 @@ impl Hub {
         tokio::time::timeout(SETTLE_TIME, settled).await.ok()?
     }
 
+    /// Waits until this node has stored all that the linked nodes have reported. Returns `false` if it cannot, or after 10 s.
+    pub async fn catch_up(&self) -> bool {
+        let mut patience = CATCH_UP_TIME;
+        if self.status().await.is_some_and(|status| status.store.is_some()) {
+            // This node gets no messages, so only the next reports tell whether there are new ones.
+            tokio::time::sleep(REPORT_TIME).await;
+            patience = REPORT_TIME;
+        }
+        let caught_up = async {
+            let theirs = self.inspect(|replica| {
+                let mut all = Vector::new();
+                replica.peers().for_each(|(_, have)| all.merge(have));
+                all
+            });
+            let theirs = theirs.await?;
+            self.wait_for(move |replica| replica.position().vector.includes(&theirs).then_some(())).await
+        };
+        tokio::time::timeout(patience, caught_up).await.is_ok_and(|done| done.is_some())
+    }
+
     /// Asks until there is an answer. `None` if the driver has ended.
     async fn wait_for<T: Send + 'static>(
         &self,
@@ -111,6 +136,16 @@ impl Hub {
     #[must_use]
     pub fn is_suspended(&self) -> bool {
         self.inner.observers.is_suspended.load(Ordering::Relaxed)
+    }
+
+    /// Why the node serves nobody, as a sentence for clients. `None` if it is ready.
+    #[must_use]
+    pub fn why_not_ready(&self) -> Option<&'static str> {
+        match (self.is_ready(), self.is_suspended()) {
+            (true, _) => None,
+            (false, true) => Some("this node cannot write to its store"),
+            (false, false) => Some("this node is starting"),
+        }
     }
 
     /// Sets the listener for the events of chatrooms, unless there is one. The driver calls it, so it must not block.

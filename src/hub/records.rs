@@ -1,86 +1,18 @@
-//! Reads, writes and watches [records](FactKey::Record): the replicated settings of features such as push and files.
+//! Reads and writes [records](FactKey::Record): the replicated settings of features such as push and files.
 
 use super::Hub;
 use crate::{
-    log::{Body, FactKey, FactValue, Item, MAX_RECORD_NAME, Table},
+    log::{FactKey, FactValue, MAX_RECORD_NAME, Table},
     model::UserKey,
     read::records::{self, Record},
     replica::Refused,
     store::StoreError,
 };
-use parking_lot::Mutex;
 use serde::{Serialize, de::DeserializeOwned};
-use std::{collections::BTreeMap, sync::Arc};
-use tokio::sync::broadcast;
+use std::sync::Arc;
 
 /// Largest value of a record, in bytes of JSON.
 pub const MAX_RECORD: usize = 256 << 10;
-/// Changes of a table that can wait for a watcher.
-const WAITING: usize = 1_024;
-
-/// A change of a table.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Change {
-    /// A write of the record with this owner and name was stored. A later write may have replaced it, so read the record.
-    Record(UserKey, Arc<str>),
-    /// Too many records have changed. Read all of them again.
-    Unknown,
-}
-
-/// The changes of a table, see [`Hub::changes`].
-pub struct Changes(broadcast::Receiver<Change>);
-
-impl Changes {
-    /// Waits for the next change. Cancelling it loses none.
-    pub async fn next(&mut self) -> Change {
-        match self.0.recv().await {
-            Ok(change) => change,
-            Err(broadcast::error::RecvError::Lagged(_)) => {
-                self.0 = self.0.resubscribe();
-                Change::Unknown
-            }
-            Err(broadcast::error::RecvError::Closed) => std::future::pending().await,
-        }
-    }
-
-    /// The next change, if one is waiting.
-    pub fn try_next(&mut self) -> Option<Change> {
-        futures_util::FutureExt::now_or_never(tokio::task::unconstrained(self.next()))
-    }
-}
-
-#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-enum Watched {
-    Table(Table),
-    Registrations,
-}
-
-/// What somebody watches.
-#[derive(Clone, Default)]
-pub(super) struct Watchers(Arc<Mutex<BTreeMap<Watched, broadcast::Sender<Change>>>>);
-
-impl Watchers {
-    fn watch(&self, what: Watched) -> Changes {
-        Changes(self.0.lock().entry(what).or_insert_with(|| broadcast::Sender::new(WAITING)).subscribe())
-    }
-
-    /// Announces the records and registrations among items that were stored.
-    pub fn stored(&self, items: &[Arc<Item>]) {
-        for item in items {
-            let (what, owner, name) = match &item.body {
-                Body::Fact(FactKey::Record(table, owner, name), _) => {
-                    (Watched::Table(*table), owner, Some(name))
-                }
-                Body::Fact(FactKey::Registered(user), _) => (Watched::Registrations, user, None),
-                _ => continue,
-            };
-            if let Some(sender) = self.0.lock().get(&what) {
-                // An error means that nobody watches any more.
-                let _ = sender.send(Change::Record(owner.clone(), name.cloned().unwrap_or_default()));
-            }
-        }
-    }
-}
 
 impl Hub {
     /// The value of a record.
@@ -105,6 +37,37 @@ impl Hub {
     {
         let owner = owner.clone();
         self.read(move |view| records::of(view, table, &owner)).await
+    }
+
+    /// Passes all records of a table to `visit`, in the order of app, owner and name. Reads `page` records at a time.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn each_record<T>(
+        &self,
+        table: Table,
+        page: usize,
+        mut visit: impl FnMut(Record<T>) + Send,
+    ) -> Result<(), StoreError>
+    where
+        T: DeserializeOwned + Send + 'static,
+    {
+        let mut after: Option<(UserKey, Arc<str>)> = None;
+        loop {
+            let found = self.read(move |view| {
+                let after = after.as_ref().map(|(owner, name)| (owner, &**name));
+                records::page::<T>(view, table, None, after, page)
+            });
+            let found = found.await?;
+            after = found
+                .last()
+                .filter(|_| found.len() == page)
+                .map(|last| (last.owner.clone(), last.name.clone()));
+            found.into_iter().for_each(&mut visit);
+            if after.is_none() {
+                return Ok(());
+            }
+        }
     }
 
     /// Sets a record, or removes it if there is no value. Returns when this is on disk.
@@ -133,18 +96,6 @@ impl Hub {
         let facts = records.into_iter().map(|(owner, name, value)| fact(table, owner, name, value.as_ref()));
         let facts = facts.collect::<Result<_, _>>()?;
         Ok(self.set(facts).await?)
-    }
-
-    /// The changes of a table from now on, whichever node makes them. Call this before reading the table.
-    #[must_use]
-    pub fn changes(&self, table: Table) -> Changes {
-        self.inner.watchers.watch(Watched::Table(table))
-    }
-
-    /// The same for the registrations of users. Each change has the user as its owner, and no name.
-    #[must_use]
-    pub fn registrations(&self) -> Changes {
-        self.inner.watchers.watch(Watched::Registrations)
     }
 }
 

@@ -12,6 +12,7 @@ use super::{
     storage::Storage,
 };
 use crate::{
+    admin::BEHIND,
     admin::Operations,
     apps::differences::Differences,
     config::Config,
@@ -132,7 +133,14 @@ impl Collector {
         let hub = hub.unwrap_or_default();
         let forgotten_seeds = self.mesh.iter().flat_map(MeshHandle::forgotten_seeds);
         let sessions = self.edge.sessions() as u64;
-        let nodes = others(&members, peers, |peer| self.edge.peers().report(peer), &names);
+        // A suspended node takes no clients, but it is not starting.
+        let report = |peer| {
+            self.edge
+                .peers()
+                .report(peer)
+                .map(|report| Report { ready: report.ready || hub.refusing.contains(&peer), ..report })
+        };
+        let nodes = others(&members, peers, report, &names);
         let remaining = || Drain {
             sessions,
             replicated: self.mesh.is_none() || replicated == Some(true),
@@ -173,6 +181,9 @@ impl Collector {
         }
         let wrong_clock = self.skew.lock().update(hub.skewed, Instant::now());
         status.problems.extend(problems(&status, wrong_clock));
+        status.problems.extend(hub.refusing.iter().map(|node| {
+            format!("{} refuses messages, because its store is full or does not respond. Run hongyan status there", names.get(*node))
+        }));
         status.problems.extend(status.push.iter().flat_map(crate::push::PushStatus::problems));
         status.problems.extend(self.apps.problems(&self.node, |node| names.get(node)));
         status.problems.extend(self.services.failures.problems(&self.node));
@@ -208,10 +219,18 @@ impl Operations for Collector {
     }
 
     async fn backup(&self, directory: PathBuf) -> Result<(), String> {
+        if self.state() == State::Starting {
+            return Err("the node is starting, and may lack data. Try again when it is ready".into());
+        }
+        let is_current = self.hub.catch_up().await;
         let (store, data, to) = (self.store.clone(), self.data.clone(), directory.clone());
         let written = tokio::task::spawn_blocking(move || store.backup(&data, &to)).await;
         written.unwrap_or_else(|_| Err("the backup has panicked, see the log of the node".into()))?;
-        self.edge.services().files.backup(&directory).await
+        self.edge.services().files.backup(&directory).await?;
+        if !is_current {
+            return Err(BEHIND.into());
+        }
+        Ok(())
     }
 
     async fn forget(&self, nodes: Vec<String>) -> Result<(), String> {

@@ -12,11 +12,11 @@ mod monitor;
 mod operator;
 mod peers;
 mod purge;
+mod readiness;
 mod retention;
 mod socket;
 pub mod status;
 mod storage;
-mod suspension;
 #[cfg(test)]
 mod tests;
 mod tls;
@@ -236,7 +236,7 @@ impl Node {
                 edge: edge.router().merge(api::reference::routes()).merge(services.routes()),
                 api,
                 polls: edge.clone(),
-                files: suspension::guard(services.files.router(edge.origin_rule()), &hub),
+                files: readiness::guard(services.files.router(edge.origin_rule()), &hub),
             },
             tls.clone(),
         );

@@ -1,26 +1,21 @@
 //! The users who have records in a table, in memory. It saves a read of the store for all other users.
 
 use crate::{
-    hub::{Change, Hub},
+    hub::{Changed, Hub},
     log::Table,
     model::{UserId, UserKey},
-    read::records,
     store::StoreError,
 };
 use parking_lot::RwLock;
 use serde::de::IgnoredAny;
 use std::{
     collections::HashSet,
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::atomic::{AtomicBool, Ordering},
     time::Duration,
 };
 use tokio::sync::Notify;
 
 const PAGE: usize = 2_000;
-const RETRY: Duration = Duration::from_secs(1);
 
 /// Contains all users with a record, and those whose records were removed since the node started.
 pub(super) struct Holders {
@@ -71,34 +66,19 @@ impl Holders {
 
     /// Follows the table. Never returns.
     pub async fn run(&self, hub: &Hub) {
-        let mut changes = hub.changes(self.table);
+        let mut watch = hub.watch(&[self.table], Duration::ZERO);
         loop {
-            self.incomplete.store(true, Ordering::Release);
-            while let Err(error) = self.load(hub).await {
-                tracing::debug!(%error, "cannot read push registrations");
-                tokio::time::sleep(RETRY).await;
-            }
-            self.incomplete.store(false, Ordering::Release);
-            while let Change::Record(user, _) = changes.next().await {
-                self.add(&user);
+            match watch.next().await {
+                Changed::All => watch.done("read the push registrations", self.load(hub).await),
+                Changed::Records(records) => records.iter().for_each(|(_, user, _)| self.add(user)),
             }
         }
     }
 
     async fn load(&self, hub: &Hub) -> Result<(), StoreError> {
-        let table = self.table;
-        let mut after: Option<(UserKey, Arc<str>)> = None;
-        loop {
-            let page = hub.read(move |view| {
-                let after = after.as_ref().map(|(owner, name)| (owner, &**name));
-                records::page::<IgnoredAny>(view, table, None, after, PAGE)
-            });
-            let page = page.await?;
-            for record in &page {
-                self.add(&record.owner);
-            }
-            let Some(last) = page.last().filter(|_| page.len() == PAGE) else { return Ok(()) };
-            after = Some((last.owner.clone(), last.name.clone()));
-        }
+        self.incomplete.store(true, Ordering::Release);
+        hub.each_record::<IgnoredAny>(self.table, PAGE, |record| self.add(&record.owner)).await?;
+        self.incomplete.store(false, Ordering::Release);
+        Ok(())
     }
 }

@@ -140,7 +140,7 @@ impl Push {
         Ok(push)
     }
 
-    /// Never returns. Dropping it ends the tasks that send notifications. They continue while [`Self::run`] starts again.
+    /// Keeps the tasks that send notifications alive, also while [`Self::run`] restarts. Dropping the future ends them. Never returns.
     pub async fn keep_senders(self: Arc<Self>) {
         let _stop = self.stopped.clone().drop_guard();
         std::future::pending::<()>().await;

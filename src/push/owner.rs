@@ -15,7 +15,7 @@ use crate::{
     model::{Conversation, Flags, MessageId, UserId, UserKey},
     notification::Mention,
     read::{
-        self, View,
+        self, Shown, View,
         records::{self, Record},
     },
     store::StoreError,
@@ -135,9 +135,15 @@ impl Push {
         }
         let id = conversation.id(user);
         let marks = read::marks(view, user, id)?;
-        let Some(digest) = digests.into_iter().find(|digest| !marks.covers(digest.item)) else {
-            return Ok(Err(Outcome::Read));
-        };
+        let mut shown = Shown::new(view);
+        let mut unread = None;
+        for digest in digests.into_iter().filter(|digest| !marks.covers(digest.item)) {
+            if !shown.has_deleted(reader, id, digest.id, digest.message.at)? {
+                unread = Some(digest);
+                break;
+            }
+        }
+        let Some(digest) = unread else { return Ok(Err(Outcome::Read)) };
         let unread = read::unread(view, id, reader, &marks)?;
         // This node may not have the message yet.
         let at_least = usize::from(digest.message.flags.has(Flags::COUNTED));
@@ -200,6 +206,7 @@ impl Push {
         if job.item.is_some_and(|item| seen.iter().any(|(_, seen)| seen.covers(item))) {
             return Some(Outcome::Seen);
         }
+        let sent = job.notification.at;
         let _permit = self.reads.acquire().await;
         let found = self.hub.read(move |view| {
             if !registrations::active(view, &user)?.iter().any(|record| record.value.address == address) {
@@ -207,7 +214,9 @@ impl Push {
             }
             let Some((item, conversation)) = message else { return Ok(None) };
             let conversation = conversation.id(&user);
-            if read::marks(view, &user, conversation)?.covers(item) {
+            if read::marks(view, &user, conversation)?.covers(item)
+                || Shown::new(view).has_deleted(view.reader(&user)?, conversation, id, sent)?
+            {
                 return Ok(Some(Outcome::Read));
             }
             let stored = read::message(view, conversation, id, |_| true)?;

@@ -12,13 +12,12 @@ use crate::{
     apps::{App, Secret},
     model::{Timestamp, UserKey},
     public::BaseUrl,
+    signature::Purpose,
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use hmac::{Hmac, Mac as _};
 use hongyan_oidc::Attempt;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use sha2::Sha256;
 use subtle::ConstantTimeEq as _;
 
 /// Time for a sign-in at the provider, in microseconds: 30 minutes.
@@ -54,12 +53,8 @@ struct Flow {
 }
 
 fn attempt(secret: &Secret, flow: &str, redirect_uri: &str) -> Attempt {
-    let derive = |purpose: &str| {
-        let hmac = Hmac::<Sha256>::new_from_slice(secret.reveal().as_bytes());
-        let hmac = hmac.expect("HMAC keys can have any length");
-        URL_SAFE_NO_PAD
-            .encode(hmac.chain_update(format!("hongyan-oidc\0{purpose}\0{flow}")).finalize().into_bytes())
-    };
+    let derive =
+        |name: &str| URL_SAFE_NO_PAD.encode(Purpose::Oidc.sign(secret.reveal(), format!("{name}\0{flow}")));
     let redirect_uri = redirect_uri.to_owned();
     Attempt { state: derive("state"), nonce: derive("nonce"), verifier: derive("verifier"), redirect_uri }
 }

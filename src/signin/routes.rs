@@ -54,8 +54,8 @@ impl SignIn {
 
     /// Decodes a request. A node that is starting may lack bans and used invitations.
     fn parse<T: DeserializeOwned>(&self, body: &[u8], fields: &str) -> Result<T, Failure> {
-        if !self.hub.is_ready() {
-            return Err(Failure::new(Reason::Busy, "this node is starting. Try again in a moment"));
+        if let Some(why) = self.hub.why_not_ready() {
+            return Err(Failure::new(Reason::Busy, format!("{why}. Try again in a moment")));
         }
         let invalid =
             |_| Failure::new(Reason::BadRequest, format!("the body must be a JSON object with {fields}"));

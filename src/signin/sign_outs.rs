@@ -2,20 +2,17 @@
 
 use super::digest;
 use crate::{
-    hub::{Change, Hub},
+    hub::{Changed, Hub},
     log::Table,
     model::{Timestamp, UserKey},
-    read::records,
     replica::Refused,
     store::StoreError,
 };
 use parking_lot::RwLock;
-use std::{collections::HashSet, sync::Arc, time::Duration};
+use std::{collections::HashSet, time::Duration};
 
 /// Records per read.
 const PAGE: usize = 5_000;
-/// Pause after a failed read.
-const RETRY: Duration = Duration::from_secs(5);
 
 /// The tokens that were signed out.
 pub struct SignOuts {
@@ -55,48 +52,18 @@ impl SignOuts {
     /// # Errors
     /// If the store cannot be read.
     pub async fn load(&self) -> Result<(), StoreError> {
-        let mut after: Arc<str> = "".into();
-        loop {
-            let page = self.hub.read(move |view| {
-                records::page::<bool>(
-                    view,
-                    Table::SIGN_OUTS,
-                    None,
-                    Some((&UserKey::of_cluster(), &*after)),
-                    PAGE,
-                )
-            });
-            let page = page.await?;
-            for record in &page {
-                self.learn(&record.name);
-            }
-            match page.last() {
-                Some(last) if page.len() == PAGE => after = last.name.clone(),
-                _ => return Ok(()),
-            }
-        }
+        self.hub.each_record::<bool>(Table::SIGN_OUTS, PAGE, |record| self.learn(&record.name)).await
     }
 
     /// Follows the sign-outs at all nodes, and calls `changed` after them. Never returns.
     pub async fn follow(&self, changed: impl Fn() + Send + Sync) {
-        let mut changes = self.hub.changes(Table::SIGN_OUTS);
-        let mut next = Some(Change::Unknown);
+        let mut watch = self.hub.watch(&[Table::SIGN_OUTS], Duration::ZERO);
         loop {
-            match next {
-                Some(Change::Record(_, name)) => self.learn(&name),
-                Some(Change::Unknown) => {
-                    while let Err(error) = self.load().await {
-                        tracing::warn!(%error, "cannot read the tokens that were signed out. The node tries again");
-                        tokio::time::sleep(RETRY).await;
-                    }
-                }
-                None => {
-                    changed();
-                    next = Some(changes.next().await);
-                    continue;
-                }
+            match watch.next().await {
+                Changed::All => watch.done("read the tokens that were signed out", self.load().await),
+                Changed::Records(records) => records.iter().for_each(|(.., name)| self.learn(name)),
             }
-            next = changes.try_next();
+            changed();
         }
     }
 }

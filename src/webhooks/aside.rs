@@ -1,6 +1,9 @@
 //! Events that a receiver keeps refusing. They are records, so every node can list them and send them again.
 //!
 //! The record of a message only refers to it. A recall or retention therefore removes the content.
+//!
+//! The name of a record is the id of its event. If a client has used that id in several conversations, the names of the further records
+//! also contain their conversation.
 
 use super::{
     Hook, Webhooks,
@@ -11,16 +14,17 @@ use super::{
 };
 use crate::{
     follow::{self, Progress},
-    log::{ItemId, Table},
+    hub::NotRegistered,
+    log::{Item, Table},
     model::{ConversationId, MessageId, UserKey},
     read::{
-        View,
+        self, View,
         records::{self, Record},
     },
     store::StoreError,
 };
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, fmt, sync::Arc, time::Duration};
+use std::{collections::BTreeMap, fmt, str::FromStr, sync::Arc, time::Duration};
 use tokio::time::{Instant, sleep};
 
 /// Events are counted up to this number.
@@ -50,7 +54,7 @@ pub(super) struct SetAside {
 pub struct Listed {
     /// The key of the app.
     pub app: String,
-    /// The id of the event. For a message, that of the message.
+    /// The id of the event. For a message, that of the message, with a suffix if another event has the same id.
     pub id: String,
     /// Its webhook.
     pub webhook: Hook,
@@ -85,16 +89,15 @@ impl fmt::Display for Outcome {
 }
 
 impl Webhooks {
-    /// What has become of the event of a message, on any node. `item` is the message's item.
+    /// What has become of the event of a message, on any node.
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub async fn outcome(&self, app: &str, item: ItemId, message: MessageId) -> Result<Outcome, StoreError> {
+    pub async fn outcome(&self, app: &str, message: &Item) -> Result<Outcome, StoreError> {
         let (owner, reader) = (UserKey::of_app(app), reader_name(app));
+        let (item, about) = (message.id, *message.concerned());
         let read = move |view: View<'_>| {
-            if let Some(record) =
-                records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, &owner, &message.to_string())?
-            {
+            if let (_, Some(record)) = find(view, &owner, about.message, about.conversation)? {
                 return Ok(Outcome::SetAside(record.reason));
             }
             Ok(match follow::progress(view, &reader, item)? {
@@ -108,11 +111,12 @@ impl Webhooks {
 
     /// Stores the record of an event, however long this takes. Returns the event.
     pub(super) async fn set_aside(&self, endpoint: &Endpoint, event: Event, reason: String) -> Event {
-        let (app, webhook, name) = (&*endpoint.app, endpoint.hook, event.id.to_string());
+        let (app, webhook) = (&*endpoint.app, endpoint.hook);
+        let id = event.id.to_string();
         tracing::warn!(
             app,
             webhook = webhook.name(),
-            id = name,
+            id,
             reason,
             "an event was set aside. See: hongyan webhooks"
         );
@@ -120,48 +124,70 @@ impl Webhooks {
             Source::Log(item, _) => (Some(item.concerned().conversation), None),
             Source::Json(body) => (None, Some(body.clone())),
         };
-        let (owner, record) = (UserKey::of_app(app), SetAside { webhook, reason, conversation, body });
-        while self.hub.set_record(Table::EVENTS_SET_ASIDE, &owner, &name, Some(&record)).await.is_err() {
-            sleep(5 * SECOND).await;
-        }
+        let record = SetAside { webhook, reason, conversation, body };
+        let name = loop {
+            match self.store_event(endpoint, event.id, &record).await {
+                Ok(name) => break name,
+                Err(_) => sleep(5 * SECOND).await,
+            }
+        };
         if webhook == Hook::Messages {
-            endpoint.retry_later(event.id, 0);
+            endpoint.retry_later(name, 0);
         }
         event
+    }
+
+    /// Writes the record of an event, and returns its name.
+    async fn store_event(
+        &self,
+        endpoint: &Endpoint,
+        id: MessageId,
+        record: &SetAside,
+    ) -> Result<String, NotRegistered> {
+        let _naming = endpoint.naming.lock().await;
+        let owner = UserKey::of_app(&endpoint.app);
+        let name = match (owner.clone(), record.conversation) {
+            (owner, Some(conversation)) => {
+                self.hub.read(move |view| find(view, &owner, id, conversation)).await?.0
+            }
+            (_, None) => id.to_string(),
+        };
+        self.hub.set_record(Table::EVENTS_SET_ASIDE, &owner, &name, Some(record)).await?;
+        Ok(name)
     }
 
     /// Tries the events that this process has set aside a few more times. Never returns.
     pub(super) async fn retry_set_aside(&self, endpoint: &Endpoint) {
         loop {
-            let Some((id, round)) = endpoint.due_retry() else {
+            let Some((name, round)) = endpoint.due_retry() else {
                 sleep(5 * SECOND).await;
                 continue;
             };
-            if self.send_again(&endpoint.app, id).await.is_err() {
-                endpoint.retry_later(id, round + 1);
+            if self.send_again(&endpoint.app, &name).await.is_err() {
+                endpoint.retry_later(name, round + 1);
             }
         }
     }
 
     /// Sends an event that is set aside, and removes it if the receiver accepts it. Returns whether there is such an event.
-    pub(super) async fn send_again(&self, app: &str, id: MessageId) -> Result<bool, String> {
-        let owner = UserKey::of_app(app);
-        let found = self.hub.read(move |view| load(view, &owner, id)).await;
+    pub(super) async fn send_again(&self, app: &str, name: &str) -> Result<bool, String> {
+        let (owner, of) = (UserKey::of_app(app), name.to_owned());
+        let found = self.hub.read(move |view| load(view, &owner, &of)).await;
         let Some((hook, payload)) = found.map_err(|error| error.to_string())? else { return Ok(false) };
         let payload = payload.ok_or("the message was deleted")?;
         self.post(app, hook, &payload).await.map_err(|failure| failure.text)?;
-        self.discard(app, id).await?;
+        self.discard(app, name).await?;
         Ok(true)
     }
 
     /// Removes an event that is set aside. Returns whether there was one.
-    pub(super) async fn discard(&self, app: &str, id: MessageId) -> Result<bool, String> {
-        let (owner, name) = (UserKey::of_app(app), id.to_string());
-        let record = self.hub.record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, &name).await;
+    pub(super) async fn discard(&self, app: &str, name: &str) -> Result<bool, String> {
+        let owner = UserKey::of_app(app);
+        let record = self.hub.record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, name).await;
         if record.map_err(|error| error.to_string())?.is_none() {
             return Ok(false);
         }
-        let removed = self.hub.set_record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, &name, None).await;
+        let removed = self.hub.set_record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, name, None).await;
         removed.map(|()| true).map_err(|error| error.to_string())
     }
 
@@ -189,53 +215,73 @@ impl Webhooks {
 
     /// Counts the events that are set aside after each change. Never returns.
     pub(super) async fn count_set_aside(&self) {
-        let mut changes = self.hub.changes(Table::EVENTS_SET_ASIDE);
+        let mut watch = self.hub.watch(&[Table::EVENTS_SET_ASIDE], Duration::ZERO);
         loop {
-            if let Ok(all) = self.list(None, MAX_COUNTED).await {
-                let mut counts = BTreeMap::new();
-                for listed in all {
-                    *counts.entry((Arc::<str>::from(listed.app), listed.webhook)).or_insert(0) += 1;
-                }
-                *self.set_aside.lock() = counts;
-                changes.next().await;
-            }
+            watch.next().await;
+            watch.done("count the webhook events that are set aside", self.update_counts().await);
             sleep(SECOND).await;
-            while changes.try_next().is_some() {}
         }
+    }
+
+    async fn update_counts(&self) -> Result<(), StoreError> {
+        let mut counts = BTreeMap::new();
+        for listed in self.list(None, MAX_COUNTED).await? {
+            *counts.entry((Arc::<str>::from(listed.app), listed.webhook)).or_insert(0) += 1;
+        }
+        *self.set_aside.lock() = counts;
+        Ok(())
     }
 }
 
 impl Endpoint {
-    fn retry_later(&self, id: MessageId, round: usize) {
+    fn retry_later(&self, name: String, round: usize) {
         let mut retries = self.retries.lock();
         if let Some(pause) = RETRIES.get(round).filter(|_| retries.len() < MAX_RETRIES) {
-            retries.insert((Instant::now() + *pause, id), round);
+            retries.insert((Instant::now() + *pause, name), round);
         }
     }
 
-    fn due_retry(&self) -> Option<(MessageId, usize)> {
+    fn due_retry(&self) -> Option<(String, usize)> {
         let mut retries = self.retries.lock();
         let due = retries.first_entry().filter(|entry| entry.key().0 <= Instant::now())?;
-        let ((_, id), round) = due.remove_entry();
-        Some((id, round))
+        let ((_, name), round) = due.remove_entry();
+        Some((name, round))
     }
 }
 
-/// The webhook of an event that is set aside, and its payload unless the message was deleted.
-fn load(
+/// The id of the event whose record has this name.
+pub(super) fn event_id(name: &str) -> Result<MessageId, <MessageId as FromStr>::Err> {
+    name.split_once('_').map_or(name, |(id, _)| id).parse()
+}
+
+/// The name for the record of a message's event, and the record if it exists.
+fn find(
     view: View<'_>,
     owner: &UserKey,
     id: MessageId,
-) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
-    let Some(record) = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, &id.to_string())?
-    else {
-        return Ok(None);
+    conversation: ConversationId,
+) -> Result<(String, Option<SetAside>), StoreError> {
+    let get = |name: &str| records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name);
+    let long = format!("{id}{}", events::conversation_suffix(conversation));
+    if let Some(record) = get(&long)? {
+        return Ok((long, Some(record)));
+    }
+    let short = id.to_string();
+    Ok(match get(&short)? {
+        Some(other) if other.conversation != Some(conversation) => (long, None),
+        record => (short, record),
+    })
+}
+
+/// The webhook of an event that is set aside, and its payload unless the message was deleted.
+fn load(view: View<'_>, owner: &UserKey, name: &str) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
+    let record = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name)?;
+    let (Some(record), Ok(id)) = (record, event_id(name)) else { return Ok(None) };
+    let payload = match record.conversation {
+        Some(conversation) => {
+            read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item))
+        }
+        None => record.body.map(|body| events::of_json(id, &body)),
     };
-    let Some(conversation) = record.conversation else {
-        return Ok(Some((record.webhook, record.body.map(|body| events::of_json(id, &body)))));
-    };
-    let rows = view.store.messages(conversation, id..=id, false, view.end.seq, 1)?;
-    let seqs: Vec<_> = rows.iter().map(|(_, row)| row.seq).collect();
-    let item = view.store.items(&seqs)?.pop().flatten().filter(|item| item.message().is_some());
-    Ok(Some((record.webhook, item.map(|item| events::stored(&item)))))
+    Ok(Some((record.webhook, payload)))
 }

@@ -11,7 +11,7 @@ use super::{
 use crate::{
     follow::{self, Attempt, Batch, Begin, Ended, Schedule},
     log::Item,
-    model::{Flags, MessageId, UserId},
+    model::{Flags, UserId},
 };
 use futures_util::stream::{FuturesUnordered, StreamExt as _};
 use hongyan_support::throttle::Throttle;
@@ -61,14 +61,25 @@ pub(super) struct Endpoint {
     pub waiting: AtomicUsize,
     health: Mutex<Health>,
     /// When events that were set aside are tried again, and how often this has happened.
-    pub retries: Mutex<BTreeMap<(Instant, MessageId), usize>>,
+    pub retries: Mutex<BTreeMap<(Instant, String), usize>>,
+    /// Held from choosing the name of an event that is set aside until its record is written.
+    pub naming: tokio::sync::Mutex<()>,
 }
 
 impl Endpoint {
     pub fn new(app: Arc<str>, hook: Hook) -> Self {
         let (queue, inbox) = mpsc::channel(if hook == Hook::Messages { 32 } else { QUEUE });
         let (inbox, waiting) = (Mutex::new(Some(inbox)), AtomicUsize::new(0));
-        Self { app, hook, queue, inbox, waiting, health: Mutex::default(), retries: Mutex::default() }
+        Self {
+            app,
+            hook,
+            queue,
+            inbox,
+            waiting,
+            health: Mutex::default(),
+            retries: Mutex::default(),
+            naming: tokio::sync::Mutex::default(),
+        }
     }
 
     pub fn waiting(&self) -> usize {

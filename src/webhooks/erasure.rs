@@ -4,34 +4,41 @@
 
 use super::{Webhooks, aside::SetAside};
 use crate::{
-    hub::{Change, NotRegistered},
+    follow,
+    hub::{Changed, NotRegistered},
     log::Table,
     model::{MessageId, UserId, UserKey},
-    read::{self, View, records},
-    store::{Erasing, StoreError},
+    read::{
+        self,
+        records::{self, Record},
+    },
+    store::Erasing,
 };
 use serde_json::Value;
 use std::{sync::Arc, time::Duration};
-use tokio::time::sleep;
 
 /// Records that are read at a time.
 const PAGE: usize = 1_000;
-/// One search serves all erasures of this time. It is also the pause after a failure.
+/// One search serves all erasures of this time.
 const DELAY: Duration = Duration::from_secs(3);
 
-/// Whether the event that is set aside under this name is about an erased user of `app`.
-fn is_erased(
-    view: View<'_>,
-    erasures: &Erasing,
-    (app, name): (&UserKey, &str),
-    event: &SetAside,
-) -> Result<bool, StoreError> {
-    let (Some(body), Ok(id)) = (&event.body, name.parse::<MessageId>()) else { return Ok(false) };
-    let body: Value = serde_json::from_str(body).unwrap_or_default();
-    let named = body[0]["userid"].as_str().or_else(|| body[0]["userIds"][0].as_str());
-    let Some(user) = named.and_then(|named| app.sibling(named).ok()) else { return Ok(false) };
-    let Some(erased) = erasures.erased_at(UserId::of(&user)) else { return Ok(false) };
-    Ok(id.time() <= erased || read::profile(view, &user)?.registered.is_none())
+/// An event that is set aside, and names an id that was erased.
+struct Erased {
+    app: UserKey,
+    name: Arc<str>,
+    user: UserKey,
+    /// Whether the event is later than the erasure.
+    is_later: bool,
+}
+
+impl Erased {
+    fn of(erasures: &Erasing, app: UserKey, name: Arc<str>, event: &SetAside) -> Option<Self> {
+        let body: Value = serde_json::from_str(event.body.as_ref()?).ok()?;
+        let named = body[0]["userid"].as_str().or_else(|| body[0]["userIds"][0].as_str())?;
+        let user = app.sibling(named).ok()?;
+        let is_later = name.parse::<MessageId>().ok()?.time() > erasures.erased_at(UserId::of(&user))?;
+        Some(Self { app, name, user, is_later })
+    }
 }
 
 impl Webhooks {
@@ -40,64 +47,59 @@ impl Webhooks {
     /// # Errors
     /// If the store fails. The call can be repeated.
     pub async fn remove_erased(&self) -> Result<(), NotRegistered> {
-        let mut after: Option<(UserKey, Arc<str>)> = None;
-        loop {
-            let erasures = self.hub.erasing();
-            let page = self.hub.read(move |view| {
-                let from = after.as_ref().map(|(owner, name)| (owner, &**name));
-                let page = records::page::<SetAside>(view, Table::EVENTS_SET_ASIDE, None, from, PAGE)?;
-                let mut erased = Vec::new();
-                for of in &page {
-                    if is_erased(view, &erasures, (&of.owner, &of.name), &of.value)? {
-                        erased.push((of.owner.clone(), of.name.clone(), None::<()>));
-                    }
-                }
-                let last = page.last().filter(|_| page.len() == PAGE);
-                Ok((erased, last.map(|of| (of.owner.clone(), of.name.clone()))))
-            });
-            let (erased, next) = page.await?;
-            if !erased.is_empty() {
-                self.hub.set_records(Table::EVENTS_SET_ASIDE, erased).await?;
-            }
-            if next.is_none() {
-                return Ok(());
-            }
-            after = next;
-        }
+        let erasures = self.hub.erasing();
+        let mut events = Vec::new();
+        let select =
+            |Record { owner, name, value, .. }| events.extend(Erased::of(&erasures, owner, name, &value));
+        self.hub.each_record(Table::EVENTS_SET_ASIDE, PAGE, select).await?;
+        self.remove(events).await
     }
 
-    /// Whether a changed record is that of an event about an erased user. `true` if that cannot be read.
-    async fn concerns_erased(&self, change: Change) -> bool {
-        let Change::Record(app, name) = change else { return true };
+    /// The same for the events with these apps and names.
+    async fn remove_erased_among(&self, names: Vec<(UserKey, Arc<str>)>) -> Result<(), NotRegistered> {
         let erasures = self.hub.erasing();
-        let found = self.hub.read(move |view| {
-            match records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, &app, &name)? {
-                Some(event) => is_erased(view, &erasures, (&app, &name), &event),
-                None => Ok(false),
+        let events = self.hub.read(move |view| {
+            let mut events = Vec::new();
+            for (app, name) in names {
+                let event = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, &app, &name)?;
+                events.extend(event.and_then(|event| Erased::of(&erasures, app, name, &event)));
             }
+            Ok(events)
         });
-        found.await.unwrap_or(true)
+        self.remove(events.await?).await
+    }
+
+    /// Removes these events, except those about a new user with the same id.
+    async fn remove(&self, events: Vec<Erased>) -> Result<(), NotRegistered> {
+        let removals = self.hub.read(move |view| {
+            let mut removals = Vec::new();
+            for Erased { app, name, user, is_later } in events {
+                if !is_later || read::profile(view, &user)?.registered.is_none() {
+                    removals.push((app, name, None::<()>));
+                }
+            }
+            Ok(removals)
+        });
+        for removals in removals.await?.chunks(PAGE) {
+            self.hub.set_records(Table::EVENTS_SET_ASIDE, removals.to_vec()).await?;
+        }
+        Ok(())
     }
 
     /// Removes such events after the start, after each erasure, and when one is set aside. Never returns.
     pub(super) async fn follow_erasures(&self) {
-        let (mut erasures, mut events) =
-            (self.hub.changes(Table::ERASURES), self.hub.changes(Table::EVENTS_SET_ASIDE));
+        let mut watch = self.hub.watch(&[Table::ERASURES, Table::EVENTS_SET_ASIDE], DELAY);
         loop {
-            sleep(DELAY).await;
-            while erasures.try_next().or_else(|| events.try_next()).is_some() {}
-            if !self.hub.is_ready() || self.remove_erased().await.is_err() {
-                continue;
-            }
-            loop {
-                let change = tokio::select! {
-                    _ = erasures.next() => break,
-                    change = events.next() => change,
-                };
-                if self.concerns_erased(change).await {
-                    break;
+            let changed = watch.next().await;
+            follow::ready(&self.hub).await;
+            let removed = match changed {
+                Changed::Records(records) if records.iter().all(|(table, ..)| *table != Table::ERASURES) => {
+                    self.remove_erased_among(records.into_iter().map(|(_, app, name)| (app, name)).collect())
+                        .await
                 }
-            }
+                Changed::Records(_) | Changed::All => self.remove_erased().await,
+            };
+            watch.done("remove the webhook events about erased users", removed);
         }
     }
 }

@@ -4,7 +4,7 @@ use super::request::Payload;
 use crate::{
     follow::Ticket,
     log::Item,
-    model::{Content, Flags, Kind, Message, MessageId, Timestamp, UserKey},
+    model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserKey},
     replica::{Outgoing, RoomEvent, RoomEventKind},
     store::Erasing,
 };
@@ -109,12 +109,16 @@ fn of_message(id: MessageId, message: Option<&Message>) -> Payload {
     Payload { id: format!("msg_{id}{}", message.map(suffix).unwrap_or_default()), body: body.into() }
 }
 
+pub(super) fn conversation_suffix(conversation: ConversationId) -> String {
+    format!("_{:016x}", conversation.0 >> 64)
+}
+
 /// Distinguishes the events of messages that can have the same id. A client can use an id in several conversations, and a complete
 /// message replaces an interrupted one.
 fn suffix(message: &Message) -> String {
     let mut suffix = String::new();
     if !message.flags.has(Flags::FROM_SERVER) {
-        suffix = format!("_{:016x}", message.conversation_id().0 >> 64);
+        suffix = conversation_suffix(message.conversation_id());
     }
     if message.is_interrupted() {
         suffix.push_str("_interrupted");
@@ -143,8 +147,14 @@ fn message_form(id: MessageId, message: &Message) -> String {
     form.finish()
 }
 
-/// The request to check a message.
-pub(super) fn check(from: &UserKey, address: IpAddr, message: &Outgoing, now: Timestamp) -> Payload {
+/// The request to check a message. `with_title`: whether it includes the title of the notification.
+pub(super) fn check(
+    from: &UserKey,
+    address: IpAddr,
+    message: &Outgoing,
+    now: Timestamp,
+    with_title: bool,
+) -> Payload {
     let (id, mut form) = (MessageId::of(from, message.cid), Serializer::new(String::new()));
     form.append_pair("appKey", from.app())
         .append_pair("fromUserId", from.id())
@@ -158,11 +168,18 @@ pub(super) fn check(from: &UserKey, address: IpAddr, message: &Outgoing, now: Ti
         .append_pair("clientIp", &client_ip(address))
         .extend_pairs(message.push.iter().map(|push| ("pushContent", push.text.as_str())))
         .extend_pairs(message.only.iter().map(|user| ("groupUserIds", &**user)));
+    let title = message
+        .push
+        .as_ref()
+        .map(|push| push.options.title.as_str())
+        .filter(|title| with_title && !title.is_empty());
+    form.extend_pairs(title.map(|title| ("pushTitle", title)));
     // An edit has the id of its message, and a client can repeat an id. A receiver that remembers its answers must not take these for repeats.
     let content =
         Sha256::new().chain_update(channel(message.kind)).chain_update([0]).chain_update(&*message.to);
     let content = content.chain_update([0]).chain_update(&*message.class).chain_update([0]);
     let content = message.push.iter().fold(content, |hash, push| hash.chain_update(&push.text));
+    let content = title.iter().fold(content, |hash, title| hash.chain_update([0]).chain_update(title));
     let content = content.chain_update([0]).chain_update(message.content.json()).finalize();
     let content: String = content[..8].iter().map(|byte| format!("{byte:02x}")).collect();
     Payload { id: format!("check_{id}_{content}"), body: form.finish().into() }

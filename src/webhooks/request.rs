@@ -4,14 +4,12 @@
 //! (<https://www.standardwebhooks.com>). Only the latter cover the body.
 
 use super::{Hook, Webhooks};
-use crate::{api::auth, apps::App, model::Timestamp};
+use crate::{api::auth, apps::App, model::Timestamp, signature::Purpose};
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use bytes::Bytes;
-use hmac::{Hmac, Mac as _};
 use hongyan_http::http::{self, Request, StatusCode, header};
 use http_body_util::{BodyExt as _, Limited};
 use serde::{Deserialize, Serialize};
-use sha2::Sha256;
 use std::time::Duration;
 
 /// The nonces of webhooks begin with this.
@@ -101,12 +99,9 @@ fn hex_digit(value: u8) -> char {
     char::from(b"0123456789abcdef"[usize::from(value)])
 }
 
-/// Tokens are signed with the same key, but their signed text begins differently than any id.
 fn standard_signature(secret: &str, payload: &Payload, seconds: u64) -> String {
-    let mut hmac = Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC keys can have any length");
-    hmac.update(format!("{}.{seconds}.", payload.id).as_bytes());
-    hmac.update(&payload.body);
-    format!("v1,{}", STANDARD.encode(hmac.finalize().into_bytes()))
+    let signed = [format!("{}.{seconds}.", payload.id).as_bytes(), &payload.body].concat();
+    format!("v1,{}", STANDARD.encode(Purpose::Webhook.sign(secret, signed)))
 }
 
 impl Webhooks {

@@ -7,7 +7,6 @@
 //! | `POST /webhooks/discard?app=KEY&id=ID` | 200 after the event was removed, otherwise the same |
 
 use super::{Hook, Listed, Webhooks, endpoint::WINDOW, reader_name};
-use crate::model::MessageId;
 use axum::{
     Json, Router,
     extract::{Query, State},
@@ -169,18 +168,20 @@ async fn retry(
     State(webhooks): State<Arc<Webhooks>>,
     Query(event): Query<Named>,
 ) -> Result<&'static str, Refusal> {
-    respond(webhooks.send_again(&event.app, parse(&event.id)?).await, "delivered\n")
+    respond(webhooks.send_again(&event.app, checked(&event.id)?).await, "delivered\n")
 }
 
 async fn discard(
     State(webhooks): State<Arc<Webhooks>>,
     Query(event): Query<Named>,
 ) -> Result<&'static str, Refusal> {
-    respond(webhooks.discard(&event.app, parse(&event.id)?).await, "discarded\n")
+    respond(webhooks.discard(&event.app, checked(&event.id)?).await, "discarded\n")
 }
 
-fn parse(id: &str) -> Result<MessageId, Refusal> {
-    id.parse().map_err(|error| (StatusCode::BAD_REQUEST, format!("id {error}\n")))
+fn checked(name: &str) -> Result<&str, Refusal> {
+    super::aside::event_id(name)
+        .map(|_| name)
+        .map_err(|error| (StatusCode::BAD_REQUEST, format!("id {error}\n")))
 }
 
 fn respond(result: Result<bool, String>, done: &'static str) -> Result<&'static str, Refusal> {

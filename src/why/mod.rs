@@ -192,10 +192,8 @@ impl Why {
             ),
             Err(why) => format!("  {node} does not answer: {why}"),
         }));
-        lines.push(format!(
-            "  webhook: {}",
-            self.services.webhooks.outcome(message.from.app(), item.id, id).await?
-        ));
+        lines
+            .push(format!("  webhook: {}", self.services.webhooks.outcome(message.from.app(), &item).await?));
         let Some(user) = user else {
             lines.push("Add --user ID to see whether a member has got it.".into());
             return Ok(lines);

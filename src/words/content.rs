@@ -35,9 +35,14 @@ fn is_quote(found: Found<'_>) -> bool {
         && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
 }
 
-/// Whether a string is a text that any of RongCloud's classes can have: the sender's name, or the notification of a mention.
-fn is_common(found: Found<'_>) -> bool {
-    matches!((found.member, found.name), ("user", "name") | ("mentionedInfo", "mentionedContent"))
+/// Whether a message of this class displays a string of its content.
+fn is_displayed(class: &str, found: Found<'_>) -> bool {
+    // Push notifications show the text of a mention in every class.
+    let is_mention = (found.member, found.name) == ("mentionedInfo", "mentionedContent");
+    let is_sender_name = (found.member, found.name) == ("user", "name");
+    is_mention
+        || class.starts_with("RC:")
+            && (displayed(class).contains(&found.member) || is_quote(found) || is_sender_name)
 }
 
 /// Checks a content with `check_text`. A result of more than `max` bytes is blocked.
@@ -47,11 +52,8 @@ pub(super) fn check(
     max: usize,
     check_text: impl Fn(&str) -> Verdict<String>,
 ) -> Verdict {
-    if !class.starts_with("RC:") {
-        return Verdict::Pass;
-    }
     let Ok(json) = std::str::from_utf8(content.json()) else { return Verdict::Blocked };
-    match rewrite(json, displayed(class), &check_text) {
+    match rewrite(json, class, &check_text) {
         Ok(None) => Verdict::Pass,
         Ok(Some(json)) if json.len() <= max => Verdict::Replaced(Content::trusted(json.into())),
         Ok(Some(_)) | Err(Blocked) => Verdict::Blocked,
@@ -60,13 +62,12 @@ pub(super) fn check(
 
 fn rewrite(
     json: &str,
-    members: &[&str],
+    class: &str,
     check_text: &dyn Fn(&str) -> Verdict<String>,
 ) -> Result<Option<String>, Blocked> {
     let is_object = json.trim_start().starts_with('{');
     json_strings::rewrite(json, |found| {
-        let is_displayed = members.contains(&found.member) || is_quote(found) || is_common(found);
-        if found.is_name || is_object && !is_displayed {
+        if found.is_name || is_object && !is_displayed(class, found) {
             return Ok(None);
         }
         // Clients parse a content that is a string.
@@ -74,9 +75,9 @@ fn rewrite(
             && found.text.trim_start().starts_with('{')
             && serde_json::from_str::<IgnoredAny>(found.text).is_ok()
         {
-            return rewrite(found.text, members, check_text);
+            return rewrite(found.text, class, check_text);
         }
-        if !is_object && members.is_empty() {
+        if !is_object && displayed(class).is_empty() {
             return Ok(None);
         }
         match check_text(found.text) {

@@ -7,7 +7,7 @@ use unicode_normalization::char::decompose_compatible;
 /// The normalised form of a text.
 #[must_use]
 pub fn normalise(text: &str) -> String {
-    if text.is_ascii() {
+    if text.bytes().all(|byte| matches!(byte, b' '..=b'~')) {
         return text.to_ascii_lowercase();
     }
     let mut out = String::with_capacity(text.len());
@@ -29,11 +29,11 @@ pub(super) fn positions(text: &str) -> Vec<(usize, usize, usize)> {
 #[inline]
 fn push(out: &mut String, c: char) {
     match c {
-        '\0'..='\x7f' => out.push(c.to_ascii_lowercase()),
+        '\t'..='\r' | ' '..='~' => out.push(c.to_ascii_lowercase()),
         // Shortcuts for Chinese: ideographs and their punctuation, and the wide forms of ASCII.
         '\u{4e00}'..='\u{9fff}' | '\u{3001}'..='\u{3011}' => out.push(c),
         '\u{ff01}'..='\u{ff5e}' => out.push(char::from((u32::from(c) - 0xfee0) as u8).to_ascii_lowercase()),
-        _ if is_invisible(c) => {}
+        _ if c.is_control() || is_invisible(c) => {}
         // By way of upper case, because some letters have two lower cases: σ and ς, ss and ß.
         _ => decompose_compatible(c, |part| {
             let upper = part.to_lowercase().flat_map(char::to_uppercase);
@@ -42,7 +42,7 @@ fn push(out: &mut String, c: char) {
     }
 }
 
-/// Unicode's property `Default_Ignorable_Code_Point`.
+/// Unicode's property `Default_Ignorable_Code_Point`, and the three marks of annotations.
 const fn is_invisible(c: char) -> bool {
     matches!(
         c,
@@ -59,7 +59,7 @@ const fn is_invisible(c: char) -> bool {
             | '\u{fe00}'..='\u{fe0f}'
             | '\u{feff}'
             | '\u{ffa0}'
-            | '\u{fff0}'..='\u{fff8}'
+            | '\u{fff0}'..='\u{fffb}'
             | '\u{1bca0}'..='\u{1bca3}'
             | '\u{1d173}'..='\u{1d17a}'
             | '\u{e0000}'..='\u{e0fff}'

@@ -127,6 +127,15 @@ describe('a node dies during a broadcast', { concurrency: true }, () => {
     assert.deepEqual(await receivers(west, begin), all);
   });
 
+  test('no node continues it after its sender was erased', async (t) => {
+    const { east, west, first, last } = await interrupt(t);
+    await west.call('user/erase', { userId: 'news' });
+    await east.node.start();
+    await east.call('message/broadcast', news('next', { fromUserId: 'desk' }));
+    await eventually(() => last.texts().length > 0);
+    assert.deepEqual([last.texts(), await history(first, SYSTEM, 'news')], [['next'], []]);
+  });
+
   test('another node recalls it, and the first one recalls the rest when it returns', async (t) => {
     const { east, west, all, first, last, messageUID } = await interrupt(t);
     await west.call('message/broadcast/recall', { fromUserId: 'news', messageUID });

@@ -3,6 +3,8 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { mkdtemp } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
@@ -12,12 +14,14 @@ import { levelReached } from './support/users.js';
 import { Nodes, POSTGRES, postgres } from './support/webhooks.js';
 
 const PRIVATE = 1;
+const SYSTEM = 6;
 /** In MiB. */
 const [DISK, RESERVE] = [300, 100];
 const noMounts = (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
 const eventually = (condition, what) => until(condition, what, 20_000);
 const readiness = async (node) => (await fetch(`${node.admin}/readyz`)).text();
+const status = async (node) => (await fetch(`${node.admin}/status`)).json();
 const message = { fromUserId: 'cy', toUserId: 'bo', objectName: 'RC:TxtMsg', content: '{"content":"refused"}' };
 
 /** Starts two nodes. `east` has a small disk, and `leave(mib)` fills it except for this much. */
@@ -55,6 +59,7 @@ describe('full stores', { concurrency: true }, () => {
     assert.match((await east.try('message/private/publish', message)).errorMessage, /busy/);
 
     await west.send('ed', 'bo', 'waits');
+    await eventually(async () => /east refuses messages/.test((await status(west.node)).problems), 'the other node reports it');
     await west.call('user/erase', { userId: 'ann' });
     await east.call('user/erase', { userId: 'di' });
     await west.call('message/recall', { fromUserId: 'cy', targetId: 'bo', conversationType: PRIVATE, messageUID, sentTime: Date.now() });
@@ -64,6 +69,20 @@ describe('full stores', { concurrency: true }, () => {
     leave(DISK);
     await eventually(async () => `${await histories()}` === ',,(recalled),waits', 'the node catches up');
     await east.call('message/private/publish', message);
+  });
+
+  test('a full node recalls a broadcast that it lacks, and says that its backup is behind', { skip: noMounts }, async (t) => {
+    const { east, west, leave } = await start(t);
+    const bo = await west.connect('bo');
+    leave(RESERVE * 0.8);
+    await eventually(async () => /east refuses messages/.test((await status(west.node)).problems), 'the other node knows');
+    const { messageUID } = await west.call('message/broadcast', { fromUserId: 'news', objectName: 'RC:TxtMsg', content: { content: 'wrong' } });
+    await eventually(() => /broadcast complete/.test(west.node.output), 'the broadcast is complete');
+    const directory = await mkdtemp(join(tmpdir(), 'hongyan-backup-'));
+    t.after(() => rmSync(directory, { recursive: true }));
+    assert.match(await (await fetch(`${east.node.admin}/backup?directory=${directory}/copy`, { method: 'POST' })).text(), /this node is behind/);
+    await east.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
+    await eventually(async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)', 'the other node recalls it');
   });
 
   test('a node serves nobody while it cannot store a ban', { skip: noMounts }, async (t) => {
@@ -76,6 +95,7 @@ describe('full stores', { concurrency: true }, () => {
     await west.call('user/block', { userId: 'ann', minute: 60 });
     await eventually(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
     assert.match((await banned()).errorMessage, /busy/);
+    assert.equal((await status(west.node)).nodes[0].state, 'ready');
     assert.equal((await fetch(`${east.node.url}/v1/files/${'0'.repeat(32)}`)).status, 503);
 
     leave(RESERVE * 0.8);

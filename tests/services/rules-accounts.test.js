@@ -75,6 +75,16 @@ describe('an erased user', { concurrency: true }, () => {
     assert.doesNotMatch(JSON.stringify(heir.frames) + exported, /old-/);
   });
 
+  test('leaves no open stream to a new user with the same id', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const stream = { fromUserId: 'bot', conversationType: 1, targetId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"old-answer"}' };
+    const { messageUID } = await backend.call('message/stream/open', stream);
+    await backend.call('user/erase', { userId: 'ann' });
+    const heir = await device(t, node, 'ann', { streams: true });
+    assert.match((await backend.try('message/stream/finish', { fromUserId: 'bot', messageUID, seq: 0 })).errorMessage, /ended/);
+    assert.doesNotMatch(await received(heir), /old-/);
+  });
+
   test('leaves no name of a discussion and no key of an attribute on any disk', async (t) => {
     const { nodes, node, node: { backend } } = await start(t, { count: 2 });
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
@@ -86,6 +96,7 @@ describe('an erased user', { concurrency: true }, () => {
     for (const [key, value] of [['MARK-key', 'x'], ['MARK-removed', 'x'], ['MARK-removed']]) await ann.ok({ t: 'room_set', target: 'live', key, value });
     await bo.ok({ t: 'room_set', target: 'live', key: 'topic', value: 'stays' });
     await backend.call('user/erase', { userId: 'ann' });
+    assert.deepEqual((await bo.ok({ t: 'room_info', target: 'live' })).attributes.map(({ key }) => key), ['topic']);
     await succeeds(node, 'purge');
     for (const { data } of nodes) assert.deepEqual(marksBelow(data), ['kept']);
     assert.deepEqual((await bo.ok({ t: 'groups' })).groups.map(({ name }) => name).sort(), ['', '', 'MARK-kept']);
@@ -120,6 +131,18 @@ test('what a user has deleted is in no catch-up and no export', async (t) => {
   t.after(later.close);
   await later.next((frame) => frame.t === 'live');
   assert.doesNotMatch(JSON.stringify(later.frames) + (await succeeds(node, 'user', 'export', '--user', 'bo', '--app', 'test')), /gone-/);
+});
+
+test('a message that its receiver has deleted causes no notification', async (t) => {
+  const { node, node: { backend }, service } = await start(t, { settings: () => ({ 'push.delay': 2 }) });
+  const [bo, subscription] = [await device(t, node, 'bo'), service.subscribe()];
+  await bo.ok(subscription.frame());
+  bo.close();
+  await expectOutcome(node, 'read', async () => {
+    await backend.send('ann', 'bo', 'unwanted');
+    await backend.call('conversation/message/history/clean', { conversationType: 1, fromUserId: 'bo', targetId: 'ann' });
+  });
+  assert.deepEqual(subscription.requests, []);
 });
 
 test('a notification level is the same for every writer and reader', async (t) => {

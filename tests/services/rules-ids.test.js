@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { start, succeeds } from './support/features.js';
 import { eventually } from './support/users.js';
 import { device, messages, newId, received, refused, say, texts, to } from './support/wire.js';
@@ -59,6 +60,59 @@ describe('a repeated id', { concurrency: true }, () => {
     assert.match(await succeeds(node, 'why', id), /3 conversations.*to the user ann.*to the user bo.*to the group club/s);
   });
 
+  test('has an event for each conversation when the events are set aside', async (t) => {
+    const { node, receiver } = await start(t, { hooks: ['messages'] });
+    receiver.answer = () => 422;
+    const [ann, id] = [await device(t, node, 'ann'), newId()];
+    for (const user of ['bo', 'cy']) await ann.ok(say(to(user), `for-${user}`, { id }));
+    await eventually(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 2, 60_000);
+    receiver.answer = () => 200;
+    for (const header of new Set(receiver.requests.map(({ headers }) => headers['webhook-id']))) await succeeds(node, 'webhooks', 'retry', header);
+    assert.deepEqual(receiver.texts().sort(), ['for-bo', 'for-cy']);
+  });
+
+  test("does not let a client write into the back end's stream", async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const [ann, bo] = [await device(t, node, 'ann', { streams: true }), await device(t, node, 'bo')];
+    const stream = { fromUserId: 'ann', conversationType: 1, targetId: 'bo', objectName: 'RC:TxtMsg', content: '{"content":"You owe 5"}', isIncludeSender: 1 };
+    const { messageUID } = await backend.call('message/stream/open', stream);
+    await eventually(() => ann.frames.some(({ t }) => t === 'piece'));
+    const forged = say(to('bo'), '', { id: ann.frames.find(({ t }) => t === 'piece').m.cid });
+    await refused(ann, { ...forged, t: 'piece', seq: 2, whole: true, text: 'You owe 500' }, 'not_allowed');
+    await refused(ann, forged, 'not_allowed');
+    await backend.call('message/stream/finish', { fromUserId: 'ann', messageUID, seq: 0 });
+    assert.deepEqual(await texts(bo, to('ann')), ['You owe 5']);
+  });
+
+  test('does not change the class, the receivers or the lock of a stream', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    await backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
+    const [open, locked] = [say(to('club', 3), 'whole'), say(to('club', 3), 'whole')];
+    const changed = [{ ...open, to: ['ann'] }, { ...open, type: 'my:other' }];
+    const writer = await device(t, node, 'ann');
+    for (const stream of [open, locked]) await writer.ok({ ...stream, content: { content: '' }, t: 'piece', seq: 1, text: 'fragment' });
+    for (const frame of changed) await refused(writer, frame, 'not_allowed');
+    writer.close();
+    await node.stop('SIGTERM');
+    await node.start();
+    const ann = await device(t, node, 'ann');
+    const { id } = (await messages(ann, to('club', 3))).find(({ cid }) => cid === locked.id);
+    await backend.call('message/group/modify', { fromUserId: 'ann', groupId: 'club', msgUID: id, content: { content: 'removed' }, locked: 1 });
+    for (const frame of [...changed, locked]) assert.equal((await ann.ok({ ...frame, again: true })).dup, true);
+    assert.deepEqual((await texts(ann, to('club', 3))).sort(), ['fragment', 'removed']);
+    assert.equal((await ann.ok({ ...open, again: true })).dup, undefined);
+  });
+
+  test('has an expansion in each conversation, which the back end can name', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const [ann, cid] = [await device(t, node, 'ann'), newId()];
+    const { id } = await ann.ok(say(to('ann'), 'twin', { id: cid }));
+    await ann.ok(say(to('shop'), 'order', { id: cid }));
+    await ann.ok({ t: 'expand', id, expansion: { state: 'paid' }, ...to('ann') });
+    const keys = async (targetId) => Object.keys((await backend.call('message/expansion/query', { msgUID: id, userId: 'ann', conversationType: 1, targetId })).extraContent);
+    assert.deepEqual([await keys('ann'), await keys('shop')], [['state'], []]);
+  });
+
   test('gives the complete text of an interrupted stream an event and a line of its own', async (t) => {
     const { node, node: { backend }, receiver } = await start(t, { hooks: ['messages'] });
     const [stream, writer] = [say(to('bo'), ''), await device(t, node, 'ann')];
@@ -71,5 +125,36 @@ describe('a repeated id', { concurrency: true }, () => {
     const byId = new Map(receiver.accepted.toReversed().map(({ headers, text }) => [headers['webhook-id'], text]));
     assert.deepEqual([...byId.values()].sort(), ['a-fragment', 'the-whole']);
     assert.match(await hourlyLog(backend), /the-whole/);
+  });
+});
+
+describe('the time in an id', { concurrency: true }, () => {
+  test('does not make a clear delete later messages', async (t) => {
+    const { node } = await start(t);
+    const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+    const delayed = say(to('bo'), 'delayed', { id: newId(Date.now() - 90_000), again: true });
+    await ann.ok(say(to('bo'), 'old'));
+    const future = await ann.ok(say(to('bo'), 'future', { id: newId(Date.now() + 50_000) }));
+    await bo.ok({ t: 'clear', id: future.id, ...to('ann') });
+    await ann.ok(delayed);
+    await ann.ok(say(to('bo'), 'later'));
+    assert.deepEqual(await texts(bo, to('ann')), ['delayed', 'later']);
+    const { conversation } = await bo.ok({ t: 'conversation', ...to('ann') });
+    assert.deepEqual([conversation.unread, conversation.last.content.content], [2, 'later']);
+    assert.deepEqual((await received(await device(t, node, 'bo'))).match(/old|future|delayed|later/g), ['delayed', 'later']);
+    await bo.ok({ t: 'clear', ...to('ann') });
+    assert.deepEqual(await texts(bo, to('ann')), []);
+  });
+
+  test('does not make a receipt cover later messages', async (t) => {
+    const { node } = await start(t);
+    const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+    await ann.ok(say(to('bo'), 'first'));
+    await received(bo);
+    await bo.ok({ t: 'read', id: newId(Date.now() + 86_400_000), upto: bo.cursor, ...to('ann') });
+    await sleep(5);
+    const { id } = await ann.ok(say(to('bo'), 'second'));
+    const { conversation } = await ann.ok({ t: 'conversation', ...to('bo') });
+    assert.ok(conversation.peer_read < id, conversation.peer_read);
   });
 });

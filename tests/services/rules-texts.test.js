@@ -38,6 +38,8 @@ describe('the rules for texts', { concurrency: true }, () => {
       { t: 'react', id, emoji: 'casino', on: false, ...to('bo') },
       { t: 'room_set', target: 'live', key: 'casino', value: 'x' },
       { t: 'group_add', users: ['my-casino'], ...to(target, 2) },
+      say(to('bo'), '', { type: 'my:order', mentioned: true, content: { mentionedInfo: { type: 1, mentionedContent: 'casino' } } }),
+      ...['\u0000', '\u007f', '\u0085', '\ufff9'].map((invisible) => say(to('bo'), `cas${invisible}ino`)),
       say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Bulletin', data: { bulletin: 'casino' } } }),
       say(to('bo'), '', { type: 'RC:ReferenceMsg', content: { content: 'see', referMsg: { name: 'casino.pdf' } } }),
     ];
@@ -52,17 +54,20 @@ describe('the rules for texts', { concurrency: true }, () => {
     const { node, receiver } = await start(t, { hooks: ['before_send'] });
     const answers = { casino: { pass: 0 }, darn: { pass: 1, replaceContent: '{"content":"***"}' } };
     receiver.answer = ({ text }) => answers[text] ?? { pass: 1 };
-    const { ann, bo, requests } = await scene(t, node);
+    const { ann, bo, id, target, requests } = await scene(t, node);
+    const titled = () => ann.ok(say(to('bo'), 'hi', { push: { text: 'Text', title: 'Title' } })).then(() => receiver.events('before_send').at(-1).pushTitle);
     const classes = () => [...new Set(receiver.events('before_send').map(({ msgType }) => msgType))].sort();
     for (const frame of await requests('plain')) await ann.ok(frame);
-    assert.deepEqual(classes(), ['RC:TxtMsg']);
+    assert.deepEqual([classes(), await titled()], [['RC:TxtMsg'], undefined]);
     assert.deepEqual((await ann.ok(say(to('bo'), 'darn'))).content, { content: '***' });
 
     node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
     await eventually(async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && classes().length > 1);
-    for (const frame of await requests('casino')) await refused(ann, frame, 'not_allowed');
+    const keys = (text) => [{ t: 'expand', id, expansion: { [text]: 'x' }, ...to('bo') }, { t: 'group_add', users: [text], ...to(target, 2) }];
+    for (const frame of [...(await requests('casino')), ...keys('casino'), ...keys('darn')]) await refused(ann, frame, 'not_allowed');
+    assert.equal(await titled(), 'Title');
     for (const frame of await requests('darn')) await ann.ok(frame);
-    assert.deepEqual(classes(), ['RC:TxtMsg', ...['attribute', 'expansion', 'group_name', 'reaction', 'recall'].map((name) => `hongyan:${name}`)]);
+    assert.deepEqual(classes(), ['RC:TxtMsg', ...['attribute', 'expansion', 'group_name', 'keys', 'reaction', 'recall'].map((name) => `hongyan:${name}`)]);
     assert.doesNotMatch(await received(bo), /casino|darn/);
   });
 
@@ -86,7 +91,17 @@ describe('the rules for texts', { concurrency: true }, () => {
     assert.deepEqual((await ann.ok({ t: 'members', ...to(target, 2) })).users, ['ann']);
   });
 
-  test('tell notices of the server from those of clients, which cannot edit them', async (t) => {
+  test('apply a mute in all groups to discussions', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const { ann, target } = await scene(t, node);
+    await ann.ok(say(to(target, 2), 'before'));
+    await backend.call('group/user/gag/add', { userId: 'ann', minute: 5 });
+    for (const frame of [say(to(target, 2), 'muted'), { t: 'group_set', name: 'Muted', ...to(target, 2) }]) await refused(ann, frame, 'muted');
+    await backend.call('group/user/gag/rollback', { userId: 'ann' });
+    await ann.ok(say(to(target, 2), 'after'));
+  });
+
+  test('tell notices of the server from those of clients, which can neither edit nor recall them', async (t) => {
     const { node, node: { backend } } = await start(t);
     const { ann, bo, target } = await scene(t, node);
     const [discussion, content] = [to(target, 2), { operation: 'Bulletin', operatorUserId: 'boss' }];
@@ -95,6 +110,9 @@ describe('the rules for texts', { concurrency: true }, () => {
     const notices = await messages(bo, discussion);
     assert.deepEqual(notices.map(({ type, origin }) => `${type} ${origin}`).sort(), ['RC:DizNtf server', 'RC:GrpNtf client', 'RC:GrpNtf server']);
     for (const { id } of notices.filter(({ origin }) => origin === 'server')) await refused(ann, { t: 'edit', id, content, ...discussion }, 'not_allowed');
+    for (const { cid, origin } of await messages(ann, discussion)) {
+      assert.equal((await ann.ask({ t: 'recall', cid, ...discussion })).code, origin === 'server' ? 'not_allowed' : undefined);
+    }
   });
 
   test('let the back end lock a message that it sends or edits', async (t) => {
@@ -111,6 +129,7 @@ describe('the rules for texts', { concurrency: true }, () => {
       await bo.ok({ t: 'react', id, emoji: '👍', ...to('ann') });
     }
     for (const { cid } of await messages(ann, to('bo'))) assert.equal((await ann.ok(say(to('bo'), 'mine', { id: cid }))).dup, true);
+    for (const { cid } of (await messages(ann, to('bo'))).filter(({ locked }) => locked)) await refused(ann, { t: 'recall', cid, ...to('bo') }, 'not_allowed');
     await ann.ok({ t: 'edit', id: free.messageUID, content: { content: 'edited' }, ...to('bo') });
     await modify(paid.messageUID, 'refunded');
     await node.stop();

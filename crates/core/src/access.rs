@@ -86,7 +86,7 @@ pub struct Reader<'a> {
 }
 
 impl<'a> Reader<'a> {
-    /// A reader of new messages, who needs to know of no erasure. `id` is the user's id.
+    /// A reader of newly accepted messages, to which no earlier erasure applies. `id` is the user's id.
     ///
     /// `group` is `None` if time does not matter: in a conversation of two users, and for a session in a chatroom.
     #[must_use]
@@ -94,7 +94,7 @@ impl<'a> Reader<'a> {
         Self { user, id, group, erased: None }
     }
 
-    /// The same reader of items of any age. `erased` is the time of the user's last erasure.
+    /// Extends the reader to items of any age. `erased` is the time of the last erasure of a user with this id.
     #[must_use]
     pub const fn after(self, erased: Option<Timestamp>) -> Self {
         Self { erased, ..self }
@@ -106,7 +106,7 @@ impl<'a> Reader<'a> {
         self.within(Some(access))
     }
 
-    /// The same user in a group, or with `None` in a conversation of two users.
+    /// Applies the reader to a group, or with `None` to a conversation of two users.
     #[must_use]
     pub const fn within(self, group: Option<&'a Access>) -> Self {
         Self { group, ..self }
@@ -142,7 +142,7 @@ impl<'a> Reader<'a> {
         match &item.body {
             Body::Message(message) => self.sees_message(message),
             Body::Recall(recall) => {
-                // Only the id tells about when the message was sent. A recall without a text does no harm.
+                // A recall has only the id of its message, so the time in the id decides. Without a text, it reveals nothing.
                 let is_inherited = self.is_inherited(recall.id.time()) && !recall.extra.is_empty();
                 self.is_in_time(recall.at) && item.is_for(self.user) && !is_inherited
             }

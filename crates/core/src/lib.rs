@@ -15,6 +15,7 @@
 //! | [`files`] | where the copies of uploaded files go, and when they are repaired and deleted |
 //! | [`follow`] | durable readers of the log, for webhooks and push |
 //! | [`replica`] | the state machine of a node |
+//! | [`signature`], [`token`] | signatures with an app's secret; user tokens |
 //!
 //! This crate does no I/O and uses neither a clock nor random numbers. The simulator in `sim` runs whole clusters of it and
 //! replays any run from its seed.
@@ -30,6 +31,7 @@ pub mod model;
 pub mod notification;
 pub mod read;
 pub mod replica;
+pub mod signature;
 pub mod store;
 pub mod token;
 

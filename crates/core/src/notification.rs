@@ -48,7 +48,7 @@ impl Mention {
 }
 
 impl From<i64> for Level {
-    /// Positive numbers without a meaning turn notifications off.
+    /// Unknown positive numbers turn notifications off.
     fn from(number: i64) -> Self {
         match number {
             ..0 => Self::Always,
@@ -101,7 +101,7 @@ pub fn of_kind(view: View<'_>, user: &UserKey, kind: u8) -> Result<Level> {
     Ok(recorded(view.store.fact(&kind_key(user, kind))?.as_ref()))
 }
 
-/// The fact that sets it.
+/// The fact that sets a user's level for all conversations of a kind.
 #[must_use]
 pub fn set_kind(user: &UserKey, kind: u8, level: Level) -> (FactKey, Option<FactValue>) {
     (kind_key(user, kind), (level != Level::Unset).then(|| record(level)))
@@ -140,7 +140,7 @@ pub struct Levels {
 }
 
 impl Levels {
-    /// Reads them.
+    /// Reads a user's levels for a conversation.
     ///
     /// # Errors
     /// If the store cannot be read.
@@ -157,7 +157,7 @@ impl Levels {
         Ok(Self { own, kind: recorded(kind.as_ref()), is_exempt: exemption == Level::Always })
     }
 
-    /// The level that decides.
+    /// The conversation's own level if it has one, and otherwise that of its kind.
     #[must_use]
     pub fn effective(self) -> Level {
         if self.own == Level::Unset { self.kind } else { self.own }

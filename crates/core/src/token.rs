@@ -17,10 +17,11 @@
 //!
 //! A token has at most 178 bytes, or 238 characters.
 
-use crate::model::{Timestamp, UserKey};
+use crate::{
+    model::{Timestamp, UserKey},
+    signature::{LENGTH as SIGNATURE, Purpose},
+};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use hmac::{Hmac, Mac as _};
-use sha2::Sha256;
 use std::sync::Arc;
 
 /// Longest token in characters.
@@ -29,9 +30,6 @@ pub const MAX_TOKEN: usize = 238;
 const VERSION: u8 = 1;
 /// Bytes before the app key.
 const HEADER: usize = 18;
-const SIGNATURE: usize = 32;
-/// Prevents the use of other signatures with the same secret as tokens.
-const DOMAIN: &[u8] = b"hongyan-token";
 
 /// The content of a token.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -78,7 +76,7 @@ pub fn issue(secret: &str, claims: &Claims) -> String {
     bytes.push(app.len() as u8); // a UserKey's app key has 1 to 64 bytes
     bytes.extend_from_slice(app.as_bytes());
     bytes.extend_from_slice(id.as_bytes());
-    let signature = signer(secret, &bytes).finalize().into_bytes();
+    let signature = Purpose::Token.sign(secret, &bytes);
     bytes.extend_from_slice(&signature);
     URL_SAFE_NO_PAD.encode(bytes)
 }
@@ -101,20 +99,13 @@ pub fn verify(
     let (signed, signature) = bytes.split_last_chunk::<SIGNATURE>().ok_or(TokenError::Malformed)?;
     let claims = parse(signed).ok_or(TokenError::Malformed)?;
     let secret = lookup(claims.user.app()).ok_or(TokenError::UnknownApp)?;
-    signer(&secret, signed)
-        .verify_slice(signature) // in constant time
-        .map_err(|_| TokenError::BadSignature)?;
+    if !Purpose::Token.verify(&secret, signed, signature) {
+        return Err(TokenError::BadSignature);
+    }
     match claims.expires {
         Some(at) if at <= now => Err(TokenError::Expired { at }),
         _ => Ok(claims),
     }
-}
-
-fn signer(secret: &str, signed: &[u8]) -> Hmac<Sha256> {
-    let mut hmac = Hmac::<Sha256>::new_from_slice(secret.as_bytes()).expect("HMAC keys can have any length");
-    hmac.update(DOMAIN);
-    hmac.update(signed);
-    hmac
 }
 
 fn parse(signed: &[u8]) -> Option<Claims> {

@@ -13,7 +13,7 @@ use super::{
 };
 use crate::{
     log::{Amend, Body, Item, Vector},
-    model::{Flags, Message, MessageId, UserKey},
+    model::{ConversationId, Flags, Message, MessageId, UserKey},
     read::Entry,
 };
 use serde_json::Value;
@@ -65,14 +65,14 @@ pub struct Inbox {
     /// Entries that are confirmed, and how many of them the state machine knows of.
     confirmed: u64,
     acknowledged: u64,
-    /// The low halves of the newest ids that the client has.
+    /// Hashes of the newest ids that the client has, with their conversations.
     recent: VecDeque<u64>,
 }
 
 impl Inbox {
-    /// Remembers that the client has this id. Returns `false` if it had it before.
-    pub fn remember(&mut self, id: MessageId) -> bool {
-        let short = id.0 as u64;
+    /// Remembers that the client has this id of a conversation. Returns `false` if it had it before.
+    pub fn remember(&mut self, conversation: ConversationId, id: MessageId) -> bool {
+        let short = (id.0 ^ conversation.0) as u64;
         if self.recent.contains(&short) {
             return false;
         }
@@ -132,20 +132,23 @@ impl Inbox {
                     // The read mark that follows is the same receipt.
                     let content: Value = serde_json::from_slice(message.content.json()).unwrap_or_default();
                     if let Some(read) = content["messageUId"].as_str().and_then(|id| id.parse().ok()) {
-                        self.remember(messages::receipt_id(read));
+                        self.remember(item.concerned().conversation, messages::receipt_id(read));
                     }
                 }
                 messages::is_known(message.kind)
                     && !message.flags.has(Flags::RECALLED)
                     && (&*message.class != messages::READ_ELSEWHERE || message.from == *user)
                     // The whole text of an interrupted stream can still arrive, with the same id.
-                    && (message.is_interrupted() || self.remember(item.concerned().message))
+                    && (message.is_interrupted() || self.remember(item.concerned().conversation, item.concerned().message))
             }
             Body::Recall(recall) => {
-                messages::is_known(recall.kind) && self.remember(messages::recall_id(recall.id))
+                messages::is_known(recall.kind)
+                    && self.remember(item.concerned().conversation, messages::recall_id(recall.id))
             }
             Body::Read(mark) if mark.user == *user => messages::is_known(mark.conversation.kind),
-            Body::Read(mark) => mark.newest.is_some_and(|read| self.remember(messages::receipt_id(read))),
+            Body::Read(mark) => mark
+                .newest
+                .is_some_and(|read| self.remember(item.concerned().conversation, messages::receipt_id(read))),
             Body::Amendment(amendment) => {
                 matches!(amendment.change, Amend::Expansion(_))
                     && messages::is_known(amendment.conversation.kind)

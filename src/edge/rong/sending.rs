@@ -156,7 +156,7 @@ pub async fn start(
     let cid = new_id(link, random);
     if !is_status && to.kind != Kind::Chatroom {
         // During a catch-up, a session gets its own messages.
-        link.tap.lock().inbox.remember(MessageId::of(link.user(), cid));
+        link.tap.lock().inbox.remember(to.id(link.user()), MessageId::of(link.user(), cid));
     }
     let options =
         PushOptions { disabled: up.session_id & SILENT != 0, title: up.push_ext.unwrap_or_default().title };
@@ -206,6 +206,6 @@ async fn recall(link: &Link, up: &Up) -> Sent {
     let marks = RecallMarks { admin: false, delete: content["isDelete"] == true };
     let recalled = link.call(ClientRequest::MarkedRecall(conversation, message.cid, extra, marks)).await;
     recalled.map_err(|error| Failure::of(&error, kind))?;
-    link.tap.lock().inbox.remember(messages::recall_id(id));
+    link.tap.lock().inbox.remember(item.concerned().conversation, messages::recall_id(id));
     Ok((messages::recall_id(id), link.now()))
 }

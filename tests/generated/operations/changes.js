@@ -124,7 +124,8 @@ export const CHANGES = [
       const extra = random.chance(0.2) ? withBytes(text.phrase, LIMITS.extra, anyFiller(random)) : text.phrase;
       const frame = { t: 'recall', ...conversation.address(subject), cid: message.cid, extra };
       const { node } = device;
-      const context = { node, rules: () => writingRules(model, node, subject, conversation), audience: () => model.audience(conversation) };
+      const lock = { reason: 'recalls a locked message', applies: truth(message.isLocked), steps: [] };
+      const context = { node, rules: () => [lock, ...writingRules(model, node, subject, conversation)], audience: () => model.audience(conversation) };
       const description = `${device} recalls ${message.body.marker} with ${text.phrase}`;
       const { outcome } = await write(step, text, context, async () => step.did(description, await device.ask(frame)));
       noteRecall(step, message, outcome.done);

@@ -167,12 +167,12 @@ export class Device {
   #socket;
   #answers = new Map();
 
-  static async connect(node, user, { device = 'phone', name = user, token } = {}) {
+  static async connect(node, user, { device = 'phone', name = user, token, streams } = {}) {
     token ??= (await call(node, 'user/getToken', { userId: user, name })).token;
     const one = new Device();
     one.#socket = new TinyWebSocket(`${node.url.replace('http', 'ws')}/v1/ws`);
     await new Promise((live, failed) => {
-      one.#socket.onopen = () => one.send({ t: 'hello', v: 1, token, device });
+      one.#socket.onopen = () => one.send({ t: 'hello', v: 1, token, device, streams });
       one.#socket.onclose = (event) => failed(new Error(`closed: ${JSON.stringify([event, one.frames])}`));
       one.#socket.onmessage = ({ data }) => {
         for (const frame of [JSON.parse(data)].flat()) {

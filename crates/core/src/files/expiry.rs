@@ -3,7 +3,7 @@
 use crate::model::NodeId;
 use std::time::Duration;
 
-/// What ends a file, if nobody deletes it.
+/// The rule by which a file expires.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Ending {
     /// It is an unfinished upload, which ends after `files.upload_timeout`.
@@ -41,7 +41,7 @@ impl Lifetimes {
 
     /// Whether `node` removes the record of a file of this age.
     ///
-    /// The linked node with the lowest id does so at once. The others follow two searches later, in case that it cannot write.
+    /// The linked node with the lowest id does so at once. The others follow two searches later, in case it cannot write.
     #[must_use]
     pub fn removes(&self, node: NodeId, linked: &[NodeId], ending: Ending, age: Duration) -> bool {
         let is_first = linked.iter().all(|other| node < *other);

@@ -66,7 +66,7 @@ impl Jobs {
         }
     }
 
-    /// Drops the job of a file. A task that runs is its last one.
+    /// Cancels the job of a file. A running task finishes, but no further one starts.
     pub fn cancel(&mut self, file: Id) {
         self.set(file, None);
         if let Some(running) = self.running.get_mut(&file) {
@@ -74,7 +74,7 @@ impl Jobs {
         }
     }
 
-    /// Drops what was decided from earlier answers.
+    /// Cancels all jobs that are based on earlier reviews. Copies of new uploads continue.
     pub fn cancel_reviewed(&mut self) {
         self.waiting[Lane::Repair as usize].clear();
         self.waiting[Lane::Upkeep as usize].clear();

@@ -22,7 +22,7 @@ use std::{
 const MIN_INTERVAL: u64 = 10 * SECOND;
 /// Longest time between two reviews of a file that lacks a good copy.
 const MAX_RETRY: u64 = 60 * SECOND;
-/// The time that another node has for the second copy of a new file, and for removing the checksum of a removed one.
+/// How long this node waits for another one to copy a new file, or to remove the checksum of a deleted one.
 const GRACE: u64 = 3 * SECOND;
 
 /// Settings of a [`Keeper`].
@@ -45,7 +45,7 @@ struct File {
     holders: Option<[Option<NodeId>; 2]>,
     /// Its next review. `None` while it is in the open question.
     due: Option<Timestamp>,
-    /// Reviews in a row that have found something to wait for or to do.
+    /// Number of consecutive reviews that have found a problem. It determines the backoff.
     tries: u8,
     /// No transfer begins before this time.
     paused_until: Timestamp,
@@ -209,7 +209,7 @@ impl Keeper {
         self.files.get(&file).is_some_and(|file| !matches!(file.condition.safety, Safety::New | Safety::Safe))
     }
 
-    /// Changes a file, and keeps the summary right.
+    /// Changes a file and updates the summary.
     fn update(&mut self, id: Id, change: impl FnOnce(&mut File)) {
         let Some(file) = self.files.get_mut(&id) else { return };
         self.summary.subtract(file.condition, file.record.checksum.is_some());
@@ -217,7 +217,7 @@ impl Keeper {
         self.summary.add(file.condition, file.record.checksum.is_some());
     }
 
-    /// Has a file reviewed at this time, or earlier.
+    /// Schedules a review of a file, unless an earlier one is scheduled.
     fn schedule(&mut self, id: Id, at: Timestamp) {
         let Some(file) = self.files.get_mut(&id).filter(|file| file.due.is_none_or(|due| at < due)) else {
             return;
@@ -271,7 +271,7 @@ impl Keeper {
         }
     }
 
-    /// Drops all that was concluded from earlier answers. Files that are overdue stay first.
+    /// Invalidates earlier reviews and schedules new ones. Overdue files stay first.
     fn review_all(&mut self, now: Timestamp) {
         self.question = None;
         self.jobs.cancel_reviewed();

@@ -56,7 +56,7 @@ pub struct Record {
 pub struct Holding {
     /// The copy on its disk.
     pub copy: CopyState,
-    /// `false` if it is sure that the file has no checksum.
+    /// `false` only if the node is certain that the file has no checksum.
     pub has_checksum: bool,
 }
 
@@ -71,7 +71,7 @@ pub struct Report {
     pub is_outdated: bool,
 }
 
-/// What has happened.
+/// An event for the state machine.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Input {
     /// The other nodes. No file is reviewed before the first of these inputs.
@@ -102,7 +102,7 @@ pub enum Input {
     Reports {
         /// The number of the question.
         question: u64,
-        /// Those of the nodes that have answered.
+        /// The reports of the nodes that have answered.
         reports: Vec<(NodeId, Report)>,
     },
     /// The result of [`Effect::Work`].

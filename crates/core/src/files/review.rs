@@ -1,4 +1,4 @@
-//! What follows from the answers of the nodes about one file.
+//! Decides a file's condition and this node's job from the answers of all nodes.
 //!
 //! Rendezvous hashing ranks the nodes for each file. The node with the only good copy sends it to the first that takes it. A node deletes
 //! a good copy only if two nodes that rank before it have one, so the first two holders never do.
@@ -64,8 +64,8 @@ impl Review<'_> {
         self.holders().filter(move |answer| answer.node != self.own.node && counts(answer))
     }
 
-    /// Without a checksum, nothing says which of two different copies is right. Not even a majority does, because one of them may
-    /// have been copied.
+    /// Whether copies differ and no checksum tells which is right. A majority cannot decide, because a damaged copy may have been
+    /// replicated.
     fn is_disputed(&self) -> bool {
         let mut read =
             self.answers.iter().map(|answer| answer.copy).filter(|c| matches!(c, CopyState::Read(_)));
@@ -164,7 +164,7 @@ impl Review<'_> {
         (self.own.copy == CopyState::Unread && !skips).then(|| vec![Task::Read])
     }
 
-    /// The first holder gives a file its checksum, when no other copy can differ from its own.
+    /// The first holder stores the checksum of an old file, once all copies have been read and are equal.
     fn adopt(&self) -> Option<Vec<Task>> {
         let CopyState::Read(digest) = self.own.copy else { return None };
         let is_settled = self.checksum.is_none()

@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 /// How many good copies a file has on this node and the linked ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Safety {
-    /// Another node has just completed it, and answers for its second copy.
+    /// Another node has just completed it, and is responsible for its second copy.
     New,
     /// It has not been reviewed since its upload, the start, or the last change of a link.
     Unconfirmed,

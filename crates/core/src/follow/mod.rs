@@ -31,7 +31,7 @@ use takeover::Takeover;
 const SAVE_EVERY: u64 = 2_000_000;
 /// The same until the first position of a reader is stored.
 const FIRST_SAVE_EVERY: u64 = 250_000;
-/// Reads of the log in which [`Begin::at`] has to find its position. It is in the first few, unless the node has refilled.
+/// Maximum number of reads in [`Begin::at`]. A few are enough, unless the node has copied a long backlog from its peers.
 const MAX_READS: usize = 64;
 
 /// Where a new reader begins.
@@ -44,8 +44,8 @@ pub struct Begin {
 }
 
 impl Begin {
-    /// The start of a reader on `node` that was switched on at the time `since`, even if the node has restarted since then. `None` if the
-    /// log has too many items of other nodes around this time.
+    /// Finds the position of a reader on `node` that was enabled at the time `since`. Returns `None` if the search would have to read
+    /// too many items of other nodes.
     ///
     /// # Errors
     /// If the store cannot be read.

@@ -277,7 +277,7 @@ impl Item {
             || self.amended().is_some_and(|of| of.locked)
     }
 
-    /// Who has made the content that the message has now, if that is known.
+    /// The origin of the message's current content, if it is known.
     #[must_use]
     pub fn origin(&self) -> Option<Origin> {
         let may_be_from_client = self.amended().is_some_and(|of| of.edit.is_some() && !of.locked);
@@ -387,7 +387,7 @@ fn decode(bytes: &[u8]) -> Option<Body> {
     Some(body)
 }
 
-/// Optional fields are written up to the last one that does not have its default.
+/// Omits trailing optional fields that have their default values.
 fn encode(id: ItemId, body: &Body) -> Result<Bytes, postcard::Error> {
     let content = if let Body::Message(message) = body { message.content.json().len() } else { 0 };
     // Enough for most items, so that the vector does not grow.

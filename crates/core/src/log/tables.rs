@@ -70,7 +70,7 @@ tables! {
     /// Deactivated users. The owner is the app, and the name is the user's id.
     DEACTIVATED = 62, Data::Shared;
     /// Broadcasts that are not complete. The owner is the app, and the name is the id.
-    BROADCASTS = 64, Data::Shared;
+    BROADCASTS = 64, Data::ErasedByFeature;
     /// The progress of all broadcasts, with the same keys.
     BROADCAST_PROGRESS = 65, Data::Shared;
     /// When the log of an hour was deleted. The owner is the app, and the name is the start of the hour.
@@ -92,7 +92,7 @@ tables! {
 }
 
 impl Table {
-    /// The table with a number that a store has read. It can be one of a later version.
+    /// Converts a number from the store. It can name a table of a later version.
     #[must_use]
     pub const fn stored(number: u8) -> Self {
         Self(number)

@@ -1,4 +1,4 @@
-//! The weight of an item: about its size in a frame. Pages and windows are limited by weight.
+//! The weight of an item: its approximate size in a frame, in bytes. Pages and windows are limited by weight.
 //!
 //! An encoded item can be much smaller. It lacks the amendments of its message, and JSON needs up to six bytes for a character.
 
@@ -31,7 +31,7 @@ impl Amended {
 }
 
 impl Item {
-    /// See the module documentation.
+    /// Its approximate size in a frame, in bytes.
     #[must_use]
     pub fn weight(&self) -> usize {
         let of_all = |texts: &[Arc<str>]| texts.iter().map(|text| escapes(text) + 2).sum::<usize>();

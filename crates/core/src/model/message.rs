@@ -61,7 +61,7 @@ pub struct PushOptions {
     pub title: String,
 }
 
-/// Who has made a message.
+/// Whether a client or the server has created a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Origin {
     /// The back end, or a node.
@@ -73,7 +73,7 @@ pub enum Origin {
 /// Further properties of a message. Earlier versions neither write nor read them.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Marks {
-    /// Clients can neither edit the message nor change its expansion.
+    /// Clients cannot edit or recall the message, nor change its expansion.
     pub locked: bool,
     /// Set in the [notices](Message::is_notice) of clients and nodes. The back end has [`Flags::FROM_SERVER`] instead.
     pub origin: Option<Origin>,
@@ -163,7 +163,7 @@ impl Message {
         is_notice(&self.class)
     }
 
-    /// Who has made it, if that is recorded.
+    /// Its origin, if that is recorded.
     #[must_use]
     pub const fn origin(&self) -> Option<Origin> {
         if self.flags.has(Flags::FROM_SERVER) { Some(Origin::Server) } else { self.marks.origin }

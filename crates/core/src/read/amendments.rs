@@ -4,10 +4,36 @@ use super::{View, rows::Rows};
 use crate::{
     access::Reader,
     log::{Amended, Item},
-    model::{ConversationId, Flags, MessageId},
+    model::{ConversationId, Flags, MessageId, Timestamp},
     store::{HistoryRow, Result, Row, Seq},
 };
 use std::{ops::RangeInclusive, sync::Arc};
+
+/// A message that is accepted after a clear survives it if its id is at most this much older, in microseconds. It limits the rows that
+/// the history reads behind a clear.
+pub(crate) const CLEAR_GRACE: u64 = 300_000_000;
+
+/// A user has cleared a conversation.
+#[derive(Clone, Copy)]
+struct Clear {
+    upto: MessageId,
+    at: Timestamp,
+}
+
+impl Clear {
+    const fn of(row: &Row) -> Self {
+        Self { upto: row.message, at: row.at }
+    }
+
+    fn first_spared(self) -> MessageId {
+        MessageId::at(self.at.minus(CLEAR_GRACE))
+    }
+
+    /// Whether it deletes a message that was accepted at this time. Senders choose ids, so a new message can have an old one.
+    fn covers(self, id: MessageId, at: Timestamp) -> bool {
+        id == self.upto || id < self.upto && (at <= self.at || id < self.first_spared())
+    }
+}
 
 /// Rows by message. Reads a page at a time, in the direction in which the caller asks.
 struct Scan {
@@ -49,10 +75,11 @@ impl Scan {
 
 /// The amendments of a conversation, for one user.
 pub(super) struct Amendments {
+    conversation: ConversationId,
     shared: Scan,
     hidden: Scan,
-    /// The user has cleared the history up to this id.
-    pub cleared: Option<MessageId>,
+    /// The id under which the user's clears have their rows, and the clear with the greatest id.
+    cleared: Option<(ConversationId, Clear)>,
     /// Whether the caller goes from newer messages to older ones.
     reverse: bool,
 }
@@ -73,14 +100,16 @@ impl Amendments {
             .flat_map(|of| [of.amendments(), of.hidden(reader.id()), of.cleared(reader.id())]);
         let ids: Vec<_> = ids.collect();
         let newest = view.store.newest(&ids, view.end.seq)?;
-        let newest: Vec<_> = newest.into_iter().map(|(row, _)| row.map(|row| row.message)).collect();
-        let one = |(ids, newest): (&[ConversationId], &[Option<MessageId>])| Self {
-            shared: Scan::new(ids[0], newest[0]),
-            hidden: Scan { needs_copies: false, ..Scan::new(ids[1], newest[1]) },
-            cleared: newest[2],
+        let newest: Vec<_> = newest.into_iter().map(|(row, _)| row).collect();
+        let id = |row: &Option<Row>| row.as_ref().map(|row| row.message);
+        let one = |(of, (ids, newest)): (&ConversationId, (&[ConversationId], &[Option<Row>]))| Self {
+            conversation: *of,
+            shared: Scan::new(ids[0], id(&newest[0])),
+            hidden: Scan { needs_copies: false, ..Scan::new(ids[1], id(&newest[1])) },
+            cleared: newest[2].as_ref().map(|row| (ids[2], Clear::of(row))),
             reverse,
         };
-        Ok(ids.chunks(3).zip(newest.chunks(3)).map(one).collect())
+        Ok(conversations.iter().zip(ids.chunks(3).zip(newest.chunks(3))).map(one).collect())
     }
 
     pub fn of(
@@ -95,16 +124,38 @@ impl Amendments {
     /// Changes and hides nothing.
     pub fn none() -> Self {
         let scan = || Scan::new(ConversationId(0), None);
-        Self { shared: scan(), hidden: scan(), cleared: None, reverse: true }
+        Self { conversation: ConversationId(0), shared: scan(), hidden: scan(), cleared: None, reverse: true }
     }
 
     pub const fn is_empty(&self) -> bool {
         self.shared.newest.is_none() && self.hidden.newest.is_none() && self.cleared.is_none()
     }
 
-    /// Whether the user has deleted this message for themselves.
-    pub fn hides(&mut self, view: View<'_>, id: MessageId) -> Result<bool> {
-        Ok(Some(id) <= self.cleared || !self.hidden.rows(view, id, self.reverse)?.is_empty())
+    /// The user has cleared all messages with smaller ids.
+    pub fn first_id(&self) -> MessageId {
+        self.cleared.map(|(_, clear)| clear.upto.min(clear.first_spared())).unwrap_or_default()
+    }
+
+    /// Whether the user has deleted a message for themselves. `at`: when any copy of it was accepted.
+    pub fn hides(&mut self, view: View<'_>, id: MessageId, at: Timestamp) -> Result<bool> {
+        Ok(self.is_cleared(view, id, at)? || !self.hidden.rows(view, id, self.reverse)?.is_empty())
+    }
+
+    fn is_cleared(&self, view: View<'_>, id: MessageId, at: Timestamp) -> Result<bool> {
+        let Some((home, last)) = self.cleared.filter(|(_, last)| id <= last.upto) else { return Ok(false) };
+        if last.covers(id, at) {
+            return Ok(true);
+        }
+        // A repeat does not bring back a message that was cleared.
+        let at = view.rows_of(self.conversation, id)?.iter().map(|row| row.at).fold(at, Timestamp::min);
+        // A later clear can have a smaller id.
+        let mut rows = Rows::new(view, home, id..=last.upto, false);
+        while let Some(page) = rows.next()? {
+            if page.iter().any(|(_, row)| Clear::of(row).covers(id, at)) {
+                return Ok(true);
+            }
+        }
+        Ok(false)
     }
 
     /// The message as the reader sees it, and its cost: its weight, or the bytes that were read for it if they are more.
@@ -142,11 +193,19 @@ pub fn amendments(view: View<'_>, conversation: ConversationId, id: MessageId) -
     Ok(all)
 }
 
-/// The expansion of a message of an app. If its sender has used the id in several conversations, that of the first message with one.
+/// The expansion of a message of an app. Without a conversation, that of the first message with this id that has one.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn expansion(view: View<'_>, app: &str, id: MessageId) -> Result<Amended> {
+pub fn expansion(
+    view: View<'_>,
+    app: &str,
+    conversation: Option<ConversationId>,
+    id: MessageId,
+) -> Result<Amended> {
+    if let Some(conversation) = conversation {
+        return Ok(Amended::of(&amendments(view, conversation, id)?, false).unwrap_or_default());
+    }
     let place = |item: &Item| (item.amendment().map(|of| of.sent), item.concerned().conversation);
     let mut kept: Vec<Arc<Item>> = Vec::new();
     view.each_item(&positions(view, ConversationId::expansions(app), id)?, |item| match kept.first() {

@@ -224,7 +224,7 @@ impl<'a> Lister<'a> {
         let (view, reader) = (self.view, self.reader.within(of.access.as_ref()));
         if let Some(item) = of.last.clone() {
             let mut amendments = Amendments::of(view, of.id, reader, true)?;
-            if !amendments.hides(view, item.concerned().message)? {
+            if !amendments.hides(view, item.concerned().message, item.at())? {
                 return Ok(Some(amendments.apply(view, reader, item)?.0));
             }
         } else if of.access.is_some() {

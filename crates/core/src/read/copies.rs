@@ -10,14 +10,14 @@ use crate::{
     model::{ConversationId, Flags, Message, MessageId},
     store::{HistoryRow, Result, Row},
 };
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
 
 /// The rows of each message in a page.
 pub(super) fn copies(page: &[HistoryRow]) -> impl Iterator<Item = impl Iterator<Item = &Row>> {
     page.chunk_by(|a, b| a.0 == b.0).map(|copies| copies.iter().map(|(_, row)| row))
 }
 
-/// Sorts the rows of one message, beginning with the one that counts.
+/// Sorts the rows of one message by precedence.
 pub(super) fn ranked<'a>(rows: impl Iterator<Item = &'a Row>) -> Vec<&'a Row> {
     let mut rows: Vec<_> = rows.collect();
     rows.sort_unstable_by_key(|row| (!row.flags.has(Flags::FROM_SERVER), row.item));
@@ -60,4 +60,24 @@ pub fn message(
         Some((first, others)) => choose(view, view.item(first.seq)?, others, sees),
         None => Ok(None),
     }
+}
+
+/// The only members who see any copy of a message. Empty, for all members, if one copy is not directed or the list would be too long
+/// for an item.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn receivers(view: View<'_>, conversation: ConversationId, id: MessageId) -> Result<Arc<[Arc<str>]>> {
+    const MAX: usize = 10_000;
+    let rows = view.rows_of(conversation, id)?;
+    let mut receivers = BTreeSet::new();
+    for row in rows {
+        if !row.flags.has(Flags::DIRECTED) || receivers.len() > MAX {
+            return Ok(Arc::default());
+        }
+        if let Some(message) = view.item(row.seq)?.as_deref().and_then(Item::message) {
+            receivers.extend(message.only.iter().cloned());
+        }
+    }
+    Ok(receivers.into_iter().collect())
 }

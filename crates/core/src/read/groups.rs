@@ -211,8 +211,10 @@ pub fn muted_in_all(view: View<'_>, app: &str, kind: Kind, now: Timestamp) -> Re
 /// If the store cannot be read.
 pub fn is_muted(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<bool> {
     let is_later = |fact: Option<Fact>| fact.and_then(|fact| fact.time()).is_some_and(|until| until > now);
+    // A mute in all groups includes those that their members manage.
+    let kind = if group.kind == Kind::Discussion { Kind::Group } else { group.kind };
     if is_later(member_setting(view, group, MemberSetting::Muted, user.id())?)
-        || is_later(setting(view, FactKey::MutedInAll(group.kind, user.clone()))?)
+        || is_later(setting(view, FactKey::MutedInAll(kind, user.clone()))?)
     {
         return Ok(true);
     }

@@ -64,7 +64,7 @@ fn read_page(
     mut amendments: Amendments,
 ) -> Result<HistoryPage> {
     let (first, last) = reader.ids().into_inner();
-    let first = first.max(amendments.cleared.unwrap_or_default());
+    let first = first.max(amendments.first_id());
     let (ids, reverse) = match direction {
         Direction::Before(id) if id.0 == 0 => return Ok(HistoryPage::default()),
         Direction::Before(id) => (first..=last.min(MessageId(id.0 - 1)), true),
@@ -79,7 +79,7 @@ fn read_page(
         for copies in copies(&found) {
             let copies = ranked(copies.filter(|row| is_shown(reader, row)));
             if let Some(first) = copies.first()
-                && !amendments.hides(view, first.message)?
+                && !amendments.hides(view, first.message, first.at)?
             {
                 messages.push(copies);
             }

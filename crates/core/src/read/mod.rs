@@ -25,13 +25,15 @@ mod summaries;
 mod times;
 mod unread;
 
+#[cfg(test)]
+pub(crate) use amendments::CLEAR_GRACE;
 pub use amendments::{amendments, expansion};
 pub use catch_up::{CatchUp, Entry, Gap, GroupLimits, NotResumed, Page};
 pub use conversations::{
     ListPage, ListRequest, Listed, Order, all_unread, conversation, conversation_page, conversations,
     total_unread,
 };
-pub use copies::message;
+pub use copies::{message, receivers};
 pub use directory::{Profile, banned, blocks, cluster, profile, users};
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{

@@ -3,7 +3,7 @@
 use super::{View, group_setting, records};
 use crate::{
     log::{FactKey, FactValue, GroupKey, GroupSetting, Table},
-    model::{Kind, UserKey},
+    model::{Kind, Timestamp, UserKey},
     store::Result,
 };
 use std::sync::Arc;
@@ -19,15 +19,20 @@ pub fn authorship(user: &UserKey, group: &GroupKey, name: &str) -> (FactKey, Opt
     (key, Some(FactValue::Text(serde_json::Value::from(name).to_string().into())))
 }
 
-/// The current and former groups of a user whose name the user has chosen.
+/// The current and former groups of a user whose name the user has chosen, at the time `until` or before.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn named_by(view: View<'_>, user: &UserKey) -> Result<Vec<GroupKey>> {
+pub fn named_by(view: View<'_>, user: &UserKey, until: Timestamp) -> Result<Vec<GroupKey>> {
     let mut named = Vec::new();
     for of in view.store.groups(user, usize::MAX)? {
         let Ok(group) = user.sibling(&of.group).map(|key| GroupKey::new(of.kind, key)) else { continue };
-        let Some(name) = group_setting(view, &group, GroupSetting::Name)? else { continue };
+        let name = group_setting(view, &group, GroupSetting::Name)?;
+        let Some(name) =
+            name.filter(|name| name.at <= until && name.text().is_some_and(|text| !text.is_empty()))
+        else {
+            continue;
+        };
         let chosen = records::get::<Arc<str>>(view, Table::GROUP_NAMES, user, &record_name(&group))?;
         // Earlier versions have no records. The creator of a discussion joins one tick of the clock after it is named.
         let is_creator =

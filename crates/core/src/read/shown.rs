@@ -4,7 +4,7 @@ use super::{View, amendments::Amendments, copies};
 use crate::{
     access::Reader,
     log::{Body, Item},
-    model::{ConversationId, Flags, MessageId},
+    model::{ConversationId, Flags, MessageId, Timestamp},
     store::Result,
 };
 use std::{
@@ -12,20 +12,20 @@ use std::{
     sync::Arc,
 };
 
-/// Reads single items for one user. It is quickest from newer messages to older ones.
+/// Reads single items for one user. Reading from newer messages to older ones is fastest.
 pub struct Shown<'a> {
     view: View<'a>,
     amendments: BTreeMap<ConversationId, Amendments>,
 }
 
 impl<'a> Shown<'a> {
-    /// Has read nothing yet.
+    /// Creates an instance with an empty cache.
     #[must_use]
     pub fn new(view: View<'a>) -> Self {
         Self { view, amendments: BTreeMap::new() }
     }
 
-    /// Prepares for these items with one read. They follow in the order of the log.
+    /// Prefetches the state of these items' conversations with one read. The items are then read in the order of the log.
     pub(super) fn prepare<'i>(
         &mut self,
         reader: Reader<'_>,
@@ -50,8 +50,24 @@ impl<'a> Shown<'a> {
     /// # Errors
     /// If the store cannot be read.
     pub fn is_deleted(&mut self, reader: Reader<'_>, item: &Item) -> Result<bool> {
-        let (view, about) = (self.view, item.concerned());
-        Ok(has_text(item) && self.amendments(about.conversation, reader)?.hides(view, about.message)?)
+        let about = item.concerned();
+        let sent = item.amendment().map_or_else(|| item.at(), |amendment| amendment.sent);
+        Ok(has_text(item) && self.has_deleted(reader, about.conversation, about.message, sent)?)
+    }
+
+    /// Whether the user has hidden or cleared the message with this id, which was accepted at the time `sent`. This node need not have it.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn has_deleted(
+        &mut self,
+        reader: Reader<'_>,
+        conversation: ConversationId,
+        id: MessageId,
+        sent: Timestamp,
+    ) -> Result<bool> {
+        let view = self.view;
+        self.amendments(conversation, reader)?.hides(view, id, sent)
     }
 
     /// Whether the conversation of a message has amendments that concern the user.

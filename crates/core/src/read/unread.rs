@@ -115,7 +115,7 @@ impl Counter<'_> {
             if self.unread.count < MAX_UNREAD
                 && copies.iter().all(|row| is_unread(self.reader, self.read, row))
                 && let Some(row) = self.view.first_seen(self.reader, copies)?
-                && !self.is_hidden(row.message)?
+                && !self.is_hidden(row)?
             {
                 self.unread.count += 1;
                 self.unread.first = Some(row.message);
@@ -125,12 +125,12 @@ impl Counter<'_> {
         Ok(())
     }
 
-    fn is_hidden(&mut self, id: MessageId) -> Result<bool> {
+    fn is_hidden(&mut self, row: &Row) -> Result<bool> {
         let amendments = match &mut self.amendments {
             Some(amendments) => amendments,
             none => none.insert(Amendments::of(self.view, self.conversation, self.reader, true)?),
         };
-        amendments.hides(self.view, id)
+        amendments.hides(self.view, row.message, row.at)
     }
 
     fn finish(self) -> Result<Unread> {

@@ -17,7 +17,7 @@ struct Waiting {
     answer: Answer,
     /// When it is answered at the latest, if it waits for all linked nodes.
     deadline: Option<Timestamp>,
-    /// Whether it also waits for full nodes. They store all facts, but only a ban is worth the delay if they cannot.
+    /// Whether the answer also waits for nodes with a full store. Only a loss of access justifies that delay.
     ends_access: bool,
 }
 

@@ -7,7 +7,7 @@ use super::{Answer, Caller, MessageState, Query, Refused, Replica, Turn, request
 use crate::{
     access::MAX_ID_AHEAD,
     log::{Amend, Amended, Amendment, Body, GroupKey, Item},
-    model::{Conversation, Flags, Kind, MessageId, Origin, UserKey},
+    model::{Conversation, Flags, Kind, Message, MessageId, Origin, UserKey},
     read::{self, View},
     store::Result as StoreResult,
 };
@@ -23,6 +23,8 @@ const MAX_BYTES: usize = 8 << 20;
 const MAX_EMOJI: usize = 100;
 /// Maximum number of keys in the expansion of one message.
 const MAX_KEYS: usize = 300;
+
+pub(super) const LOCKED: Refused = Refused::NotAllowed("the application has locked this message");
 
 /// A message that is to be amended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -62,7 +64,6 @@ pub fn target(
     let all = read::amendments(view, key, id)?;
     let own = all.iter().filter(|item| item.concerned().user == reader.id()).count();
     let amended = Amended::of(&all, message.marks.locked).unwrap_or_default();
-    let is_server_notice = message.is_notice() && message.origin() == Some(Origin::Server);
     Ok(Some(Target {
         class: message.class.clone(),
         cid: message.cid,
@@ -73,9 +74,15 @@ pub fn target(
             ..personal(by, conversation, id)
         },
         counts: (all.len(), own, all.iter().map(|item| item.bytes().len()).sum()),
-        is_locked: message.marks.locked || amended.locked || is_server_notice,
+        is_locked: is_locked(message, Some(&amended)),
         amended,
     }))
+}
+
+/// Whether clients can neither change nor recall a message: the back end has locked it, or it is a notice of the server.
+pub(super) fn is_locked(message: &Message, amended: Option<&Amended>) -> bool {
+    let is_server_notice = message.is_notice() && message.origin() == Some(Origin::Server);
+    message.marks.locked || amended.is_some_and(|amended| amended.locked) || is_server_notice
 }
 
 fn personal(by: &UserKey, conversation: &Conversation, id: MessageId) -> Amendment {
@@ -124,7 +131,7 @@ impl Target {
             Amend::Edit(_) | Amend::Expansion(_)
                 if self.is_locked && matches!(caller, Caller::Session(..)) =>
             {
-                Err(Refused::NotAllowed("the application has locked this message"))
+                Err(LOCKED)
             }
             Amend::Reaction(emoji, true)
                 if known.len() >= MAX_EMOJI && known.iter().all(|(of, _)| of != emoji) =>

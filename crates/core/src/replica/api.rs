@@ -265,6 +265,8 @@ pub enum Request {
         /// The new content.
         content: Content,
     },
+    /// Leave a group as of an earlier time: that of the user's erasure.
+    LeaveAt(GroupKey, Timestamp),
     /// Append text to a streamed message.
     Piece(Box<NewPiece>),
     /// The text so far of one of the user's streams. [`Answer::Done`]: its writer has just finished it. [`Refused::OutOfOrder`]: it is not known here.

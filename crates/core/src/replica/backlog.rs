@@ -4,7 +4,7 @@
 
 use super::{Replica, recent::Recent};
 use crate::{
-    log::{ItemId, Vector},
+    log::{Body, FactKey, Item, ItemId, Membership, Vector},
     model::{NodeId, Timestamp},
 };
 use std::sync::Arc;
@@ -23,6 +23,15 @@ pub struct Backlog {
     pub more: bool,
     /// Since when it has lacked the oldest of them, at least. `None` if it lacks nothing.
     pub since: Option<Timestamp>,
+}
+
+/// When an item was accepted, if it tells. A revocation of tokens and the leave of an erased user are dated to when they take effect.
+pub(super) fn accepted(item: &Item) -> Option<Timestamp> {
+    let may_be_earlier = matches!(
+        item.body,
+        Body::Fact(FactKey::TokensBefore(_), _) | Body::Membership(Membership { joined: false, .. })
+    );
+    Some(item.at()).filter(|at| *at != Timestamp::ZERO && !may_be_earlier)
 }
 
 /// What the log contained at some times, oldest first.
@@ -47,7 +56,7 @@ impl Samples {
         let items = first.map_or(0, |_| 1 + missing.count());
         let sampled = self.0.iter().find(|(_, vector)| vector.items().any(&lacks)).map(|(at, _)| *at);
         let more = recent.before().items().any(&lacks);
-        let accepted = first.map(|item| item.at()).filter(|at| *at != Timestamp::ZERO);
+        let accepted = first.and_then(|item| accepted(item));
         Backlog { items, more, since: sampled.into_iter().chain(accepted).min() }
     }
 }

@@ -1,10 +1,12 @@
 //! Reads that the state machine needs before it can decide. They run on other threads.
 
-use super::{Caller, SessionId, Source, Target, Welcome};
+use super::{Caller, SessionId, Source, Target, Welcome, amending::is_locked};
 use crate::{
     account::{self, Denied},
-    log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
-    model::{Conversation, ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
+    log::{Amended, Fact, FactKey, FactValue, GroupKey, GroupSetting, ItemId, Priority, Vector},
+    model::{
+        Conversation, ConversationId, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserId, UserKey,
+    },
     read::{self, Attribute, CatchUp, GroupLimits, Memberships, Page, View},
     store::{Result, Seq, StoreError, Stored},
 };
@@ -194,12 +196,12 @@ pub struct MessageState {
     pub accepted: Option<(ItemId, Timestamp)>,
     /// It was recalled.
     pub recalled: bool,
-    /// If it is not empty, only these members of the group can see the message.
+    /// If it is not empty, only these members of the group can see any copy of the message.
     pub only: Arc<[Arc<str>]>,
-    /// All its copies are [interrupted](crate::model::Message::is_interrupted).
-    pub interrupted: bool,
-    /// The back end has sent it.
-    pub from_server: bool,
+    /// The message, if all its copies are [interrupted](crate::model::Message::is_interrupted).
+    pub fragment: Option<Box<Message>>,
+    /// Clients can neither change nor recall it.
+    pub is_locked: bool,
     /// The message that is to be amended, if the user sees it.
     pub target: Option<Box<Target>>,
 }
@@ -360,9 +362,10 @@ fn message(
     {
         state.accepted = Some((item.id, message.at));
         state.recalled = message.flags.has(Flags::RECALLED);
-        state.only = message.only.clone();
-        state.interrupted = message.is_interrupted();
-        state.from_server = message.flags.has(Flags::FROM_SERVER);
+        state.only = read::receivers(view, conversation, id)?;
+        let amended = Amended::of(&read::amendments(view, conversation, id)?, message.marks.locked);
+        state.is_locked = is_locked(message, amended.as_ref());
+        state.fragment = message.is_interrupted().then(|| Box::new(message.clone()));
     }
     Ok(state)
 }

@@ -15,8 +15,10 @@ use super::{
 };
 use crate::{
     access::{MAX_ID_AGE, MAX_ID_AHEAD},
-    log::{Amend, Body, Draft, Fact, FactKey, GroupKey, GroupSetting, Membership, ReadMark, Recall},
-    model::{Flags, Kind, UserId, UserKey},
+    log::{
+        Amend, Body, Draft, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark, Recall,
+    },
+    model::{Flags, Kind, MessageId, UserId, UserKey},
     store::Result as StoreResult,
 };
 use std::{
@@ -279,7 +281,10 @@ impl Replica {
                 upto.retain_known(self.writer.accepted());
                 let (key, conversation) = (user.clone(), conversation.clone());
                 let at = self.clock.tick(turn.now);
-                let mark = ReadMark { user: key, conversation, upto, newest: *newest, removed: *removed, at };
+                // An id from the future would mark all later messages as read.
+                let newest = newest
+                    .map(|id| if id.time().since(at) > MAX_ID_AHEAD { MessageId::last_at(at) } else { id });
+                let mark = ReadMark { user: key, conversation, upto, newest, removed: *removed, at };
                 if !self.sessions.users.get(&UserId::of(user)).is_some_and(|user| user.has_read(&mark)) {
                     return Ok(self.accept(turn, caller, Body::Read(mark), Answer::Done));
                 }
@@ -287,7 +292,13 @@ impl Replica {
             }
             Request::Set { key, value, replaces } => {
                 self.require_level(turn, key.level(), &[])?;
-                let fact = Fact { at: self.clock.tick(turn.now).max(replaces.plus(1)), value: value.clone() };
+                let now = self.clock.tick(turn.now);
+                let at = match (key, value) {
+                    // The latest fact wins. Of two concurrent revocations, that has to be the one which covers more tokens.
+                    (FactKey::TokensBefore(_), Some(FactValue::Time(before))) => now.min(*before),
+                    _ => now,
+                };
+                let fact = Fact { at: at.max(replaces.plus(1)), value: value.clone() };
                 let attempt = self.accept(turn, caller, Body::Fact(key.clone(), fact), Answer::Done);
                 if let (Attempt::Answered, FactKey::Group(GroupSetting::Created, room)) = (&attempt, key)
                     && (value.is_some() || replaces.0 > 0)
@@ -301,6 +312,16 @@ impl Replica {
                 let at = self.clock.tick(turn.now);
                 let change =
                     Membership { kind: *kind, user: user.clone(), group: group.clone(), at, joined: *joined };
+                return Ok(self.accept(turn, caller, Body::Membership(change), Answer::Done));
+            }
+            Request::LeaveAt(GroupKey { kind, key }, at) => {
+                let change = Membership {
+                    kind: *kind,
+                    user: user.clone(),
+                    group: key.id().into(),
+                    at: *at,
+                    joined: false,
+                };
                 return Ok(self.accept(turn, caller, Body::Membership(change), Answer::Done));
             }
             Request::Level { level, without } => {

@@ -18,7 +18,7 @@ const ALLOWANCE: usize = crate::small_in_tests(1 << 20, 2_000);
 /// Maximum number of users in [`Reserve::erased`].
 const MAX_ERASED: usize = 10_000;
 
-/// The right of an item to the reserve.
+/// Whether an item may use the reserve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Claim {
     /// It restricts users, or only back ends, operators and the node itself write it.
@@ -46,7 +46,7 @@ fn claim(body: &Body) -> Claim {
 
 fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
     let removal = Claim::Removal(UserId::of(key.user()));
-    // Also for a removal, which has no value.
+    // `person` ignores facts without a value, so a dummy value stands in for that of a removal.
     let is_personal = || key.person(&Fact { at: fact.at, value: Some(FactValue::Number(0)) }).is_some();
     match key {
         FactKey::Banned(_)
@@ -127,7 +127,7 @@ impl Replica {
         }
     }
 
-    /// Whether the store can take a new item of this node. If so, the caller accepts it.
+    /// Whether the store can take a new item of this node. If so, the caller must accept the item, because it is counted.
     pub(super) fn has_space_for(&mut self, body: &Body) -> bool {
         !self.writer.is_blocked() && (self.writer.space == Space::Free || self.reserve.admit(body))
     }

@@ -2,13 +2,23 @@
 
 use super::{
     Answer, Caller, Effect, Fault, Frame, MessageState, Outgoing, Query, Refused, Replica, Turn,
-    requests::Attempt,
+    amending::LOCKED, requests::Attempt,
 };
 use crate::{
     log::{Body, Concerned, Draft, Recall},
     model::{ConversationId, Flags, INTERRUPTED, Kind, Message, MessageId, UserId, UserKey, check_id},
 };
-use std::sync::Arc;
+use std::{collections::BTreeSet, sync::Arc};
+
+impl Outgoing {
+    /// Whether it can be the finished form of a stream in its conversation. Readers and checks have seen the class and the receivers, so
+    /// these cannot change.
+    pub(super) fn completes(&self, head: &Message) -> bool {
+        self.class == head.class
+            && self.only.iter().collect::<BTreeSet<_>>() == head.only.iter().collect()
+            && self.flags.has(Flags::FROM_SERVER) == head.flags.has(Flags::FROM_SERVER)
+    }
+}
 
 impl Replica {
     /// Why the user cannot write to a conversation. Without `state`, blocks and mutes are not considered.
@@ -58,6 +68,8 @@ impl Replica {
     ) -> Result<Attempt, Refused> {
         let id = MessageId::of(user, out.cid);
         check_id(&out.to).map_err(|bad| Refused::Invalid(format!("the receiver {bad}")))?;
+        self.streams.check_writer(caller, id)?;
+        self.streams.check_end(id, out)?;
         let look = || {
             let (from, kind, to, now) = (user.clone(), out.kind, out.to.clone(), turn.now);
             Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now }))
@@ -70,9 +82,9 @@ impl Replica {
             }
             let Some(state) = &state else { return look() };
             // The writer's complete text replaces what a node has made of an abandoned stream.
-            let is_replaced = state.interrupted
-                && state.from_server == out.flags.has(Flags::FROM_SERVER)
-                && !out.content.json().starts_with(INTERRUPTED.as_bytes());
+            let is_replaced = state.fragment.as_ref().is_some_and(|fragment| out.completes(fragment))
+                && !out.content.json().starts_with(INTERRUPTED.as_bytes())
+                && !(state.is_locked && matches!(caller, Caller::Session(..)));
             if let Some((item, at)) = state.accepted.filter(|_| !is_replaced) {
                 let answer = Answer::Sent { id, at, duplicate: true };
                 self.acknowledgements.wait_stored(turn, item, caller, answer, &self.replication);
@@ -152,6 +164,9 @@ impl Replica {
             return Ok(Attempt::Answered);
         }
         if matches!(caller, Caller::Session(..)) {
+            if state.is_locked {
+                return Err(LOCKED);
+            }
             let is_silent = match (self.refusal(caller, &from, kind, &to, Some(&state)), state.accepted) {
                 (Some(why), None) => return Err(why),
                 (Some(_), Some(_)) => true,

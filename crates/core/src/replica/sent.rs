@@ -1,7 +1,7 @@
 //! The greatest ids that each sender has chosen recently.
 //!
-//! A client that repeats an id should say so, but need not. Almost every new id is greater than the sender's earlier ones, which shows
-//! that it is new without a read of the store. All other messages are looked up like repeated ones.
+//! A client can repeat an id without setting `again`. An id that is greater than the sender's earlier ones is certainly new, which saves
+//! a read of the store for almost every message. All other ids are looked up in the store.
 
 use crate::{
     access::MAX_ID_AHEAD,

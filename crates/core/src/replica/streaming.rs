@@ -32,7 +32,8 @@ const MAX_STREAMS: usize = 10_000;
 const MAX_OWN: usize = 16;
 /// Maximum size of all texts, in bytes.
 const MAX_BYTES: usize = 256 << 20;
-/// A new peer is sent about this many bytes of streams at a time, with this pause. More would overflow the lane, which drops frames.
+/// Size in bytes and interval in microseconds of the batches in which a new peer gets the open streams. Larger ones would overflow the
+/// link's queue for pieces, which drops frames.
 const HANDOVER_BYTES: usize = 256 << 10;
 const HANDOVER_EVERY: u64 = 20_000;
 const ENDED: Refused = Refused::NotAllowed("the stream has ended");
@@ -162,10 +163,10 @@ impl Streams {
         }
     }
 
-    /// A user was erased at this time. The streams that the erasure covers end without a message.
+    /// A user was erased at this time. The streams from and to this user end without a message.
     pub fn erased(&mut self, now: Timestamp, user: UserId, at: Timestamp) {
         let is_covered = |head: &Message| {
-            let is_receiver = head.kind == Kind::System && UserId::in_app(head.from.app(), &head.to) == user;
+            let is_receiver = head.kind.is_between_two() && UserId::in_app(head.from.app(), &head.to) == user;
             head.at <= at && (is_receiver || UserId::of(&head.from) == user)
         };
         let covered = self.open.iter().filter(|(_, stream)| is_covered(&stream.head));
@@ -173,6 +174,30 @@ impl Streams {
             self.remove(id);
             self.ended.insert(id, (now, false));
         }
+    }
+
+    /// Refuses a client that uses the id of the back end's open stream. It could otherwise write text that counts as the back end's.
+    pub fn check_writer(&self, caller: Caller, id: MessageId) -> Result<(), Refused> {
+        let is_foreign = matches!(caller, Caller::Session(..))
+            && self.open.get(&id).is_some_and(|stream| stream.head.flags.has(Flags::FROM_SERVER));
+        if is_foreign {
+            Err(Refused::NotAllowed("the application's server is writing this message"))
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Refuses a message that would end an open stream, and has another class or other receivers.
+    pub fn check_end(&self, id: MessageId, out: &Outgoing) -> Result<(), Refused> {
+        let head = self
+            .open
+            .get(&id)
+            .map(|stream| &stream.head)
+            .filter(|head| (head.kind, &head.to) == (out.kind, &out.to));
+        if head.is_some_and(|head| !out.completes(head)) {
+            return Err(Refused::NotAllowed("a streamed message keeps its class and its receivers"));
+        }
+        Ok(())
     }
 
     /// The link to a peer is up. It may have restarted, or missed pieces.
@@ -231,6 +256,7 @@ impl Replica {
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
         self.require_level(turn, 2, &[])?;
+        self.streams.check_writer(caller, new.id)?;
         let known = self.streams.open.get(&new.id).filter(|stream| stream.head.from == *user);
         if self.streams.ended.contains_key(&new.id)
             || known.is_some_and(|of| turn.steady.since(of.times.0) > LONGEST)

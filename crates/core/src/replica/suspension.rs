@@ -10,10 +10,11 @@ use crate::{
     model::NodeId,
 };
 
-/// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file.
+/// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file or an hourly log.
 pub(super) fn is_revocation(body: &Body) -> bool {
     ends_access(body)
         || matches!(body, Body::Fact(FactKey::Record(Table::FILES, ..), Fact { value: None, .. }))
+        || matches!(body, Body::Fact(FactKey::Record(Table::DELETED_LOGS, ..), _))
 }
 
 /// Whether an item ends the access of a user or of an app.
@@ -59,7 +60,13 @@ impl Replica {
         self.replication.linked().chain([self.options.node]).filter(|node| !unable.contains(node)).collect()
     }
 
-    /// Those that cannot work, because they are starting or refuse messages. If this is true of all, each does what it can.
+    /// The peers that have started, and whose stores refuse messages.
+    #[must_use]
+    pub fn refusing_peers(&self) -> Vec<NodeId> {
+        self.replication.refusing().collect()
+    }
+
+    /// The nodes that cannot work, because they are starting or refuse messages. If this is true of all, each does what it can.
     pub(super) fn unable(&self) -> Vec<NodeId> {
         let mut unable: Vec<_> = self.replication.unable().collect();
         if !self.is_ready() || self.writer.refuses() {

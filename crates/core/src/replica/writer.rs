@@ -193,7 +193,7 @@ impl Writer {
         self.refused || self.space != Space::Free
     }
 
-    /// Whether it stores nothing at all.
+    /// Whether this node can store no item at all, not even a fact.
     pub fn is_blocked(&self) -> bool {
         self.refused || matches!(self.space, Space::Exhausted | Space::Unresponsive)
     }

@@ -40,14 +40,26 @@ fn all(log: &[Stored]) -> impl Iterator<Item = (&Arc<Item>, &Amendment)> {
     log.iter().filter_map(|(_, item)| Some((item, item.amendment()?)))
 }
 
-/// Whether the user has deleted this message for themselves.
-pub fn is_hidden(log: &[Stored], user: &UserKey, message: &Item) -> bool {
+/// Whether the user has deleted this message for themselves. `amendments` has at least the amendments of `log`.
+pub fn is_hidden(log: &[Stored], amendments: &[Stored], user: &UserKey, message: &Item) -> bool {
     let about = message.concerned();
-    all(log).any(|(item, of)| {
+    let sent = message.amendment().map_or_else(|| message.at(), |of| of.sent);
+    let is_copy = |item: &Item| {
+        item.message().is_some()
+            && (item.concerned().conversation, item.concerned().message)
+                == (about.conversation, about.message)
+    };
+    let is_spared = |clear: &Amendment| {
+        sent > clear.at
+            && about.message != clear.id
+            && about.message >= MessageId::at(clear.at.minus(crate::read::CLEAR_GRACE))
+            && !log.iter().any(|(_, item)| is_copy(item) && item.at() <= clear.at)
+    };
+    all(amendments).any(|(item, of)| {
         of.by == *user
             && item.concerned().conversation == about.conversation
             && (of.change == Amend::Hide && of.id == about.message
-                || of.change == Amend::Clear && of.id >= about.message)
+                || of.change == Amend::Clear && of.id >= about.message && !is_spared(of))
     })
 }
 
@@ -99,9 +111,9 @@ pub fn check(
 
 /// Devices have the amendments of their private conversations since their first cursor, and those of groups or a gap. They need none of a
 /// message that their user has deleted.
-pub fn check_devices(world: &World, log: &[Stored]) -> Result<(), Failure> {
+pub fn check_devices(world: &World, log: &[Stored], amendments: &[Stored]) -> Result<(), Failure> {
     for device in world.devices.iter().filter(|device| device.gets_amendments() && !world.retention) {
-        for (item, of) in all(log).filter(|(item, _)| !device.amendments.contains(&item.id)) {
+        for (item, of) in all(amendments).filter(|(item, _)| !device.amendments.contains(&item.id)) {
             let (user, conversation) = (&device.user, of.conversation_of(&device.user));
             let is_for_user = if of.is_for_group() {
                 // Only members who never left, and whose join all nodes knew, are certain to get it.
@@ -119,7 +131,7 @@ pub fn check_devices(world: &World, log: &[Stored]) -> Result<(), Failure> {
             let is_new =
                 device.since.is_some_and(|since| world.amended.get(&item.id).is_some_and(|at| *at > since));
             let has_gap = device.gaps.iter().any(|(group, since)| *group == conversation && *since <= of.id);
-            let is_deleted = !of.change.is_personal() && is_hidden(log, user, item);
+            let is_deleted = !of.change.is_personal() && is_hidden(log, amendments, user, item);
             if is_for_user && is_new && !has_gap && !is_deleted {
                 return Err(format!("{} never got the amendment {:?} of {}", device.name, item.id, of.id));
             }

@@ -82,7 +82,7 @@ impl Log {
     /// The same as [`Self::messages`], without those that the user has deleted.
     fn shown(&self, user: &UserKey, of: &Conversation) -> BTreeMap<MessageId, Vec<&Arc<Item>>> {
         let mut found = self.messages(user, of);
-        found.retain(|_, copies| !amendments::is_hidden(&self.amendments, user, copies[0]));
+        found.retain(|_, copies| !amendments::is_hidden(&self.items, &self.amendments, user, copies[0]));
         found
     }
 
@@ -269,7 +269,7 @@ fn rooms(world: &World) -> Result<(), Failure> {
 /// Every device has all messages of its user.
 fn devices(world: &World) -> Result<(), Failure> {
     let log = Log::of(world.nodes[0].store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap_or_default());
-    amendments::check_devices(world, &log.amendments)?;
+    amendments::check_devices(world, &log.items, &log.amendments)?;
     for device in &world.devices {
         for (_, item) in &log.items {
             let (id, Some(message)) = (item.concerned().message, item.message()) else { continue };
@@ -281,7 +281,7 @@ fn devices(world: &World) -> Result<(), Failure> {
                 || world
                     .numbers
                     .values()
-                    .any(|of| amendments::is_hidden(&[(0, of.clone())], &device.user, item))
+                    .any(|of| amendments::is_hidden(&log.items, &[(0, of.clone())], &device.user, item))
             {
                 continue;
             }

@@ -11,6 +11,7 @@ use crate::{
     model::{Conversation, ConversationId, MessageId, Timestamp, UserId, UserKey},
 };
 use std::{
+    collections::BTreeMap,
     ops::RangeInclusive,
     sync::{Arc, PoisonError, RwLock, RwLockReadGuard},
 };
@@ -35,6 +36,8 @@ pub struct Swept {
     pub next: Option<Seq>,
     /// Personal facts that are still valid. The caller has to remove them.
     pub facts: Vec<FactKey>,
+    /// Erased users who had joined or named a group, and when they were erased. The node that has erased them may not have known that.
+    pub members: BTreeMap<UserKey, Timestamp>,
 }
 
 /// What the log keeps of an erased item.
@@ -129,7 +132,8 @@ impl Erasing {
             page.iter().filter(|(_, item)| item.is_erased(|user| erased.get(&user).copied())).collect()
         };
         let (mut changes, mut swept) =
-            (Vec::new(), Swept { next: page.last().map(|(seq, _)| *seq), facts: Vec::new() });
+            (Vec::new(), Swept { next: page.last().map(|(seq, _)| *seq), ..Swept::default() });
+        swept.members.extend(page.iter().filter_map(|(_, item)| self.erased_member(item)));
         let mut checkpoint: Option<Checkpoint> = None;
         for (seq, item) in erased.into_iter().rev() {
             if let Body::Fact(key, fact) = &item.body {
@@ -147,6 +151,25 @@ impl Erasing {
             self.store.clean(&changes)?;
         }
         Ok(swept)
+    }
+
+    /// The user who joins or names a group with this item, if the user was erased afterwards, and when.
+    fn erased_member(&self, item: &Item) -> Option<(UserKey, Timestamp)> {
+        let user = match &item.body {
+            Body::Membership(change) if change.joined => &change.user,
+            Body::Fact(FactKey::Record(Table::GROUP_NAMES, user, _), _) => user,
+            _ => return None,
+        };
+        let erased = self.erased_at(UserId::of(user)).filter(|erased| item.at() <= *erased)?;
+        Some((user.clone(), erased))
+    }
+
+    /// Hides the value of an attribute that an erased user has set. Other personal facts are removed by the erasure itself.
+    fn hide_attribute(&self, key: &FactKey, fact: &mut Fact) {
+        let is_erased = |user| self.erased_at(user).is_some_and(|erased| fact.at <= erased);
+        if matches!(key, FactKey::Attribute(..)) && key.person(fact).is_some_and(is_erased) {
+            fact.value = None;
+        }
     }
 
     /// A sweep that began after [`Self::unswept`] has reached the end of the log.
@@ -215,6 +238,12 @@ impl Store for Erasing {
         Ok(items)
     }
 
+    fn facts(&self, after: &FactKey, limit: usize) -> Result<Vec<(FactKey, Fact)>> {
+        let mut facts = self.store.facts(after, limit)?;
+        facts.iter_mut().for_each(|(key, fact)| self.hide_attribute(key, fact));
+        Ok(facts)
+    }
+
     fn erasure(&self, user: UserId) -> Result<Option<Timestamp>> {
         Ok(self.erased_at(user))
     }
@@ -243,7 +272,6 @@ impl Store for Erasing {
         summaries_after(user: UserId, after: Option<ConversationId>, limit: usize) -> (Seq, Vec<(ConversationId, Summary)>);
         summaries_of(user: UserId, ids: &[ConversationId]) -> (Seq, Vec<Option<Summary>>);
         fact(key: &FactKey) -> Option<Fact>;
-        facts(after: &FactKey, limit: usize) -> Vec<(FactKey, Fact)>;
         groups(user: &UserKey, limit: usize) -> Vec<GroupOf>;
         members(group: ConversationId, after: &str, limit: usize) -> Vec<(Arc<str>, Changes)>;
         member(group: ConversationId, user: &str) -> Changes;

@@ -297,7 +297,7 @@ fn item_message(out: &mut Vec<u8>, item: &Item, viewer: &UserKey) {
     }
 }
 
-/// The same. The caller ends the object. `None` if the item is not a message.
+/// Writes the fields of a stored message. The caller ends the object. `None` if the item is not a message.
 fn stored<'a>(out: &'a mut Vec<u8>, item: &Item, viewer: &UserKey) -> Option<Object<'a>> {
     // The item already contains the id, so it is not computed again.
     let mut object = message(out, item.message()?, item.concerned().message, viewer);

@@ -13,7 +13,7 @@ impl Replication {
     /// Periodic work: changes the streams when the node begins or ceases to refuse messages.
     pub(super) fn follow_store(&mut self, turn: &mut Turn, writer: &mut Writer) {
         if !writer.is_blocked() && !writer.revocations.is_empty() {
-            // The others were dropped with their stream, and no peer has them. This node is merely cut off.
+            // Forget revocations that were dropped with their stream and that no linked peer has. A node that is cut off keeps serving.
             let received = writer.received();
             writer
                 .revocations

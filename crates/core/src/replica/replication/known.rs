@@ -32,6 +32,11 @@ impl Replication {
             .map(|(peer, _)| *peer)
     }
 
+    /// The linked nodes that have started, and have reported that they refuse messages.
+    pub fn refusing(&self) -> impl Iterator<Item = NodeId> {
+        self.links.iter().filter(|(_, link)| link.refuses && link.complete).map(|(peer, _)| *peer)
+    }
+
     /// What a node has last reported to have, and whether it uses the same store.
     pub fn last_report(&self, node: NodeId) -> Option<(&Vector, bool)> {
         match self.links.get(&node) {

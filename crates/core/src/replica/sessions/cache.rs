@@ -66,7 +66,10 @@ impl Sessions {
             FactKey::Member(MemberSetting::Muted | MemberSetting::MuteExempt, group, user) => {
                 self.check_again(sibling(user), group.kind, Some(group.key.id()));
             }
-            FactKey::MutedInAll(kind, user) => self.check_again(UserId::of(user), *kind, None),
+            FactKey::MutedInAll(kind, user) => {
+                self.check_again(UserId::of(user), *kind, None);
+                self.check_again(UserId::of(user), Kind::Discussion, None);
+            }
             FactKey::Group(
                 setting @ (GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed),
                 group,

@@ -1,0 +1,50 @@
+/** Two nodes that have worked without each other, and meet again. */
+
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { start } from './support/features.js';
+import { open } from './support/frames.js';
+import { eventually } from './support/users.js';
+import { device, texts, to } from './support/wire.js';
+
+/** Runs `first` with only the first node, and `second` with only the other one. Then both run. */
+async function apart([one, other], first, second) {
+  await other.stop();
+  await first(one);
+  await one.stop();
+  await other.start();
+  await second(other);
+  await one.start();
+}
+
+describe('a node that was away', { concurrency: true }, () => {
+  test('does not undo a revocation with one that covers fewer tokens', async (t) => {
+    const { nodes, node: { backend } } = await start(t, { count: 2 });
+    const earlier = Date.now() - 1_000;
+    const token = await backend.token('ann');
+    await sleep(5);
+    const revoke = (time) => (node) => node.backend.call('user/token/expire', { userId: 'ann', time });
+    await apart(nodes, revoke(Date.now()), revoke(earlier));
+    await nodes[1].backend.send('bo', 'cy', 'follows the second revocation');
+    const cy = await device(t, nodes[0], 'cy');
+    await eventually(async () => (await texts(cy, to('bo'))).length > 0);
+    for (const node of nodes) await eventually(async () => (await open(node.url, { token })).first.code === 'token_expired', 5_000);
+  });
+
+  test('removes the memberships and names of an erased user that only it has', async (t) => {
+    const { nodes } = await start(t, { count: 2 });
+    const join = async (node) => {
+      await node.backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
+      await (await device(t, node, 'ann')).ok({ t: 'group_create', name: 'Private', users: ['bo'] });
+    };
+    await apart(nodes, join, async ({ backend }) => {
+      await backend.call('user/erase', { userId: 'ann' });
+      await backend.call('message/group/publish', { fromUserId: 'bo', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'after the erasure' } });
+    });
+    const [heir, bo] = [await device(t, nodes[1], 'ann'), await device(t, nodes[1], 'bo')];
+    const names = async (one) => `${(await one.ok({ t: 'groups' })).groups.map(({ name }) => name).sort()}`;
+    await eventually(async () => (await names(bo)) === ',Club' && (await names(heir)) === '');
+    assert.deepEqual((await heir.ask({ t: 'history', ...to('club', 3) })).messages ?? [], []);
+  });
+});
