@@ -193,7 +193,7 @@ impl Disk {
         OpenOptions::new().read(true).write(true).open(self.upload(id).join(DATA))
     }
 
-    /// The checksums of an upload that has all parts, as they have arrived. A part that has changed since is missing again.
+    /// The checksums that the parts of a complete upload had on arrival. A part that has changed on disk since then is marked as missing.
     pub async fn checksums(self: &Arc<Self>, id: FileId, stored: &Stored) -> Result<Checksums> {
         let stored = stored.clone();
         self.read(move |disk| {
@@ -278,13 +278,13 @@ impl Disk {
         let is_passing =
             matches!(Errno::from_io_error(error), Some(Errno::MFILE | Errno::NFILE | Errno::NOMEM));
         if !is_passing && let Ok(metadata) = fs::metadata(self.path(id)) {
-            self.note(id, stamp(&metadata), None);
+            self.note(id, stamp(&metadata), None, self.now());
         }
     }
 
     /// See [`Readings::note`].
-    pub fn note(&self, id: FileId, stamp: Stamp, digest: Option<Digest>) -> bool {
-        self.readings.lock().note(id.0, stamp, digest, self.now())
+    pub fn note(&self, id: FileId, stamp: Stamp, digest: Option<Digest>, began: Timestamp) -> bool {
+        self.readings.lock().note(id.0, stamp, digest, began)
     }
 
     /// The state of the copy of a file of `size` bytes. Blocks.

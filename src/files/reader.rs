@@ -74,7 +74,7 @@ impl Files {
         let checksums = self.checksums(id, size).await?;
         let mut local = self.disk.open(id).await.ok();
         if let Some((_, stamp)) = local.as_ref().filter(|(_, stamp)| stamp.size != size) {
-            self.note_reading(id, *stamp, None);
+            self.note_damage(id, *stamp);
             // With checksums, the blocks that are left can be used.
             local = local.filter(|_| checksums.is_some());
         }
@@ -125,17 +125,17 @@ impl Reader {
             Ok(bytes.and_then(|bytes| confirmed(checksums.as_deref(), blocks.start, bytes, &range)))
         });
         read.await?.ok_or_else(|| {
-            self.files.note_reading(self.id, stamp, None);
+            self.files.note_damage(self.id, stamp);
             FileError::damaged()
         })
     }
 
-    /// What has to be read for a range.
+    /// The range extended to whole blocks, if the file has checksums.
     fn blocks_of(&self, range: &Range<u64>) -> Range<u64> {
         self.checksums.as_ref().map_or_else(|| range.clone(), |checksums| checksums.blocks_of(range))
     }
 
-    /// Bytes that this disk has not delivered: from one other node, or else block by block.
+    /// Reads a range that the local copy lacks. If no single node has all of it, combines the good blocks of all copies.
     async fn read_anywhere(&self, range: Range<u64>) -> Result<Bytes> {
         let whole = self.read_elsewhere(&range).await;
         let blocks = self.blocks_of(&range);
@@ -176,7 +176,7 @@ impl Reader {
         }
     }
 
-    /// The other node may be of a version that checks nothing.
+    /// Reads a range from another node, and verifies it. A node of an earlier version does not.
     async fn read_from(&self, node: NodeId, range: &Range<u64>) -> Result<Bytes> {
         let blocks = self.blocks_of(range);
         let mut bytes = Vec::new();

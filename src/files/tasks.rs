@@ -7,10 +7,11 @@ use super::{
     source::{Source, blocking},
     spool::Spool,
 };
+use crate::model::Timestamp;
 use hongyan_core::files::{CopyState, Digest, Holding, Input, Report, Stamp, Task};
 use std::{sync::Arc, time::Duration};
 
-/// Bytes per second at which a copy is read in the background, so that messages and downloads keep the disk.
+/// Bytes per second at which a copy is read in the background, so that messages and downloads are not delayed.
 pub(super) const READ_RATE: u64 = 16 * MIB;
 /// Blocks between two pauses.
 const BLOCKS_PER_READ: u64 = 16;
@@ -92,11 +93,15 @@ impl Files {
         Ok(has.collect())
     }
 
-    /// Notes the digest of the copy on this disk, or with `None`, that it is damaged.
-    pub(super) fn note_reading(&self, id: FileId, stamp: Stamp, digest: Option<Digest>) {
+    /// Notes that the copy on this disk is damaged.
+    pub(super) fn note_damage(&self, id: FileId, stamp: Stamp) {
+        self.note_reading(id, stamp, None, self.disk.now());
+    }
+
+    fn note_reading(&self, id: FileId, stamp: Stamp, digest: Option<Digest>, began: Timestamp) {
         let checksum = self.copies.keeper.lock().record(id.0).and_then(|record| record.checksum);
         let is_damaged = digest.is_none() || checksum.is_some_and(|checksum| digest != Some(checksum));
-        if self.disk.note(id, stamp, digest) && is_damaged {
+        if self.disk.note(id, stamp, digest, began) && is_damaged {
             tracing::error!(path = %self.disk.path(id).display(), "the copy of a file is damaged. Check the disk");
             self.tell(Input::Changed(id.0));
         }
@@ -104,6 +109,7 @@ impl Files {
 
     /// Reads the whole copy on this disk at [`READ_RATE`], and notes the result.
     pub(super) async fn read_copy(&self, id: FileId, size: u64) -> Result<Checksums> {
+        let began = self.disk.now();
         let (file, stamp) = self.disk.open(id).await?;
         let block = block_size(size);
         let mut sums = Vec::new();
@@ -112,7 +118,7 @@ impl Files {
             let file = file.clone();
             let read = blocking(move || Ok(checksums::compute(&file, start..end, block).ok())).await?;
             let Some(read) = read.filter(|_| stamp.size == size) else {
-                self.note_reading(id, stamp, None);
+                self.note_damage(id, stamp);
                 return Err(FileError::damaged());
             };
             sums.extend(read);
@@ -120,11 +126,11 @@ impl Files {
                 .await;
         }
         let checksums = Checksums { size, sums };
-        self.note_reading(id, stamp, Some(checksums.digest()));
+        self.note_reading(id, stamp, Some(checksums.digest()), began);
         Ok(checksums)
     }
 
-    /// Stores a copy. It replaces one that is here only if it is known to be right, or that one to be damaged.
+    /// Stores a received copy. It replaces a local copy only if it matches the checksums, or if the local one is damaged.
     pub(super) async fn keep_copy(&self, id: FileId, size: u64, bytes: &mut Source<'_>) -> Result<()> {
         let spool = Spool::of(&self.disk, bytes, size).await?;
         let file = spool.open().await?;
@@ -137,7 +143,7 @@ impl Files {
             }
             Some(_) | None => spool.keep(id).await?,
         }
-        self.disk.note(id, stamp, Some(received.digest()));
+        self.disk.note(id, stamp, Some(received.digest()), self.disk.now());
         // The file may have been deleted while its bytes were on their way.
         self.notice_removal(id).await
     }

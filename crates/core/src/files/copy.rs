@@ -8,7 +8,7 @@ use std::collections::BTreeMap;
 /// A copy counts as unread again after this time, in microseconds.
 const READING_LIFETIME: u64 = 7 * 86_400 * SECOND;
 
-/// Stands for the checksums of all blocks of a file.
+/// A hash of the checksums of all blocks of a file.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Digest(pub u64);
 
@@ -37,7 +37,7 @@ impl CopyState {
     }
 }
 
-/// What the file system says about a copy.
+/// The metadata of a copy in the file system.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Stamp {
     /// In bytes.
@@ -73,14 +73,39 @@ impl Readings {
         }
     }
 
-    /// Notes the digest of a copy, or with `None`, that it is damaged. Returns whether this is news.
-    pub fn note(&mut self, file: Id, stamp: Stamp, digest: Option<Digest>, now: Timestamp) -> bool {
-        let previous = self.0.insert(file, Reading { version: stamp.version, at: now, digest });
+    /// Records the digest of a copy, or `None` if the copy is damaged. Returns whether this differs from the previous reading.
+    ///
+    /// `began`: when the reading began. A slow reading does not replace a later one, which may have found new damage.
+    pub fn note(&mut self, file: Id, stamp: Stamp, digest: Option<Digest>, began: Timestamp) -> bool {
+        if self.0.get(&file).is_some_and(|previous| previous.at > began) {
+            return false;
+        }
+        let previous = self.0.insert(file, Reading { version: stamp.version, at: began, digest });
         previous.is_none_or(|previous| (previous.version, previous.digest) != (stamp.version, digest))
     }
 
     /// Forgets a copy that was deleted.
     pub fn forget(&mut self, file: Id) {
         self.0.remove(&file);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_slow_reading_does_not_hide_damage_that_was_found_meanwhile() {
+        let before = Stamp { size: 9, version: 1 };
+        // A write changes the version. A failing disk does not.
+        for after in [Stamp { version: 2, ..before }, before] {
+            let mut readings = Readings::default();
+            assert!(readings.note(7, after, None, Timestamp(20)));
+            assert!(!readings.note(7, before, Some(Digest(5)), Timestamp(10)));
+            assert_eq!(readings.state(7, 9, Some(after), Timestamp(30)), CopyState::Damaged);
+
+            assert!(readings.note(7, after, Some(Digest(5)), Timestamp(40)));
+            assert_eq!(readings.state(7, 9, Some(after), Timestamp(50)), CopyState::Read(Digest(5)));
+        }
     }
 }
