@@ -3,7 +3,7 @@
 //! The vendor's protocol has only messages, so recalls, read marks and gaps become commands. The time of a message is that of its id,
 //! because histories are sorted by it.
 
-use super::schema::Down;
+use super::{harmful, schema::Down};
 use crate::{
     log::{Amend, Amendment, Body, Item, ReadMark, RecallMarks},
     model::{Content, Conversation, Flags, Kind, Message, MessageId, UserKey},
@@ -145,20 +145,25 @@ fn of_message(user: &UserKey, message: &Message, id: MessageId) -> Down {
         make_recall(&mut down, id, "", RecallMarks::default());
         return down;
     }
-    if !message.flags.has(Flags::FROM_SERVER) && COMMANDS.contains(&&*message.class) {
+    let content = text(&message.content);
+    let is_forged = !message.flags.has(Flags::FROM_SERVER) && COMMANDS.contains(&&*message.class);
+    if is_forged || harmful::is_harmful(&message.class, &content) {
         // It keeps its place, because clients page through a history by the times of its messages.
         let content = json!({ "name": "hongyan:withheld", "data": message.class }).to_string();
         return Down { classname: "RC:CmdMsg".into(), content, ..down };
     }
     let expandable = if matches!(message.kind, Kind::Private | Kind::Group) { EXPANDABLE } else { 0 };
     let silent = if message.push.as_ref().is_some_and(|push| push.options.disabled) { SILENT } else { 0 };
+    let lacks_mention =
+        message.flags.has(Flags::MENTIONED) && message.kind == Kind::Group && !harmful::has_mention(&content);
+    let mentioned = if lacks_mention { 0 } else { MENTIONED };
     let flag = |flag, value: i64| if message.flags.has(flag) { value } else { 0 };
     Down {
         classname: message.class.to_string(),
-        content: text(&message.content),
+        content,
         status: flag(Flags::STORED, STORED | expandable)
             | flag(Flags::COUNTED, COUNTED)
-            | flag(Flags::MENTIONED, MENTIONED)
+            | flag(Flags::MENTIONED, mentioned)
             | silent,
         ext_status: flag(Flags::STATUS, STATUS_MESSAGE),
         push_content: message.push.as_ref().map(|push| push.text.clone()).unwrap_or_default(),

@@ -10,6 +10,7 @@
 //! | `frame`, `schema`, `dialect`, `status` | frames, payloads, differences of versions, error codes |
 //! | `adapter`, `link`, `tap` | a session, its requests, and what it receives |
 //! | `inbox`, `notice`, `messages`, `devices` | delivery, and the cursors of browsers |
+//! | `harmful` | messages that the SDKs cannot process |
 //! | `sending`, `topics` and the others | requests of clients |
 
 mod adapter;
@@ -19,6 +20,7 @@ mod conversations;
 mod devices;
 mod dialect;
 pub mod frame;
+mod harmful;
 mod history;
 mod http;
 mod inbox;
