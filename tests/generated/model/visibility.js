@@ -21,15 +21,17 @@ function isErased(text) {
   // What the back end sends in a user's name after an erasure belongs to the new user.
   const ofAuthor = and(author.erased, text.isLate ? MAYBE : YES);
   if (message?.conversation.kind !== KIND.system) return ofAuthor;
-  return and(...[...audience].filter(([, sees]) => sees !== NO).map(([account]) => account.erased), text.isLate ? MAYBE : YES);
+  // A system message remains while one of its receivers does.
+  return and(...[...audience].map(([account, sees]) => or(account.erased, not(sees))), text.isLate ? MAYBE : YES);
 }
 
 function isHidden({ message }, viewer) {
   if (!message || !viewer) return NO;
   const cleared = viewer.clears.filter(({ conversation }) => conversation === message.conversation).map(({ id, done, step }) => {
     if (message.id === undefined) return and(done, MAYBE);
-    // A message can follow a `clear`, and still have an older id.
-    return message.id > id ? NO : and(done, message.steps[0].number < step.number ? YES : MAYBE);
+    // A message can be stored after a `clear`, and still have an older id. That of a stream is from its first piece.
+    const wasStored = !message.isPending && message.body?.steps[0].number < step.number;
+    return message.id > id ? NO : and(done, wasStored ? YES : MAYBE);
   });
   const predatesViewer = viewer.previous && !(ulidTime(message.id) > viewer.born + ID_AHEAD_MS);
   return or(message.hidden.get(viewer) ?? NO, ...cleared, predatesViewer ? MAYBE : NO);

@@ -48,6 +48,11 @@ export async function erase(step) {
   const changes = [...revoking(account.tokens), ...[...personal, ...files].map((fact) => [fact, NO])];
   account.erasure = step;
   model.streams = model.streams.filter(({ message }) => message.from !== account);
+  // Streams to the user end. Their writers go on, but may be refused.
+  for (const stream of model.streams) {
+    const { kind, ids } = stream.message.conversation;
+    if (kind === KIND.private && ids.has(account.id)) stream.sharedAt = -Infinity;
+  }
   const outcome = await step.change(node, changes, async () => {
     const first = await requestErasure(step, node, account);
     return first.isOk ? first : requestErasure(step, cluster.healthy[0], account);
