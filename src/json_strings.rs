@@ -1,5 +1,6 @@
 //! Changes the strings of a JSON text and keeps all its other bytes.
 
+use bytes::Bytes;
 use std::borrow::Cow;
 
 /// A string of a JSON text.
@@ -66,7 +67,10 @@ fn string_at(json: &str, start: usize) -> Option<(Cow<'_, str>, usize)> {
         }
         (end, has_escapes) = (end + 2, true);
     }
-    let raw = &json[start + 1..end];
-    let decoded = has_escapes.then(|| serde_json::from_str::<String>(&json[start..=end]).ok()).flatten();
-    Some((decoded.map_or(Cow::Borrowed(raw), Cow::Owned), end + 1))
+    if !has_escapes {
+        return Some((Cow::Borrowed(&json[start + 1..end]), end + 1));
+    }
+    // As bytes, because browsers accept half of a surrogate pair. It becomes replacement characters.
+    let decoded: Bytes = serde_json::from_str(&json[start..=end]).ok()?;
+    Some((Cow::Owned(String::from_utf8_lossy(&decoded).into_owned()), end + 1))
 }

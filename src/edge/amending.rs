@@ -17,6 +17,9 @@ use crate::{
 };
 use std::sync::Arc;
 
+/// A text of up to this many bytes is checked faster than another thread starts.
+const CHEAP_CHECK: usize = 1_024;
+
 pub(super) fn amend(
     session: &Session,
     conversation: Conversation,
@@ -102,10 +105,22 @@ pub(super) async fn filtered_piece(
             .ok_or_else(|| ClientError::from(&Refused::OutOfOrder))?;
         text = format!("{}{text}", known.text).into();
     }
-    if texts::plain(&session, &mut text)? {
+    // A small piece can need a long check, so it counts as a read of the user.
+    let checked = if text.len() > CHEAP_CHECK {
+        let session = session.clone();
+        session.hub.clone().read(move |_| Ok(replaced(&session, text))).await?
+    } else {
+        replaced(&session, text)
+    };
+    if let Some(text) = checked? {
         (piece.text, piece.whole) = (text, true);
     }
     submit(&session, r, Request::Piece(piece)).await
+}
+
+/// The text with replacements, if it has any.
+fn replaced(session: &Session, mut text: Arc<str>) -> Result<Option<Arc<str>>, ClientError> {
+    Ok(texts::plain(session, &mut text)?.then_some(text))
 }
 
 pub(super) fn piece(

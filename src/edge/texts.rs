@@ -135,7 +135,7 @@ pub(super) async fn ask_back_end(session: &Session, request: &mut ClientRequest)
     for text in texts {
         match text {
             Text::Plain(class, text) if !text.is_empty() => {
-                *text = ask(session, conversation.as_ref(), class, text).await?
+                *text = ask(session, conversation.as_ref(), class, text).await?;
             }
             Text::Key(key) => keys.push(key),
             Text::Plain(..) | Text::Message(_) => {}

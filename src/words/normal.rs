@@ -34,12 +34,21 @@ fn push(out: &mut String, c: char) {
         '\u{4e00}'..='\u{9fff}' | '\u{3001}'..='\u{3011}' => out.push(c),
         '\u{ff01}'..='\u{ff5e}' => out.push(char::from((u32::from(c) - 0xfee0) as u8).to_ascii_lowercase()),
         _ if c.is_control() || is_invisible(c) => {}
-        // By way of upper case, because some letters have two lower cases: σ and ς, ss and ß.
-        _ => decompose_compatible(c, |part| {
-            let upper = part.to_lowercase().flat_map(char::to_uppercase);
-            out.extend(upper.flat_map(char::to_lowercase));
-        }),
+        _ => decompose_compatible(c, |part| push_folded(out, part)),
     }
+}
+
+fn push_folded(out: &mut String, c: char) {
+    if c.is_ascii() || has_no_case(c) {
+        return out.push(c.to_ascii_lowercase());
+    }
+    // By way of upper case, because some letters have two lower cases: σ and ς, ss and ß.
+    out.extend(c.to_lowercase().flat_map(char::to_uppercase).flat_map(char::to_lowercase));
+}
+
+/// Most scripts without cases, from Hebrew to Korean. Looking up cases is slow, and one character can have 18 parts.
+const fn has_no_case(c: char) -> bool {
+    matches!(c, '\u{590}'..='\u{109f}' | '\u{1100}'..='\u{139f}' | '\u{3000}'..='\u{a63f}')
 }
 
 /// Unicode's property `Default_Ignorable_Code_Point`, and the three marks of annotations.
@@ -64,4 +73,16 @@ const fn is_invisible(c: char) -> bool {
             | '\u{1d173}'..='\u{1d17a}'
             | '\u{e0000}'..='\u{e0fff}'
     )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_shortcut_skips_no_letter_with_cases() {
+        for c in ('\0'..=char::MAX).filter(|c| has_no_case(*c)) {
+            assert!(c.to_lowercase().eq([c]) && c.to_uppercase().eq([c]), "{c:?}");
+        }
+    }
 }

@@ -40,10 +40,14 @@ describe('the rules for texts', { concurrency: true }, () => {
       { t: 'group_add', users: ['my-casino'], ...to(target, 2) },
       say(to('bo'), '', { type: 'my:order', mentioned: true, content: { mentionedInfo: { type: 1, mentionedContent: 'casino' } } }),
       ...['\u0000', '\u007f', '\u0085', '\ufff9'].map((invisible) => say(to('bo'), `cas${invisible}ino`)),
+      say(to('bo'), '', { content: '{"content":"c\\u0061sino \\ud83d"}' }),
       say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Bulletin', data: { bulletin: 'casino' } } }),
       say(to('bo'), '', { type: 'RC:ReferenceMsg', content: { content: 'see', referMsg: { name: 'casino.pdf' } } }),
     ];
     for (const frame of [...(await requests('casino')), ...others]) await refused(ann, frame, 'sensitive_word');
+    const piece = { ...say(to('cy'), ''), t: 'piece' };
+    await ann.ok({ ...piece, seq: 1, text: `${'\ufdfa'.repeat(2_000)} cas` });
+    await refused(ann, { ...piece, seq: 2, text: 'ino' }, 'sensitive_word');
     for (const frame of await requests('darn')) await ann.ok(frame);
     assert.deepEqual((await ann.ok(say(to('bo'), 'darn it'))).content, { content: '*** it' });
     assert.equal((await ann.ok(say(to('bo'), 'fine'))).content, undefined);
