@@ -5,7 +5,7 @@ use crate::{
     log::{FactKey, FactValue},
     model::{NodeId, Timestamp, UserKey},
     replica::{Refused, Request},
-    store::StoreError,
+    store::{Space, Store as _, StoreError},
 };
 use std::sync::Arc;
 
@@ -33,6 +33,8 @@ impl Hub {
     /// Sets facts and returns when they are on disk. Skips unchanged names, pictures and registrations. Other facts are always
     /// written, because another node may have changed them without this node knowing it yet.
     ///
+    /// A full store still accepts removals. They are not made if a new value before them is refused, so list replacements first.
+    ///
     /// # Errors
     /// If the store cannot be read, or a change was refused.
     pub async fn set(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), NotRegistered> {
@@ -46,8 +48,15 @@ impl Hub {
             let same = is_profile && known.and_then(|fact| fact.value) == value;
             (!same).then(|| (key.user().clone(), Request::Set { key, value, replaces }))
         });
-        for answer in self.call_all(changed.collect()).await {
-            answer?;
+        let mut requests: Vec<_> = changed.collect();
+        let is_removal = |(_, request): &(_, Request)| matches!(request, Request::Set { value: None, .. });
+        let is_full = self.erasing().space() != Space::Free;
+        let first_removal = requests.iter().position(is_removal).filter(|_| is_full);
+        let rest = requests.split_off(first_removal.unwrap_or(requests.len()));
+        for part in [requests, rest] {
+            for answer in self.call_all(part).await {
+                answer?;
+            }
         }
         Ok(())
     }

@@ -10,8 +10,11 @@ import { describe, test } from 'node:test';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { until } from '../../sdk/js/test/support/clients.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
+import { run } from './support/files.js';
+import { PushService } from './support/push.js';
 import { levelReached } from './support/users.js';
 import { Nodes, POSTGRES, postgres } from './support/webhooks.js';
+import { device, refused } from './support/wire.js';
 
 const PRIVATE = 1;
 const SYSTEM = 6;
@@ -27,7 +30,7 @@ const message = { fromUserId: 'cy', toUserId: 'bo', objectName: 'RC:TxtMsg', con
 /** Starts two nodes. `east` has a small disk, and `leave(mib)` fills it except for this much. */
 async function start(t) {
   const cluster = new Cluster(binary, ['east', 'west']);
-  cluster.settings = { ...SETTINGS, HONGYAN_STORE_RESERVE: `${RESERVE}`, HONGYAN_FILES_RESERVE: '16' };
+  cluster.settings = { ...SETTINGS, HONGYAN_STORE_RESERVE: `${RESERVE}`, HONGYAN_FILES_RESERVE: '16', HONGYAN_PUSH_ALLOW_HOSTS: '127.0.0.1' };
   const [disk, backends] = [join(cluster.directory, 'east'), []];
   mkdirSync(disk);
   execFileSync('mount', ['-t', 'tmpfs', '-o', `size=${DISK}m,mode=700`, 'none', disk]);
@@ -45,7 +48,7 @@ async function start(t) {
     const { bavail, bsize } = statfsSync(disk);
     if (mib < DISK) execFileSync('fallocate', ['-l', `${bavail * bsize - mib * 2 ** 20}`, join(disk, 'other')]);
   };
-  return { east: backends[0], west: backends[1], leave };
+  return { east: backends[0], west: backends[1], leave, disk };
 }
 
 describe('full stores', { concurrency: true }, () => {
@@ -83,6 +86,18 @@ describe('full stores', { concurrency: true }, () => {
     assert.match(await (await fetch(`${east.node.admin}/backup?directory=${directory}/copy`, { method: 'POST' })).text(), /this node is behind/);
     await east.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
     await eventually(async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)', 'the other node recalls it');
+  });
+
+  test('a full node keeps a push registration that it cannot replace', { skip: noMounts }, async (t) => {
+    const { east, leave, disk } = await start(t);
+    const service = await PushService.start();
+    t.after(() => service.stop());
+    const bo = await device(t, east.node, 'bo');
+    await bo.ok(service.subscribe().frame());
+    leave(RESERVE * 0.8);
+    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await refused(bo, service.subscribe().frame(), 'busy');
+    assert.match((await run(['why', '--user', 'bo', '--data', disk])).text, /push registrations: webpush/);
   });
 
   test('a node serves nobody while it cannot store a ban', { skip: noMounts }, async (t) => {
