@@ -128,6 +128,30 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 });
 
+describe('an id in a chatroom', { concurrency: true }, () => {
+  test('counts against the rate of the room if its recall is invented', async (t) => {
+    const { node } = await start(t, { settings: () => ({ 'groups.room_rate': 1 }) });
+    const [ann, room] = [await device(t, node, 'ann'), to('live', 4)];
+    await ann.ok({ t: 'room_join', target: 'live' });
+    const sent = say(room, 'oops');
+    await ann.ok(sent);
+    const answers = await Promise.all(Array.from({ length: 50 }, () => ann.ask({ t: 'recall', cid: newId(), ...room })));
+    assert.ok(answers.filter(({ code }) => code === 'busy').length > 25);
+    await ann.ok({ t: 'recall', cid: sent.id, ...room });
+  });
+
+  test('cannot be edited after the room was destroyed', async (t) => {
+    const { node } = await start(t);
+    const [ann, room] = [await device(t, node, 'ann'), to('live', 4)];
+    await ann.ok({ t: 'room_join', target: 'live' });
+    const edit = { t: 'edit', id: (await ann.ok(say(room, 'old'))).id, content: { content: 'new' }, ...room };
+    await ann.ok(edit);
+    await node.backend.call('chatroom/destroy', { chatroomId: 'live' });
+    await ann.ok({ t: 'room_join', target: 'live' });
+    await refused(ann, edit, 'not_found');
+  });
+});
+
 describe('the time in an id', { concurrency: true }, () => {
   test('does not make a clear delete later messages', async (t) => {
     const { node } = await start(t);

@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { start, vendorClient } from './support/features.js';
 import { eventually } from './support/users.js';
-import { device, messages, newId, refused, say, to } from './support/wire.js';
+import { device, messages, newId, refused, say, texts, to } from './support/wire.js';
 
 /** Gives a message 300 keys whose values need six bytes of JSON per character: 7.4 MB in all. */
 async function fill(one, id, where) {
@@ -59,6 +59,19 @@ describe('large items', { concurrency: true }, () => {
       for (const { messageUID } of page.data) ids.add(messageUID);
     }
     assert.equal(ids.size, count);
+  });
+
+  test('of others do not keep the sender from editing a message', async (t) => {
+    const { node } = await start(t, { settings: () => ({ 'limits.bytes_per_second': 1 << 26 }) });
+    const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+    const { id } = await ann.ok(say(to('bo'), 'pay 123'));
+    const expansion = Object.fromEntries(Array.from({ length: 50 }, (_, n) => [`k${n}`, 'x'.repeat(4_096)]));
+    let answer;
+    do answer = await bo.ask({ t: 'expand', id, expansion, ...to('ann') });
+    while (answer.t === 'ok');
+    assert.match(answer.msg, /bytes in the changes/);
+    await ann.ok({ t: 'edit', id, content: { content: 'pay 456' }, ...to('bo') });
+    assert.deepEqual(await texts(bo, to('ann')), ['pay 456']);
   });
 
   test('such as discussions of invented ids are limited per user', async (t) => {

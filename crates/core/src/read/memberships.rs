@@ -156,6 +156,14 @@ pub fn access(view: View<'_>, group: &GroupKey, user: &str) -> Result<Access> {
     Ok(Access { changes, dismissed: dismissed(view, group)?, open: false })
 }
 
+/// Which messages of a chatroom its members see: all since it was last destroyed.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn room_access(view: View<'_>, room: &GroupKey) -> Result<Access> {
+    Ok(Access { changes: Changes::always(), dismissed: dismissed(view, room)?, open: false })
+}
+
 /// Which messages of a group or chatroom a user can read in its history at `now`. `None` if the user never was a member of the group, is
 /// banned from the room, or the room does not exist.
 ///
@@ -164,7 +172,7 @@ pub fn access(view: View<'_>, group: &GroupKey, user: &str) -> Result<Access> {
 pub fn readable(view: View<'_>, group: &GroupKey, user: &str, now: Timestamp) -> Result<Option<Access>> {
     if group.kind == Kind::Chatroom {
         let exists = group_setting(view, group, GroupSetting::Created)?.is_some();
-        let access = Access { changes: Changes::always(), dismissed: dismissed(view, group)?, open: false };
+        let access = room_access(view, group)?;
         return Ok((exists && !is_banned(view, group, user, now)?).then_some(access));
     }
     let access = access(view, group, user)?;

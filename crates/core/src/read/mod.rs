@@ -43,7 +43,7 @@ pub use groups::{
 };
 pub use history::{Direction, HistoryPage, history};
 pub use memberships::{
-    Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable,
+    Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable, room_access,
 };
 pub use search::readable_groups;
 pub use shown::Shown;

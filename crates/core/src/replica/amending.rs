@@ -19,12 +19,27 @@ const MAX_ALL: usize = 5_000;
 const MAX_OWN: usize = 200;
 /// Maximum size of all amendments of one message, in bytes. Readers of the message load them.
 const MAX_BYTES: usize = 8 << 20;
+/// The sender can always make amendments of this size in all, so that others cannot freeze the message.
+const OWN_BYTES: usize = 1 << 20;
 /// Maximum number of different emoji on one message.
 const MAX_EMOJI: usize = 100;
 /// Maximum number of keys in the expansion of one message.
 const MAX_KEYS: usize = 300;
 
 pub(super) const LOCKED: Refused = Refused::NotAllowed("the application has locked this message");
+
+/// The number of some amendments, and their size in bytes.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+struct Used {
+    count: usize,
+    bytes: usize,
+}
+
+impl Used {
+    fn by<'a>(items: impl Iterator<Item = &'a Arc<Item>> + Clone) -> Self {
+        Self { count: items.clone().count(), bytes: items.map(|item| item.bytes().len()).sum() }
+    }
+}
 
 /// A message that is to be amended.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -35,8 +50,9 @@ pub struct Target {
     pub cid: MessageId,
     /// An amendment of it, without the change and its time.
     template: Amendment,
-    /// The number of its amendments, that of the user's, and their size in bytes.
-    counts: (usize, usize, usize),
+    /// All its amendments, and those of the user.
+    all: Used,
+    own: Used,
     amended: Amended,
     /// Whether clients can only react to it.
     is_locked: bool,
@@ -54,15 +70,17 @@ pub fn target(
     id: MessageId,
 ) -> StoreResult<Option<Target>> {
     let (key, kind) = (conversation.id(by), conversation.kind);
-    let group =
-        by.sibling(&conversation.target).ok().filter(|_| matches!(kind, Kind::Group | Kind::Discussion));
-    let access = group.map(|group| read::access(view, &GroupKey::new(kind, group), by.id())).transpose()?;
+    let group = by.sibling(&conversation.target).ok().map(|key| GroupKey::new(kind, key));
+    let access = match (kind, group) {
+        (Kind::Group | Kind::Discussion, Some(group)) => Some(read::access(view, &group, by.id())?),
+        (Kind::Chatroom, Some(room)) => Some(read::room_access(view, &room)?),
+        _ => None,
+    };
     let reader = view.reader(by)?.within(access.as_ref());
     let item = read::message(view, key, id, |item| matches!(caller, Caller::Api(_)) || reader.sees(item))?;
     let message = item.as_deref().and_then(Item::message).filter(|of| !of.flags.has(Flags::RECALLED));
     let Some(message) = message else { return Ok(None) };
     let all = read::amendments(view, key, id)?;
-    let own = all.iter().filter(|item| item.concerned().user == reader.id()).count();
     let amended = Amended::of(&all, message.marks.locked).unwrap_or_default();
     Ok(Some(Target {
         class: message.class.clone(),
@@ -73,7 +91,8 @@ pub fn target(
             only: message.only.clone(),
             ..personal(by, conversation, id)
         },
-        counts: (all.len(), own, all.iter().map(|item| item.bytes().len()).sum()),
+        all: Used::by(all.iter()),
+        own: Used::by(all.iter().filter(|item| item.concerned().user == reader.id())),
         is_locked: is_locked(message, Some(&amended)),
         amended,
     }))
@@ -110,19 +129,19 @@ impl Target {
 
     /// Checks that the change is allowed and within the limits.
     fn allows(&mut self, caller: Caller, change: &Amend, locks: bool) -> Result<(), Refused> {
-        let ((all, own, bytes), is_sender) = (self.counts, *self.template.sender == *self.template.by.id());
+        let (all, own, is_sender) = (self.all, self.own, *self.template.sender == *self.template.by.id());
         let full = |what, max| Err(Refused::Full { what, max });
-        if own >= MAX_OWN && matches!(caller, Caller::Session(..)) {
+        if own.count >= MAX_OWN && matches!(caller, Caller::Session(..)) {
             return full("changes of a message by one user", MAX_OWN);
         }
         // Clients must not be able to use up the limits so that the back end cannot lock the message.
         if locks && !self.amended.locked && is_sender {
             return Ok(());
         }
-        if all >= MAX_ALL && (!is_sender || own >= MAX_OWN) {
+        if all.count >= MAX_ALL && (!is_sender || own.count >= MAX_OWN) {
             return full("changes of a message", MAX_ALL);
         }
-        if bytes >= MAX_BYTES {
+        if all.bytes >= MAX_BYTES && (!is_sender || own.bytes >= OWN_BYTES) {
             return full("bytes in the changes of a message", MAX_BYTES);
         }
         let known = &self.amended.reactions;

@@ -8,7 +8,7 @@ use crate::{
     log::{Body, Concerned, Draft, Recall},
     model::{ConversationId, Flags, INTERRUPTED, Kind, Message, MessageId, UserId, UserKey, check_id},
 };
-use std::{collections::BTreeSet, sync::Arc};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 impl Outgoing {
     /// Whether it can be the finished form of a stream in its conversation. Readers and checks have seen the class and the receivers, so
@@ -173,6 +173,12 @@ impl Replica {
                 // Without the message, it is not known which members may see the text.
                 (None, accepted) => state.stopped || accepted.is_none() && !kind.is_between_two(),
             };
+            // All members of a room get a recall, so invented ones count as messages.
+            let room = ConversationId::of(kind, from.app(), from.id(), &to);
+            let is_unknown = kind == Kind::Chatroom && state.accepted.is_none();
+            if is_unknown && !self.rooms.accepts(turn.now, room, &from, "") {
+                return Err(Refused::Busy(Duration::from_secs(1)));
+            }
             if is_silent {
                 recall.extra = "".into();
             }
