@@ -197,6 +197,15 @@ impl Files {
         Ok(())
     }
 
+    /// Changes a record. A deletion on another node wins, even if this one learns of it later.
+    pub(super) async fn revise(&self, id: FileId, stored: &Stored) -> Result<()> {
+        if !self.hub.revise_record(Table::FILES, &UserKey::of_cluster(), &id.to_string(), stored).await? {
+            return Err(FileError::gone());
+        }
+        self.index.lock().set(id, Some(stored));
+        Ok(())
+    }
+
     /// A complete file.
     ///
     /// # Errors

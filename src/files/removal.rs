@@ -49,7 +49,7 @@ impl Files {
             return Err(FileError::not_found());
         }
         if stored.kept != kept {
-            self.write(id, Some(&Stored { kept, ..stored })).await?;
+            self.revise(id, &Stored { kept, ..stored }).await?;
         }
         Ok(())
     }

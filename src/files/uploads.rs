@@ -223,7 +223,7 @@ impl Files {
             // Another node may have deleted the upload in the meantime.
             self.live(id).await?;
             (stored.state, stored.at) = (State::Complete, self.now());
-            self.write(id, Some(&stored)).await?;
+            self.revise(id, &stored).await?;
             if checksum.is_some() {
                 self.copy_new_file(id, Record { size: stored.size, checksum }).await;
             }

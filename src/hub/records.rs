@@ -5,7 +5,7 @@ use crate::{
     log::{FactKey, FactValue, MAX_RECORD_NAME, Table},
     model::UserKey,
     read::records::{self, Record},
-    replica::Refused,
+    replica::{Refused, Request},
     store::StoreError,
 };
 use serde::{Serialize, de::DeserializeOwned};
@@ -84,7 +84,7 @@ impl Hub {
         Ok(self.set(vec![fact(table, owner.clone(), name.into(), value)?]).await?)
     }
 
-    /// The same for several records.
+    /// Sets or removes several records.
     ///
     /// # Errors
     /// See [`Self::set_record`]. Some of the records may have been stored.
@@ -96,6 +96,25 @@ impl Hub {
         let facts = records.into_iter().map(|(owner, name, value)| fact(table, owner, name, value.as_ref()));
         let facts = facts.collect::<Result<_, _>>()?;
         Ok(self.set(facts).await?)
+    }
+
+    /// Changes a record without undoing a removal that this node does not know yet. Returns `false` if there is no such record.
+    ///
+    /// # Errors
+    /// See [`Self::set_record`].
+    pub async fn revise_record<T: Serialize>(
+        &self,
+        table: Table,
+        owner: &UserKey,
+        name: &str,
+        value: &T,
+    ) -> Result<bool, Refused> {
+        let (key, value) = fact(table, owner.clone(), name.into(), Some(value))?;
+        let (key, known) = self.read(move |view| view.store.fact(&key).map(|known| (key, known))).await?;
+        let Some((value, known)) = value.zip(known.filter(|known| known.value.is_some())) else {
+            return Ok(false);
+        };
+        self.call(owner.clone(), Request::Revise(key, value, known.at)).await.map(|_| true)
     }
 }
 

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::{
     log::{FactKey, GroupKey, MemberSetting, Table, Vector},
-    model::{Conversation, Flags, MessageId, UserId, UserKey},
+    model::{Conversation, Flags, MessageId, Timestamp, UserId, UserKey},
     notification::Mention,
     read::{
         self, Shown, View,
@@ -133,6 +133,11 @@ impl Push {
         if digests.is_empty() || access.as_ref().is_some_and(|access| access.left().is_some()) {
             return Ok(Err(Outcome::NotReceiver));
         }
+        // The author may not know an erasure that this node has.
+        digests.retain(|digest| !self.is_erased(UserId::of(&digest.message.from), digest.message.at));
+        if digests.is_empty() {
+            return Ok(Err(Outcome::Recalled));
+        }
         let id = conversation.id(user);
         let marks = read::marks(view, user, id)?;
         let mut shown = Shown::new(view);
@@ -191,6 +196,11 @@ impl Push {
         Ok(if jobs.is_empty() { Err(Outcome::Unregistered) } else { Ok(jobs) })
     }
 
+    /// Whether an erasure covers what a user has sent at this time.
+    fn is_erased(&self, sender: UserId, sent: Timestamp) -> bool {
+        self.hub.erasing().erased_at(sender).is_some_and(|erased| sent <= erased)
+    }
+
     /// Why a notification that had to wait is no longer wanted. `None` if it is, or if that cannot be read.
     pub(super) async fn obsolete(&self, job: &Job) -> Option<Outcome> {
         let (user, address) = (job.to.owner.clone(), job.to.value.address.clone());
@@ -198,8 +208,7 @@ impl Push {
         if self.apps.secret(user.app()).is_none() {
             return Some(Outcome::Banned);
         }
-        let erased = self.hub.erasing().erased_at(UserId::in_app(user.app(), &job.notification.sender));
-        if erased.is_some_and(|at| job.notification.at <= at) {
+        if self.is_erased(UserId::in_app(user.app(), &job.notification.sender), job.notification.at) {
             return Some(Outcome::Recalled);
         }
         let seen = self.seen.of(&[UserId::of(&user)]);

@@ -31,7 +31,7 @@ const SLOTS: usize = 250_000;
 const ATTEMPTS: u32 = 10;
 /// No attempt begins later than this after the first.
 const RETRY_TIME: Duration = Duration::from_secs(3_600);
-/// A notification that has waited for this time is checked again.
+/// A notification that has waited for this time, here or at its author, is checked again.
 const STALE: Duration = Duration::from_secs(10);
 /// How long further requests wait for the first one to a host, so that they share its HTTP/2 connection.
 const FIRST_REQUEST: Duration = Duration::from_secs(1);
@@ -177,7 +177,8 @@ impl Push {
             }
             let permits = (own, host.permits.acquire().await, self.queue.requests.acquire().await);
             let Some(mut waiting) = self.take(&id) else { return };
-            let check = !is_first || waiting.since.elapsed() > STALE;
+            let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
+            let check = !is_first || waiting.since.elapsed() > STALE || age > self.delay + STALE;
             // Boxed, because most tasks only wait.
             let answer = Box::pin(self.attempt(&waiting.job, check, failures)).await;
             drop(permits);

@@ -4,9 +4,10 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { start } from './support/features.js';
+import { at, download, request } from './support/files.js';
 import { open } from './support/frames.js';
 import { eventually } from './support/users.js';
-import { device, texts, to } from './support/wire.js';
+import { device, newId, say, texts, to } from './support/wire.js';
 
 /** Runs `first` with only the first node, and `second` with only the other one. Then both run. */
 async function apart([one, other], first, second) {
@@ -30,6 +31,32 @@ describe('a node that was away', { concurrency: true }, () => {
     const cy = await device(t, nodes[0], 'cy');
     await eventually(async () => (await texts(cy, to('bo'))).length > 0);
     for (const node of nodes) await eventually(async () => (await open(node.url, { token })).first.code === 'token_expired', 5_000);
+  });
+
+  test('does not bring back a deleted file by finishing its upload', async (t) => {
+    const { nodes, node } = await start(t, { count: 2 });
+    const [token, holder] = [await node.backend.token('ann'), nodes[1]];
+    const { id, parts: [part] } = await request(holder, token, 'POST', '/v1/uploads', { size: 4 });
+    await fetch(holder.url + part.url, { method: 'PUT', body: 'gone' });
+    await eventually(async () => (await request(node, token, 'GET', `/v1/uploads/${id}`)).status === 200);
+    await apart(nodes, ({ backend }) => backend.call('file/delete', { url: id }), async () => {
+      assert.equal((await request(holder, token, 'POST', `/v1/uploads/${id}/finish`)).status, 200);
+    });
+    for (const one of [holder, node]) await eventually(async () => (await download(at(one, id))).status === 410);
+  });
+
+  test('does not keep what an erased user has streamed', async (t) => {
+    const { nodes } = await start(t, { count: 2 });
+    const began = newId();
+    await apart(nodes, ({ backend }) => backend.call('user/erase', { userId: 'ann' }), async (node) => {
+      // A node that shuts down alone stores its open streams.
+      await (await device(t, node, 'ann')).ok({ ...say(to('bo'), ''), t: 'piece', id: began, seq: 1, text: 'streamed' });
+      await node.stop('SIGTERM');
+      await node.start();
+      assert.deepEqual(await texts(await device(t, node, 'bo'), to('ann')), ['streamed']);
+    });
+    const bo = await device(t, nodes[1], 'bo');
+    await eventually(async () => (await texts(bo, to('ann'))).length === 0);
   });
 
   test('removes the memberships and names of an erased user that only it has', async (t) => {

@@ -30,7 +30,7 @@ function noteRepeat(step, text, node) {
   const { message } = text;
   const isKnown = message.body?.accepted === YES && message.body.repeats === NO && (message.isShared || message.node === node);
   text.repeats = isKnown ? YES : MAYBE;
-  if (!isKnown) message.body.repeats = MAYBE;
+  if (!isKnown && message.body) message.body.repeats = MAYBE;
   if (!message.steps.includes(step)) message.steps.push(step);
 }
 

@@ -54,6 +54,11 @@ impl Item {
             Body::Fact(key, fact) => [key.person(fact), None],
             Body::Membership(_) | Body::Unreadable => return false,
         };
-        users.into_iter().flatten().any(|user| erased(user).is_some_and(|at| self.at() <= at))
+        // A node that does not know the erasure yet can store what the user has streamed before it.
+        let began = || match self.message() {
+            Some(message) if message.is_interrupted() => about.message.time().min(message.at),
+            _ => self.at(),
+        };
+        users.into_iter().flatten().any(|user| erased(user).is_some_and(|at| began() <= at))
     }
 }

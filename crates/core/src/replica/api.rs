@@ -282,6 +282,8 @@ pub enum Request {
         /// The timestamp of the fact that the caller has read. The new fact gets a later one.
         replaces: Timestamp,
     },
+    /// Change the fact that has this timestamp. The new one is dated just after it, so a removal on another node always wins.
+    Revise(FactKey, FactValue, Timestamp),
     /// Make sure that the cluster has this feature level.
     Level {
         /// The level.

@@ -4,7 +4,7 @@
 
 use super::{Replica, recent::Recent};
 use crate::{
-    log::{Body, FactKey, Item, ItemId, Membership, Vector},
+    log::{Body, FactKey, Item, ItemId, Membership, Table, Vector},
     model::{NodeId, Timestamp},
 };
 use std::sync::Arc;
@@ -25,11 +25,13 @@ pub struct Backlog {
     pub since: Option<Timestamp>,
 }
 
-/// When an item was accepted, if it tells. A revocation of tokens and the leave of an erased user are dated to when they take effect.
+/// When an item was accepted, if it tells. A revocation of tokens, the leave of an erased user and the revised record of a file are
+/// dated earlier.
 pub(super) fn accepted(item: &Item) -> Option<Timestamp> {
     let may_be_earlier = matches!(
         item.body,
-        Body::Fact(FactKey::TokensBefore(_), _) | Body::Membership(Membership { joined: false, .. })
+        Body::Fact(FactKey::TokensBefore(_) | FactKey::Record(Table::FILES, ..), _)
+            | Body::Membership(Membership { joined: false, .. })
     );
     Some(item.at()).filter(|at| *at != Timestamp::ZERO && !may_be_earlier)
 }

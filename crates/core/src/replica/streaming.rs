@@ -92,6 +92,8 @@ pub(super) struct Streams {
     asked: BTreeMap<MessageId, Timestamp>,
     /// New peers that have not been sent all streams: where to continue, and when.
     handovers: BTreeMap<NodeId, (Bound<MessageId>, Timestamp)>,
+    /// The last call of [`Self::abandoned`].
+    searched: Option<Timestamp>,
 }
 
 /// The size of a text in JSON, without the quotes.
@@ -236,6 +238,10 @@ impl Streams {
 
     /// The streams that this node has to end. With `all`, every stream: the only node shuts down.
     pub fn abandoned(&mut self, now: Timestamp, all: bool) -> Vec<Piece> {
+        // The node has stood still. Other nodes may have ended its streams, so it catches up first.
+        if self.searched.replace(now).is_some_and(|last| now.since(last) > LATER) {
+            self.open.values_mut().for_each(|stream| stream.due = stream.due.max(now.plus(LATER)));
+        }
         let due = self.open.iter_mut().filter(|(_, stream)| all || stream.due <= now);
         due.map(|(id, stream)| {
             stream.due = now.plus(LATER);

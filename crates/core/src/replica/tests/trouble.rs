@@ -323,6 +323,20 @@ fn a_stream_survives_a_rolling_restart() {
 }
 
 #[test]
+fn a_node_that_was_frozen_catches_up_before_it_ends_streams() {
+    let mut east = Pair::new().east;
+    let message = Outgoing { check_allowed: false, ..east.message(Kind::Private) };
+    let (id, message) = (MessageId::of(&user("ann"), message.cid), Some(message));
+    let piece = NewPiece { id, message, seq: 1, text: "one".into(), whole: false, max_content: 1_000 };
+    east.call("ann", Request::Piece(Box::new(piece))).unwrap();
+    let abandoned = [0, 45, 2, 2, 2, 2, 2].map(|seconds| {
+        east.now = east.now.plus(seconds * 1_000_000);
+        east.call("ann", Request::Abandoned(false)) != Ok(Answer::Streams(Vec::new()))
+    });
+    assert_eq!(abandoned, [false, false, false, false, false, false, true]);
+}
+
+#[test]
 fn a_reader_without_a_position_begins_where_it_was_switched_on() {
     let mut east = start(EAST, MemoryStore::new(Indexer::default()));
     (0..20).for_each(|_| drop(east.publish()));
