@@ -120,7 +120,7 @@ impl Files {
         Ok(())
     }
 
-    /// Deletes the bytes of all deleted files from the disk of this node.
+    /// Deletes the bytes of all deleted files from the disk of this node. Files without a record stay, because it may still arrive.
     ///
     /// # Errors
     /// If the store or the disk fails.
@@ -132,8 +132,12 @@ impl Files {
             ids.retain(|id| index.get(*id).is_none());
         }
         for id in ids {
-            if matches!(self.find(id).await?, Found::Removed) {
-                self.disk.remove(id).await?;
+            match self.find(id).await? {
+                Found::Removed => self.disk.remove(id).await?,
+                Found::Unknown => {
+                    tracing::warn!(path = %self.disk.path(id).display(), "a file has no record, see docs/user-data.md");
+                }
+                Found::Stored(_) => {}
             }
         }
         Ok(())

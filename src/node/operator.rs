@@ -76,6 +76,9 @@ impl Operator {
             }
             // The first line is the token of the next page.
             "export" => {
+                if let Some(why) = self.services.hub.why_not_ready() {
+                    bail!(why);
+                }
                 let place = field("page")?
                     .map_or(Some(Place::Account), |token| Place::parse(&token))
                     .context("the page is invalid")?;

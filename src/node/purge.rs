@@ -5,7 +5,8 @@ use crate::{
     calls::Service,
     config::Config,
     log::Vector,
-    model::Timestamp,
+    model::{Timestamp, UserKey},
+    replica::Request,
     services::Services,
     store::{Change, Note, Result as StoreResult, Store, compact, expire, forget_attributes},
 };
@@ -111,6 +112,7 @@ impl Purge {
         let (_alone, hub) = (self.running.lock().await, &self.services.hub);
         anyhow::ensure!(hub.is_ready(), "it has not caught up with the other nodes yet");
         self.services.erasure.sweep().await?;
+        hub.call(UserKey::of_cluster(), Request::Purge).await?;
         self.services.webhooks.remove_erased().await?;
         self.services.files.remove_erased().await?;
         self.services.files.sweep_disk().await?;

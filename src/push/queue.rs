@@ -160,7 +160,11 @@ impl Push {
         let (mut failures, mut is_first) = (0, true);
         loop {
             let own = device.permits.acquire().await;
-            let paused = *device.paused.lock();
+            let mut paused = *device.paused.lock();
+            // A suspended node may lack an erasure or a revocation.
+            if self.hub.is_suspended() {
+                paused = paused.max(Instant::now() + Duration::from_secs(1));
+            }
             if paused > Instant::now() {
                 if let Some(slot) = self.queue.slots.lock().get_mut(&id) {
                     slot.failing = true;

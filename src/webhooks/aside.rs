@@ -159,6 +159,7 @@ impl Webhooks {
     /// Tries the events that this process has set aside a few more times. Never returns.
     pub(super) async fn retry_set_aside(&self, endpoint: &Endpoint) {
         loop {
+            crate::follow::ready(&self.hub).await;
             let Some((name, round)) = endpoint.due_retry() else {
                 sleep(5 * SECOND).await;
                 continue;

@@ -36,6 +36,8 @@ const WINDOW_BYTES: usize = 16 << 20;
 const QUEUE: usize = 100_000;
 /// A webhook counts as failing for this time after its last failure, unless a request succeeds.
 const FAILING: Duration = Duration::from_secs(30);
+/// How often a suspended node checks whether it can send again.
+const HELD: Duration = Duration::from_secs(1);
 
 /// The failures since the last success.
 struct Failing {
@@ -173,10 +175,13 @@ impl Webhooks {
         let (mut sending, mut storing) = (FuturesUnordered::new(), FuturesUnordered::new());
         let (mut count, mut bytes, erasures) = (0, 0, self.hub.erasing());
         loop {
-            while let Some((lane, event)) = schedule.start(follow::steady(started)) {
+            // A suspended node may lack the erasure of a sender.
+            let is_held = self.hub.is_suspended();
+            while !is_held && let Some((lane, event)) = schedule.start(follow::steady(started)) {
                 sending.push(self.attempt(endpoint, lane, event.payload(&erasures)));
             }
-            let deadline = schedule.deadline().map(|at| started + Duration::from_micros(at.0));
+            let due = schedule.deadline().map(|at| started + Duration::from_micros(at.0));
+            let deadline = if is_held { Some(Instant::now() + HELD) } else { due };
             let finished = tokio::select! {
                 Some((lane, failure)) = sending.next() => {
                     let attempt = match &failure {

@@ -2,24 +2,27 @@
 
 import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, rmSync, statfsSync } from 'node:fs';
+import { mkdirSync, rmSync, statfsSync, writeFileSync } from 'node:fs';
 import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { until } from '../../sdk/js/test/support/clients.js';
 import { Backend, SETTINGS, binary, history } from './support/backend.js';
 import { run } from './support/files.js';
 import { PushService } from './support/push.js';
 import { levelReached } from './support/users.js';
-import { Nodes, POSTGRES, postgres } from './support/webhooks.js';
+import { KEY, Nodes, POSTGRES, Receiver, SECRET, postgres } from './support/webhooks.js';
 import { device, refused } from './support/wire.js';
 
 const PRIVATE = 1;
 const SYSTEM = 6;
 /** In MiB. */
 const [DISK, RESERVE] = [300, 100];
+/** A node that does not hold back an event repeats it within this time, in milliseconds. */
+const RETRIES = 6_000;
 const noMounts = (process.getuid() !== 0 || spawnSync('unshare', ['-m', 'true']).status !== 0) && 'mounts need root on Linux';
 
 const eventually = (condition, what) => until(condition, what, 20_000);
@@ -27,8 +30,8 @@ const readiness = async (node) => (await fetch(`${node.admin}/readyz`)).text();
 const status = async (node) => (await fetch(`${node.admin}/status`)).json();
 const message = { fromUserId: 'cy', toUserId: 'bo', objectName: 'RC:TxtMsg', content: '{"content":"refused"}' };
 
-/** Starts two nodes. `east` has a small disk, and `leave(mib)` fills it except for this much. */
-async function start(t) {
+/** Starts two nodes. `east` has a small disk, and `leave(mib)` fills it except for this much. `receiver` gets the messages. */
+async function start(t, receiver) {
   const cluster = new Cluster(binary, ['east', 'west']);
   cluster.settings = { ...SETTINGS, HONGYAN_STORE_RESERVE: `${RESERVE}`, HONGYAN_FILES_RESERVE: '16', HONGYAN_PUSH_ALLOW_HOSTS: '127.0.0.1' };
   const [disk, backends] = [join(cluster.directory, 'east'), []];
@@ -40,6 +43,11 @@ async function start(t) {
     execFileSync('umount', ['--lazy', disk]);
     await cluster.stop();
   });
+  if (receiver) {
+    const config = join(cluster.directory, 'hongyan.toml');
+    writeFileSync(config, `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks.messages = "${receiver.hooks('messages').messages}"\n`, { mode: 0o600 });
+    Object.assign(cluster.settings, { HONGYAN_APPS: undefined, HONGYAN_CONFIG: config });
+  }
   await cluster.start();
   await levelReached(...cluster.nodes.values());
   backends.push(...[...cluster.nodes.values()].map((node) => new Backend(node)));
@@ -116,6 +124,24 @@ describe('full stores', { concurrency: true }, () => {
     leave(RESERVE * 0.8);
     await eventually(async () => (await banned()).status === 200, 'the node serves again');
     assert.deepEqual((await banned()).users.map(({ userId }) => userId), ['ann']);
+  });
+
+  test('a suspended node holds back the events that an erasure may cover', { skip: noMounts }, async (t) => {
+    const receiver = await new Receiver().start();
+    t.after(() => receiver.stop());
+    const { east, west, leave } = await start(t, receiver);
+    receiver.answer = () => 503;
+    for (const from of ['ann', 'cy']) await east.send(from, 'bo', `from ${from}`);
+    await eventually(() => receiver.requests.length > 0, 'the receiver has refused an event');
+    leave(RESERVE * 0.4);
+    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await west.call('user/erase', { userId: 'ann' });
+    await eventually(async () => /suspended/.test(await readiness(east.node)), 'the node is suspended');
+    receiver.answer = () => {};
+    await sleep(RETRIES);
+    leave(DISK);
+    await eventually(() => receiver.texts().includes('from cy'), 'the node sends again');
+    assert.ok(!receiver.texts().includes('from ann'));
   });
 
   test('a database beyond its size refuses messages and stores bans', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {

@@ -1,9 +1,11 @@
 /** Two nodes that have worked without each other, and meet again. */
 
 import assert from 'node:assert/strict';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { start } from './support/features.js';
+import { marksBelow, start, succeeds } from './support/features.js';
 import { at, download, request } from './support/files.js';
 import { open } from './support/frames.js';
 import { eventually } from './support/users.js';
@@ -57,6 +59,23 @@ describe('a node that was away', { concurrency: true }, () => {
     });
     const bo = await device(t, nodes[1], 'bo');
     await eventually(async () => (await texts(bo, to('ann'))).length === 0);
+  });
+
+  test('copies no recalled text from the memory of others after a purge', async (t) => {
+    const { nodes: [node, other], node: { backend } } = await start(t, { count: 2 });
+    // The first page of a copy is read from the disk, and a message that is stored together with its recall leaves no text.
+    const fill = (count) => Promise.all(Array.from({ length: count }, () => backend.send('cy', 'di', 'x'.repeat(100_000))));
+    await fill(15);
+    const { messageUID } = await backend.send('ann', 'bo', 'MARK-recalled');
+    await fill(50);
+    await backend.call('message/recall', { fromUserId: 'ann', conversationType: 1, targetId: 'bo', messageUID, sentTime: Date.now() });
+    await backend.send('ann', 'bo', 'MARK-kept');
+    await succeeds(node, 'purge');
+    await other.stop();
+    rmSync(join(other.data, 'db'), { recursive: true });
+    await other.start();
+    await eventually(() => marksBelow(other.data).includes('kept'));
+    assert.deepEqual(marksBelow(other.data), ['kept']);
   });
 
   test('removes the memberships and names of an erased user that only it has', async (t) => {

@@ -128,6 +128,19 @@ describe('a repeated id', { concurrency: true }, () => {
   });
 });
 
+describe('the id of a dismissed group', () => {
+  test('gives a new group none of the open streams', async (t) => {
+    const { node: { backend } } = await start(t);
+    const club = { groupId: 'club', groupName: 'Club' };
+    await backend.call('group/create', { userId: ['ann', 'bo'], ...club });
+    const head = { fromUserId: 'ann', conversationType: 3, targetId: 'club', objectName: 'RC:TxtMsg', content: '{"content":"for the old members"}' };
+    const { messageUID } = await backend.call('message/stream/open', head);
+    await backend.call('group/dismiss', { userId: 'ann', groupId: 'club' });
+    await backend.call('group/create', { userId: ['cy'], ...club });
+    assert.match((await backend.try('message/stream/finish', { fromUserId: 'ann', messageUID })).errorMessage, /has ended/);
+  });
+});
+
 describe('an id in a chatroom', { concurrency: true }, () => {
   test('counts against the rate of the room if its recall is invented', async (t) => {
     const { node } = await start(t, { settings: () => ({ 'groups.room_rate': 1 }) });

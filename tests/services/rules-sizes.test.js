@@ -5,7 +5,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { start, vendorClient } from './support/features.js';
 import { eventually } from './support/users.js';
-import { device, messages, newId, refused, say, texts, to } from './support/wire.js';
+import { device, messages, newId, refused, say, to } from './support/wire.js';
 
 /** Gives a message 300 keys whose values need six bytes of JSON per character: 7.4 MB in all. */
 async function fill(one, id, where) {
@@ -61,7 +61,7 @@ describe('large items', { concurrency: true }, () => {
     assert.equal(ids.size, count);
   });
 
-  test('of others do not keep the sender from editing a message', async (t) => {
+  test('of others leave room for the sender, for reactions and for the back end', async (t) => {
     const { node } = await start(t, { settings: () => ({ 'limits.bytes_per_second': 1 << 26 }) });
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
     const { id } = await ann.ok(say(to('bo'), 'pay 123'));
@@ -71,7 +71,9 @@ describe('large items', { concurrency: true }, () => {
     while (answer.t === 'ok');
     assert.match(answer.msg, /bytes in the changes/);
     await ann.ok({ t: 'edit', id, content: { content: 'pay 456' }, ...to('bo') });
-    assert.deepEqual(await texts(bo, to('ann')), ['pay 456']);
+    await bo.ok({ t: 'react', id, emoji: 'x', ...to('ann') });
+    await node.backend.call('message/expansion/delete', { msgUID: id, userId: 'bo', conversationType: 1, targetId: 'ann', extraKey: '["k0"]' });
+    assert.deepEqual((await messages(bo, to('ann'))).map((one) => [one.content.content, keys(one)]), [['pay 456', 49]]);
   });
 
   test('such as discussions of invented ids are limited per user', async (t) => {

@@ -83,6 +83,8 @@ export class Message {
   isPending = false;
   /** Whether the app had its webhook `messages`. */
   hasEvent = NO;
+  /** Whether RongCloud's clients may get `hongyan:withheld` instead. */
+  isWithheld = false;
 
   constructor(step, from, conversation, node) {
     Object.assign(this, { from, conversation, node, steps: [step] });
@@ -90,6 +92,11 @@ export class Message {
 
   share() {
     this.isShared = true;
+  }
+
+  noteContent(content) {
+    const mentioned = content.mentionedInfo?.userIdList;
+    this.isWithheld ||= mentioned !== undefined && !Array.isArray(mentioned);
   }
 }
 

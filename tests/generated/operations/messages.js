@@ -45,6 +45,7 @@ export async function send(step, device, conversation, { form = 'plain', word, o
   const text = model.write(step, { role: 'message', author: account, message, device, isSearchable: isText, word: isText ? word : undefined });
   if (earlier) noteRepeat(step, text, node);
   const frame = { t: 'send', id: cid, ...conversation.address(account), ...make(text.phrase, random), to: only?.map(String), ...fields };
+  message.noteContent(frame.content);
   const start = form === 'plain' ? text.phrase : `${form} ${JSON.stringify(frame.content).slice(0, 70)}`;
   const description = `${device} sends ${start} to ${conversation}${only ? ` only for ${only}` : ''} as ${cid}${frame.again ? ' again' : ''}`;
   const context = { node, only, byClient: true, isOrdinary: form === 'plain' && !fields.id && conversation.kind !== KIND.room };
@@ -72,6 +73,7 @@ export async function publish(step, node, from, conversation, { form = 'plain', 
   const message = Object.assign(newMessage(step, from, conversation, node), { isLocked });
   const text = step.model.write(step, { role: 'message', author: from, message, isSearchable: FORMS[form].isText });
   const { type, content } = FORMS[form].make(text.phrase, step.random);
+  message.noteContent(content);
   const { kind, target } = conversation.address(from);
   const [path, receivers] = {
     [KIND.private]: ['message/private/publish', { toUserId: target, isIncludeSender: 1 }],
@@ -187,6 +189,7 @@ export const MESSAGES = [
         const message = newMessage(step, subject, conversation, node);
         const text = model.write(step, { role: 'message', author: subject, message, isSearchable: isText, word: isText ? anyWord(random) : undefined });
         const { type, content } = make(text.phrase, random);
+        message.noteContent(content);
         const { kind, target } = conversation.address(subject);
         const storedAndCounted = 3;
         const request = () => vendor.publish(kind === KIND.group ? 'pgMsgP' : 'ppMsgP', target, { 1: storedAndCounted, 2: type, 3: JSON.stringify(content) });

@@ -144,7 +144,8 @@ export const CLIENTS = [
         return all;
       });
       if (!pages) throw new Unreadable('the token is refused');
-      check.compare(account, pages.flatMap((page) => page.marks), (text) => ['message', 'edit'].includes(text.role) && kinds.includes(text.conversation.kind));
+      const owes = (text) => ['message', 'edit'].includes(text.role) && kinds.includes(text.conversation.kind) && !text.message.isWithheld;
+      check.compare(account, pages.flatMap((page) => page.marks), owes);
     }),
   },
 ];

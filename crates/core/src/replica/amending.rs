@@ -21,6 +21,9 @@ const MAX_OWN: usize = 200;
 const MAX_BYTES: usize = 8 << 20;
 /// The sender can always make amendments of this size in all, so that others cannot freeze the message.
 const OWN_BYTES: usize = 1 << 20;
+/// What reactions and the back end can add beyond these limits, so that one user cannot block them.
+const REACTION_BYTES: usize = 2 << 20;
+const BACK_END: Used = Used { count: 1_000, bytes: 4 << 20 };
 /// Maximum number of different emoji on one message.
 const MAX_EMOJI: usize = 100;
 /// Maximum number of keys in the expansion of one message.
@@ -138,11 +141,16 @@ impl Target {
         if locks && !self.amended.locked && is_sender {
             return Ok(());
         }
-        if all.count >= MAX_ALL && (!is_sender || own.count >= MAX_OWN) {
-            return full("changes of a message", MAX_ALL);
+        let (max_count, max_bytes) = match (caller, change) {
+            (Caller::Api(_), _) => (MAX_ALL + BACK_END.count, MAX_BYTES + BACK_END.bytes),
+            (Caller::Session(..), Amend::Reaction(..)) => (MAX_ALL, MAX_BYTES + REACTION_BYTES),
+            (Caller::Session(..), _) => (MAX_ALL, MAX_BYTES),
+        };
+        if all.count >= max_count && (!is_sender || own.count >= MAX_OWN) {
+            return full("changes of a message", max_count);
         }
-        if all.bytes >= MAX_BYTES && (!is_sender || own.bytes >= OWN_BYTES) {
-            return full("bytes in the changes of a message", MAX_BYTES);
+        if all.bytes >= max_bytes && (!is_sender || own.bytes >= OWN_BYTES) {
+            return full("bytes in the changes of a message", max_bytes);
         }
         let known = &self.amended.reactions;
         match change {

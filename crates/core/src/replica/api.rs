@@ -273,6 +273,8 @@ pub enum Request {
     Streamed(MessageId),
     /// The streams that this node has to end, because their writers have gone. `true`: all streams.
     Abandoned(bool),
+    /// Drop the newest items from memory, as part of a purge.
+    Purge,
     /// Set or remove a fact.
     Set {
         /// The key.

@@ -50,7 +50,10 @@ impl Replica {
         match key {
             // The order of these does not matter.
             FactKey::Level(_) | FactKey::Forgotten(_) => self.cluster_fact(turn, key, fact),
-            FactKey::Group(GroupSetting::Dismissed, room) => self.rooms.close_room(turn, room, fact.at),
+            FactKey::Group(GroupSetting::Dismissed, group) => {
+                self.rooms.close_room(turn, group, fact.at);
+                self.streams.dismissed(turn.steady, group.conversation(), fact.at);
+            }
             // Devices connect again, which those with revoked tokens cannot.
             FactKey::Record(Table::ERASURES, ..) => {
                 if let Some(user) = key.erases() {

@@ -31,10 +31,21 @@ impl Recent {
         self.items.push_back(item);
         self.end += 1;
         while self.items.len() > MAX_ITEMS || self.bytes > MAX_BYTES && self.items.len() > 1 {
-            let Some(oldest) = self.items.pop_front() else { break };
-            self.bytes -= oldest.bytes().len();
-            self.before.add(oldest.id);
+            self.drop_oldest();
         }
+    }
+
+    /// Drops all items. They keep their content after a recall or an erasure, and a new node would write it to its disk.
+    pub fn clear(&mut self) {
+        while !self.items.is_empty() {
+            self.drop_oldest();
+        }
+    }
+
+    fn drop_oldest(&mut self) {
+        let Some(oldest) = self.items.pop_front() else { return };
+        self.bytes -= oldest.bytes().len();
+        self.before.add(oldest.id);
     }
 
     /// Covers the items that are not in memory.

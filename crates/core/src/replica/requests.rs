@@ -275,6 +275,10 @@ impl Replica {
             Request::Piece(piece) => return self.write_piece(turn, caller, user, piece, state),
             Request::Streamed(id) => self.streamed(turn, user, *id)?,
             Request::Abandoned(all) => Answer::Streams(self.streams.abandoned(turn.steady, *all)),
+            Request::Purge => {
+                self.recent.clear();
+                Answer::Done
+            }
             Request::Read { conversation, upto, newest, removed } => {
                 // The client can send any cursor. Nodes that do not exist would only take space.
                 let mut upto = upto.clone();

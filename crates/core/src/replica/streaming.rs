@@ -92,7 +92,7 @@ pub(super) struct Streams {
     asked: BTreeMap<MessageId, Timestamp>,
     /// New peers that have not been sent all streams: where to continue, and when.
     handovers: BTreeMap<NodeId, (Bound<MessageId>, Timestamp)>,
-    /// The last call of [`Self::abandoned`].
+    /// The last call of [`Self::abandoned`], or else the arrival of the first stream.
     searched: Option<Timestamp>,
 }
 
@@ -138,6 +138,7 @@ impl Streams {
                 times: (began, now),
                 due: now,
             };
+            self.searched.get_or_insert(now);
             self.bytes += stream.size();
             self.open.insert(piece.id, stream);
         }
@@ -167,11 +168,19 @@ impl Streams {
 
     /// A user was erased at this time. The streams from and to this user end without a message.
     pub fn erased(&mut self, now: Timestamp, user: UserId, at: Timestamp) {
-        let is_covered = |head: &Message| {
+        self.discard(now, |Stream { head, .. }| {
             let is_receiver = head.kind.is_between_two() && UserId::in_app(head.from.app(), &head.to) == user;
             head.at <= at && (is_receiver || UserId::of(&head.from) == user)
-        };
-        let covered = self.open.iter().filter(|(_, stream)| is_covered(&stream.head));
+        });
+    }
+
+    /// A group was dismissed at this time. Its streams end without a message, which a new group with the same id would get.
+    pub fn dismissed(&mut self, now: Timestamp, group: ConversationId, at: Timestamp) {
+        self.discard(now, |stream| stream.conversation == group && stream.head.at <= at);
+    }
+
+    fn discard(&mut self, now: Timestamp, is_covered: impl Fn(&Stream) -> bool) {
+        let covered = self.open.iter().filter(|(_, stream)| is_covered(stream));
         for id in covered.map(|(id, _)| *id).collect::<Vec<_>>() {
             self.remove(id);
             self.ended.insert(id, (now, false));
