@@ -89,11 +89,12 @@ describe('full stores', { concurrency: true }, () => {
     await eventually(async () => /east refuses messages/.test((await status(west.node)).problems), 'the other node knows');
     const { messageUID } = await west.call('message/broadcast', { fromUserId: 'news', objectName: 'RC:TxtMsg', content: { content: 'wrong' } });
     await eventually(() => /broadcast complete/.test(west.node.output), 'the broadcast is complete');
+    await east.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
+    await eventually(async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)', 'the other node recalls it');
+    // This comes last, because a backup to another disk uses a part of the reserve for a moment.
     const directory = await mkdtemp(join(tmpdir(), 'hongyan-backup-'));
     t.after(() => rmSync(directory, { recursive: true }));
     assert.match(await (await fetch(`${east.node.admin}/backup?directory=${directory}/copy`, { method: 'POST' })).text(), /this node is behind/);
-    await east.call('message/broadcast/recall', { fromUserId: 'news', messageUID });
-    await eventually(async () => `${await history(bo, SYSTEM, 'news')}` === '(recalled)', 'the other node recalls it');
   });
 
   test('a full node keeps a push registration that it cannot replace', { skip: noMounts }, async (t) => {

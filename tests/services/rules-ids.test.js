@@ -133,11 +133,12 @@ describe('the id of a dismissed group', () => {
     const { node: { backend } } = await start(t);
     const club = { groupId: 'club', groupName: 'Club' };
     await backend.call('group/create', { userId: ['ann', 'bo'], ...club });
-    const head = { fromUserId: 'ann', conversationType: 3, targetId: 'club', objectName: 'RC:TxtMsg', content: '{"content":"for the old members"}' };
+    const head = { fromUserId: 'ann', conversationType: 3, targetId: 'club', objectName: 'RC:TxtMsg', content: '{"content":""}' };
     const { messageUID } = await backend.call('message/stream/open', head);
+    await backend.call('message/stream/append', { fromUserId: 'ann', messageUID, seq: 1, text: 'for the old members' });
     await backend.call('group/dismiss', { userId: 'ann', groupId: 'club' });
     await backend.call('group/create', { userId: ['cy'], ...club });
-    assert.match((await backend.try('message/stream/finish', { fromUserId: 'ann', messageUID })).errorMessage, /has ended/);
+    assert.match((await backend.try('message/stream/finish', { fromUserId: 'ann', messageUID, seq: 1 })).errorMessage, /has ended/);
   });
 });
 
