@@ -111,9 +111,9 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     let groups = groups.map(|(group, name)| json!({"conversationType": group.kind.number(), "targetId": group.target, "name": name}));
     let mut others = Map::new();
     for (table, name) in Table::personal() {
-        let all: Map<_, _> = records::of::<Value>(view, table, user)?
+        let all: Map<_, _> = records::of::<crate::model::json::Plain>(view, table, user)?
             .into_iter()
-            .map(|of| (of.name.to_string(), of.value))
+            .map(|of| (of.name.to_string(), of.value.0))
             .collect();
         others.extend((!all.is_empty()).then(|| (name.to_owned(), all.into())));
     }
@@ -160,7 +160,11 @@ fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<V
 }
 
 fn exported(item: &Item) -> Option<Value> {
-    let content = |content: &Content| serde_json::from_slice::<Value>(content.json()).unwrap_or_default();
+    let content = |content: &Content| {
+        // A content with a number such as 1e999 is exported as its text.
+        crate::model::json::parse(content.json())
+            .unwrap_or_else(|_| String::from_utf8_lossy(content.json()).into())
+    };
     let (id, time) = (item.concerned().message.to_string(), item.at().millis());
     match &item.body {
         Body::Message(of) => Some(json!({

@@ -40,8 +40,8 @@ impl Parameter for Object {
         if text.len() > max {
             return Err(ApiError::too_long(name, text.len(), max));
         }
-        let value =
-            serde_json::from_str(&text).map_err(|_| ApiError::parameter(name, "must be a JSON object"))?;
+        let value = crate::model::json::parse(&*text)
+            .map_err(|_| ApiError::parameter(name, "must be a JSON object"))?;
         Self::new(name.into(), value).map(Some)
     }
 }
@@ -218,7 +218,7 @@ impl Parameter for PushTitle {
         if text.len() > params.max_content() {
             return Err(ApiError::too_long(name, text.len(), params.max_content()));
         }
-        let json: Value = serde_json::from_str(&text).unwrap_or_default();
+        let json = crate::model::json::parse(&*text).unwrap_or_default();
         Ok(json["title"].as_str().map(|title| Self(shorten(title, MAX_FIELD))))
     }
 }

@@ -122,7 +122,7 @@ impl Parameter for Remarks {
                 format!("must be a JSON list of 1 to {MAX_REMARKS} objects with id and remark"),
             )
         };
-        let items: Vec<Value> = serde_json::from_str(&text).map_err(|_| invalid())?;
+        let Ok(Value::Array(items)) = crate::model::json::parse(&*text) else { return Err(invalid()) };
         if !(1..=MAX_REMARKS).contains(&items.len()) {
             return Err(invalid());
         }

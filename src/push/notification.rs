@@ -96,7 +96,7 @@ impl Digest {
         if !is_known && push.text.is_empty() {
             return None;
         }
-        let content: Value = serde_json::from_slice(message.content.json()).unwrap_or_default();
+        let content = crate::model::json::parse(message.content.json()).unwrap_or_default();
         let text = match field {
             Some("content") if content.is_string() => scalar(&content),
             Some(field) => scalar(&content[field]),

@@ -132,7 +132,7 @@ impl Webhooks {
             follows: None,
         };
         self.before_send(from, address, &mut message).await?;
-        let content: Value = serde_json::from_slice(message.content.json()).unwrap_or_default();
+        let content = crate::model::json::parse(message.content.json()).unwrap_or_default();
         let why =
             "the application's server has replaced the text, but not with JSON whose field content is a text";
         content["content"].as_str().map(Arc::from).ok_or_else(|| Rejected::Refused(why.into()))
@@ -153,8 +153,8 @@ impl Webhooks {
         let response = response.map_err(Failure::new)?;
         Failure::check(response.status())?;
         let body: &[u8] = response.body();
-        let answer: Value =
-            serde_json::from_slice(body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body)).unwrap_or_default();
+        let answer =
+            crate::model::json::parse(body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body)).unwrap_or_default();
         let pass = flag(&answer["pass"])
             .ok_or_else(|| Failure::new("the answer is not JSON with pass 0, 1 or 2"))?;
         Ok((pass, answer))

@@ -3,8 +3,9 @@
 import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { start, vendorClient } from './support/features.js';
+import { start, succeeds, vendorClient } from './support/features.js';
 import { eventually } from './support/users.js';
+import { KEY } from './support/webhooks.js';
 import { device, messages, newId, refused, say, to } from './support/wire.js';
 
 /** Gives a message 300 keys whose values need six bytes of JSON per character: 7.4 MB in all. */
@@ -13,6 +14,15 @@ async function fill(one, id, where) {
     const expansion = Object.fromEntries(Array.from({ length: 10 }, (_, n) => [`k${first + n}`, '\u0001'.repeat(4_096)]));
     await one.ok({ t: 'expand', id, expansion, ...where });
   }
+}
+
+/** A parser that obeys this key reads its string as JSON, and so gets around its limit on the depth. */
+const RAW = '$serde_json::private::RawValue';
+
+/** The JSON text of an object that has one level, and 121 more for each round in the eyes of such a parser. */
+function reparsed(rounds) {
+  const inner = `${'['.repeat(120)}${rounds > 1 ? reparsed(rounds - 1) : 0}${']'.repeat(120)}`;
+  return `{"${RAW}":"${inner.replaceAll('\\', '\\u005c').replaceAll('"', '\\u0022')}"}`;
 }
 
 const keys = (message) => Object.keys(message.expansion ?? {}).length;
@@ -59,6 +69,20 @@ describe('large items', { concurrency: true }, () => {
       for (const { messageUID } of page.data) ids.add(messageUID);
     }
     assert.equal(ids.size, count);
+  });
+
+  test('whose strings contain nested JSON are data for every reader', async (t) => {
+    const { node, service } = await start(t, { hooks: ['before_send', 'messages'] });
+    const [ann, bo, subscription] = [await device(t, node, 'ann'), await device(t, node, 'bo'), service.subscribe()];
+    await bo.ok(subscription.frame());
+    bo.close();
+    const deep = JSON.parse(reparsed(95));
+    await ann.ok(say(to('bo'), '', { mentioned: true, content: { content: 'hi', mentionedInfo: deep } }));
+    assert.match((await subscription.next()).body, /hi/);
+    const { conversations } = await ann.ok({ t: 'conversations', preview: true });
+    assert.deepEqual(Object.keys(conversations[0].last.content.mentionedInfo), [RAW]);
+    assert.ok((await succeeds(node, 'user', 'export', '--app', KEY, '--user', 'ann')).includes(JSON.stringify(deep)));
+    assert.equal((await ann.ask({ t: 'history', kind: deep })).code, 'bad_frame');
   });
 
   test('of others leave room for the sender, for reactions and for the back end', async (t) => {

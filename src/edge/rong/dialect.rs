@@ -65,7 +65,7 @@ impl Dialect {
         if !self.json {
             return T::decode(&bytes[..]).map_err(|_| Failure::INVALID);
         }
-        let mut value: Value = serde_json::from_slice(bytes).map_err(|_| Failure::INVALID)?;
+        let mut value = crate::model::json::parse(bytes).map_err(|_| Failure::INVALID)?;
         remove_nulls(&mut value);
         serde_json::from_value(value).map_err(|_| Failure::INVALID)
     }

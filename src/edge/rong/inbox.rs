@@ -16,7 +16,6 @@ use crate::{
     model::{ConversationId, Flags, Message, MessageId, UserKey},
     read::Entry,
 };
-use serde_json::Value;
 use std::{
     collections::VecDeque,
     sync::Arc,
@@ -130,7 +129,7 @@ impl Inbox {
             Body::Message(message) => {
                 if &*message.class == messages::RECEIPT {
                     // The read mark that follows is the same receipt.
-                    let content: Value = serde_json::from_slice(message.content.json()).unwrap_or_default();
+                    let content = crate::model::json::parse(message.content.json()).unwrap_or_default();
                     if let Some(read) = content["messageUId"].as_str().and_then(|id| id.parse().ok()) {
                         self.remember(item.concerned().conversation, messages::receipt_id(read));
                     }

@@ -126,7 +126,7 @@ fn parse(link: &Link, call: &Call) -> Result<(Conversation, bool, Up), Failure> 
 
 /// The time up to which a receipt says that messages were read, and the message that it names in a private conversation.
 fn what_was_read(up: &Up) -> Option<(i64, Option<MessageId>)> {
-    let content: Value = serde_json::from_str(&up.content).ok()?;
+    let content = crate::model::json::parse(&up.content).ok()?;
     let id = |value: &Value| value.as_str()?.parse::<MessageId>().ok();
     if up.classname == GROUP_RECEIPT {
         let lists = content["receiptMessageDic"].as_object()?.values().filter_map(Value::as_array);
@@ -192,7 +192,7 @@ pub async fn finish(pending: Pending, kind: Kind) -> Sent {
 
 async fn recall(link: &Link, up: &Up) -> Sent {
     requests::process_control(&link.session, 0);
-    let content: Value = serde_json::from_str(&up.content).map_err(|_| Failure::NO_MESSAGE_TO_RECALL)?;
+    let content = crate::model::json::parse(&up.content).map_err(|_| Failure::NO_MESSAGE_TO_RECALL)?;
     let text = |key: &str| content[key].as_str().unwrap_or_default();
     let kind = content["conversationType"].as_i64().and_then(|kind| kind.try_into().ok());
     let conversation = conversation(kind.unwrap_or_default(), text("targetId"))?;

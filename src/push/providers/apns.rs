@@ -103,7 +103,7 @@ impl Apns {
             .header("apns-expiration", jwt::now() + LIFETIME)
             .header("apns-collapse-id", what.collapse_id(device));
         let response = post(&self.client, request, body, failures).await?;
-        let error: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        let error = crate::model::json::parse(response.body()).unwrap_or_default();
         let verdict = match (response.status().as_u16(), error["reason"].as_str().unwrap_or_default()) {
             (200, _) => Verdict::Sent,
             // The device has registered again after its token became invalid.

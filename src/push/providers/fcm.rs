@@ -107,7 +107,7 @@ impl Fcm {
         if !response.status().is_success() {
             return Err(Answer::of(Verdict::Failed, &response, &assertion));
         }
-        let granted: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        let granted = crate::model::json::parse(response.body()).unwrap_or_default();
         let token = granted["access_token"]
             .as_str()
             .ok_or_else(|| Answer::failed("the response has no access_token"))?;
@@ -135,7 +135,7 @@ impl Fcm {
                 Verdict::Retry { .. } => Answer { verdict: Verdict::backoff(RETRY_WAIT, failures), ..answer },
                 _ => answer,
             })?;
-        let answer: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        let answer = crate::model::json::parse(response.body()).unwrap_or_default();
         let verdict = match response.status().as_u16() {
             200 => Verdict::Sent,
             400 | 404 if is_dead(&answer["error"]) => Verdict::Gone,

@@ -44,7 +44,7 @@ impl Gateway {
             .ok_or_else(Answer::too_large)?;
         let request = Request::post(self.0.clone()).header(header::CONTENT_TYPE, "application/json");
         let response = post(client, request, body, failures).await?;
-        let answer: Value = serde_json::from_slice(response.body()).unwrap_or_default();
+        let answer = crate::model::json::parse(response.body()).unwrap_or_default();
         let is_rejected =
             answer["rejected"].as_array().is_some_and(|keys| keys.iter().any(|key| key == token.as_str()));
         let verdict = match response.status().as_u16() {

@@ -12,7 +12,10 @@ export const ROOMS = ['live'];
 /** Characters that take 1, 3, 4, 2 and 6 bytes in JSON. */
 const FILLERS = ['x', '北', '😀', '"', '\u0001'];
 /** Fields of a content that the server sets or reads. `interrupted` decides which copy of an id counts. */
-const FIELDS = ['interrupted', 'interrupted', 'interrupted', 'recalled', 'edited', 'mentionedInfo', 'user', 'referMsg', 'extra', 'title', 'name', '__proto__'];
+const FIELDS = [
+  'interrupted', 'interrupted', 'interrupted', 'recalled', 'edited', 'mentionedInfo', 'user', 'referMsg', 'extra', 'title', 'name', '__proto__',
+  '$serde_json::private::RawValue',
+];
 const nested = (depth) => (depth === 0 ? 0 : [nested(depth - 1)]);
 const VALUES = [false, null, 0, -1, 1e308, '', '\u0000', [], {}, { type: { toString: 0 } }, { type: 2, userIdList: 7 }, nested(LIMITS.nesting - 2)];
 const CLASSES = ['RC:ImgMsg', 'RC:FileMsg', 'RC:ReferenceMsg', 'RC:GrpNtf', 'RC:DizNtf', 'RC:StreamMsg', 'App:Own', 'x'.repeat(64)];

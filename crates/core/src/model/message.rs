@@ -127,7 +127,7 @@ pub const INTERRUPTED: &str = r#"{"interrupted":true,"#;
 #[serde(rename_all = "camelCase")]
 struct Mentions {
     /// `type` is 1 for all members, or 2 for those in `userIdList`. Back ends write both as numbers or as strings.
-    mentioned_info: Value,
+    mentioned_info: super::json::Plain,
 }
 
 /// Whether a user can see a message that is directed at `only`.
@@ -145,7 +145,8 @@ impl Message {
             value => value == text,
         };
         self.flags.has(Flags::MENTIONED)
-            && serde_json::from_slice(self.content.json()).is_ok_and(|Mentions { mentioned_info: info }| {
+            && serde_json::from_slice(self.content.json()).is_ok_and(|Mentions { mentioned_info }| {
+                let info = mentioned_info.0;
                 is(&info["type"], "1")
                     || info["userIdList"].as_array().is_some_and(|ids| ids.iter().any(|id| is(id, user)))
             })

@@ -5,6 +5,7 @@ mod clock;
 mod content;
 mod conversation;
 mod ids;
+pub mod json;
 mod message;
 mod node;
 mod preview;

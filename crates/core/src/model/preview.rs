@@ -1,6 +1,6 @@
 //! Short forms of large contents, for conversation lists.
 
-use super::Content;
+use super::{Content, json};
 use serde_json::Value;
 
 /// Contents up to this size are not shortened, in bytes. No preview is larger than twice this.
@@ -16,7 +16,7 @@ impl Content {
         if self.json().len() <= SMALL {
             return None;
         }
-        let Ok(mut value) = serde_json::from_slice(self.json()) else { return Some(Self::empty()) };
+        let Ok(mut value) = json::parse(self.json()) else { return Some(Self::empty()) };
         cut(&mut value);
         if value.to_string().len() > 2 * SMALL {
             let mut size = 0;

@@ -510,9 +510,7 @@ fn raw_frame(text: &str) -> Result<Result<RawFrame<'_>, InvalidFrame>, ClientErr
         Err(error) => {
             // An invalid field results in an error frame, invalid JSON ends the connection.
             let r = request_number(text);
-            if r.is_none()
-                && !serde_json::from_str::<serde_json::Value>(text).map_err(not_frames)?.is_object()
-            {
+            if r.is_none() && !crate::model::json::parse(text).map_err(not_frames)?.is_object() {
                 return Err(not_frames("a frame is not an object"));
             }
             Ok(Err(InvalidFrame { r, error: ClientError::new(Code::BadFrame, error.to_string()) }))
@@ -524,7 +522,7 @@ fn raw_frame(text: &str) -> Result<Result<RawFrame<'_>, InvalidFrame>, ClientErr
 fn request_number(text: &str) -> Option<u64> {
     // `serde_json` rejects unpaired surrogates such as `\ud83d`. Replace them with valid escapes.
     let text = text.replace(r"\ud", r"\u0").replace(r"\uD", r"\u0");
-    serde_json::from_str::<serde_json::Value>(&text).ok()?.get("r")?.as_u64()
+    crate::model::json::parse(text).ok()?.get("r")?.as_u64()
 }
 
 fn not_frames(why: impl fmt::Display) -> ClientError {

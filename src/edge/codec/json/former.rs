@@ -37,7 +37,7 @@ fn is_former(frame: &Value) -> bool {
 }
 
 fn frames(message: &[u8]) -> Vec<Value> {
-    match serde_json::from_slice(message) {
+    match crate::model::json::parse(message) {
         Ok(Value::Array(frames)) => frames,
         frame => frame.into_iter().collect(),
     }

@@ -1,0 +1,110 @@
+//! Parses untrusted JSON. Never deserialize it as a [`Value`] directly.
+//!
+//! With the feature `raw_value`, `Value` treats the key `$serde_json::private::RawValue` as an instruction: it parses that key's string as
+//! JSON again, with a new limit on the depth. A client could overflow the stack, or hide a text from the checks.
+
+use serde::{
+    Deserialize, Deserializer,
+    de::{MapAccess, SeqAccess, Visitor},
+};
+use serde_json::{Map, Value};
+use std::fmt;
+
+/// The value of a JSON text.
+///
+/// # Errors
+/// If the text is not JSON, is nested too deeply, or has a number or string that Rust cannot represent.
+pub fn parse(text: impl AsRef<[u8]>) -> serde_json::Result<Value> {
+    serde_json::from_slice(text.as_ref()).map(|Plain(value)| value)
+}
+
+/// A value in which no key has a special meaning.
+#[derive(Debug, Default)]
+pub struct Plain(pub Value);
+
+impl<'de> Deserialize<'de> for Plain {
+    fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
+        deserializer.deserialize_any(Builder).map(Self)
+    }
+}
+
+struct Builder;
+
+impl<'de> Visitor<'de> for Builder {
+    type Value = Value;
+
+    fn expecting(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
+        formatter.write_str("a JSON value")
+    }
+
+    fn visit_unit<E>(self) -> Result<Value, E> {
+        Ok(Value::Null)
+    }
+
+    fn visit_bool<E>(self, value: bool) -> Result<Value, E> {
+        Ok(value.into())
+    }
+
+    fn visit_i64<E>(self, value: i64) -> Result<Value, E> {
+        Ok(value.into())
+    }
+
+    fn visit_u64<E>(self, value: u64) -> Result<Value, E> {
+        Ok(value.into())
+    }
+
+    fn visit_f64<E>(self, value: f64) -> Result<Value, E> {
+        Ok(value.into())
+    }
+
+    fn visit_str<E>(self, value: &str) -> Result<Value, E> {
+        Ok(value.into())
+    }
+
+    fn visit_seq<A: SeqAccess<'de>>(self, mut access: A) -> Result<Value, A::Error> {
+        let mut values = Vec::new();
+        while let Some(Plain(value)) = access.next_element()? {
+            values.push(value);
+        }
+        Ok(Value::Array(values))
+    }
+
+    fn visit_map<A: MapAccess<'de>>(self, mut access: A) -> Result<Value, A::Error> {
+        let mut fields = Map::new();
+        while let Some((key, Plain(value))) = access.next_entry()? {
+            fields.insert(key, value);
+        }
+        Ok(Value::Object(fields))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::json;
+
+    #[test]
+    fn no_key_is_an_instruction() {
+        let expected = json!([{ "$serde_json::private::RawValue": "[1]" }]);
+        for text in [
+            r#"[{"$serde_json::private::RawValue":"[1]"}]"#,
+            r#"[{"\u0024serde_json::private::RawValue":"[1]"}]"#,
+        ] {
+            assert_eq!(parse(text).unwrap(), expected);
+        }
+    }
+
+    #[test]
+    fn other_texts_have_their_usual_value() {
+        let deep = "[".repeat(200) + &"]".repeat(200);
+        for text in [
+            r#"{"a":[null,true,-1,18446744073709551615,0.5,"\u5317"],"b":1,"b":{}}"#,
+            "1e999",
+            "{",
+            "1 2",
+            &deep,
+        ] {
+            assert_eq!(parse(text).ok(), serde_json::from_str::<Value>(text).ok(), "{text}");
+        }
+    }
+}
