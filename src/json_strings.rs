@@ -1,22 +1,24 @@
-//! Changes the strings of a JSON text and keeps all its other bytes.
+//! Changes the strings and numbers of a JSON text and keeps all its other bytes.
 
 use bytes::Bytes;
 use std::borrow::Cow;
 
-/// A string of a JSON text.
+/// A string or a number of a JSON text.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Found<'a> {
     /// The string, without quotes and escapes.
     pub text: &'a str,
     /// Whether it is the name of a member.
     pub is_name: bool,
+    /// Whether it is a number. Its replacement is a string.
+    pub is_number: bool,
     /// The member of the outermost object that contains it. Empty if there is none.
     pub member: &'a str,
     /// The last name before it, at any depth. Empty if there is none.
     pub name: &'a str,
 }
 
-/// Passes each string of the well-formed text `json` to `change`, which returns a replacement or `None`. The result is `None` if
+/// Passes each string and number of the well-formed text `json` to `change`, which returns a replacement or `None`. The result is `None` if
 /// nothing was replaced.
 ///
 /// # Errors
@@ -35,11 +37,15 @@ pub fn rewrite<E>(
         match byte {
             b'{' | b'[' => depth += 1,
             b'}' | b']' => depth = depth.saturating_sub(1),
-            b'"' => {
-                let Some((text, end)) = string_at(json, start) else { break };
+            b'"' | b'0'..=b'9' | b'-' => {
+                let is_number = *byte != b'"';
+                let token = if is_number { Some(number_at(json, start)) } else { string_at(json, start) };
+                let Some((text, end)) = token else { break };
                 at = end;
                 let is_name = bytes[end..].trim_ascii_start().starts_with(b":");
-                if let Some(new) = change(Found { text: &text, is_name, member: &member, name: &name })? {
+                if let Some(new) =
+                    change(Found { text: &text, is_name, is_number, member: &member, name: &name })?
+                {
                     out.push_str(&json[copied..start]);
                     out.push_str(&serde_json::Value::String(new).to_string());
                     copied = end;
@@ -55,6 +61,13 @@ pub fn rewrite<E>(
         }
     }
     Ok((copied > 0).then(|| out + &json[copied..]))
+}
+
+/// The number that begins at `start`, and the position after it.
+fn number_at(json: &str, start: usize) -> (Cow<'_, str>, usize) {
+    let is_part = |byte: &u8| matches!(byte, b'0'..=b'9' | b'-' | b'+' | b'.' | b'e' | b'E');
+    let end = start + json[start..].bytes().take_while(is_part).count();
+    (Cow::Borrowed(&json[start..end]), end)
 }
 
 /// The string whose opening quote is at `start`, and the position after its closing quote.

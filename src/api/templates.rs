@@ -171,7 +171,9 @@ impl<'a> Filler<'a> {
             );
         }
         let filled = json_strings::rewrite(template, |found| {
-            self.finder.is_match(found.text).then(|| self.text(found.text, false, &mut room)).transpose()
+            (!found.is_number && self.finder.is_match(found.text))
+                .then(|| self.text(found.text, false, &mut room))
+                .transpose()
         })?;
         Ok(filled.unwrap_or_else(|| template.to_owned()))
     }

@@ -31,7 +31,7 @@ fn is_quote(found: Found<'_>) -> bool {
     const THUMBNAIL: usize = 200;
     let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=\r\n".contains(&byte);
     found.member == "referMsg"
-        && matches!(found.name, "content" | "title" | "name" | "poi" | "message")
+        && matches!(found.name, "referMsg" | "content" | "title" | "name" | "poi" | "message")
         && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
 }
 
@@ -40,6 +40,10 @@ fn is_displayed(class: &str, found: Found<'_>) -> bool {
     // Push notifications show the text of a mention in every class.
     let is_mention = (found.member, found.name) == ("mentionedInfo", "mentionedContent");
     let is_sender_name = (found.member, found.name) == ("user", "name");
+    // The numbers in the data of a notice are times and types.
+    if found.is_number && found.member == "data" {
+        return false;
+    }
     is_mention
         || class.starts_with("RC:")
             && (displayed(class).contains(&found.member) || is_quote(found) || is_sender_name)
@@ -60,6 +64,18 @@ pub(super) fn check(
     }
 }
 
+fn is_json_object(text: &str) -> bool {
+    text.trim_start().starts_with('{') && serde_json::from_str::<IgnoredAny>(text).is_ok()
+}
+
+fn replacement(verdict: Verdict<String>) -> Result<Option<String>, Blocked> {
+    match verdict {
+        Verdict::Pass => Ok(None),
+        Verdict::Replaced(text) => Ok(Some(text)),
+        Verdict::Blocked => Err(Blocked),
+    }
+}
+
 fn rewrite(
     json: &str,
     class: &str,
@@ -71,19 +87,20 @@ fn rewrite(
             return Ok(None);
         }
         // Clients parse a content that is a string.
-        if !is_object
-            && found.text.trim_start().starts_with('{')
-            && serde_json::from_str::<IgnoredAny>(found.text).is_ok()
-        {
+        if !is_object && is_json_object(found.text) {
             return rewrite(found.text, class, check_text);
         }
         if !is_object && displayed(class).is_empty() {
             return Ok(None);
         }
-        match check_text(found.text) {
-            Verdict::Pass => Ok(None),
-            Verdict::Replaced(text) => Ok(Some(text)),
-            Verdict::Blocked => Err(Blocked),
+        // They parse the data of a notice, too.
+        if found.member == "data" && is_json_object(found.text) {
+            let is_text = |inner: Found<'_>| !inner.is_name && !inner.is_number;
+            let check = |inner: Found<'_>| {
+                if is_text(inner) { replacement(check_text(inner.text)) } else { Ok(None) }
+            };
+            return json_strings::rewrite(found.text, check);
         }
+        replacement(check_text(found.text))
     })
 }

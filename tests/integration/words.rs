@@ -17,10 +17,11 @@ fn any_json() -> impl Strategy<Value = Value> {
     })
 }
 
-/// Appends `!` to all strings that are not names.
+/// Appends `!` to all numbers, and to all strings that are not names.
 fn marked(value: &Value) -> Value {
     match value {
         Value::String(text) => format!("{text}!").into(),
+        Value::Number(number) => format!("{number}!").into(),
         Value::Array(items) => items.iter().map(marked).collect(),
         Value::Object(members) => members.iter().map(|(name, value)| (name.clone(), marked(value))).collect(),
         other => other.clone(),

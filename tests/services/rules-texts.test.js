@@ -31,7 +31,7 @@ describe('the rules for texts', { concurrency: true }, () => {
   test('apply sensitive words to every text, and show the sender what was delivered', async (t) => {
     const { node, node: { backend } } = await start(t);
     await backend.call('sensitiveword/batch/add', { words: [{ word: 'darn', replaceWord: '***' }] });
-    await backend.call('sensitiveword/add', { word: 'casino' });
+    for (const word of ['casino', '13800138000']) await backend.call('sensitiveword/add', { word });
     const { ann, bo, id, target, requests } = await scene(t, node);
     const others = [
       { t: 'expand', id, expansion: { casino: 'x' }, ...to('bo') },
@@ -41,7 +41,10 @@ describe('the rules for texts', { concurrency: true }, () => {
       say(to('bo'), '', { type: 'my:order', mentioned: true, content: { mentionedInfo: { type: 1, mentionedContent: 'casino' } } }),
       ...['\u0000', '\u007f', '\u0085', '\ufff9'].map((invisible) => say(to('bo'), `cas${invisible}ino`)),
       say(to('bo'), '', { content: '{"content":"c\\u0061sino \\ud83d"}' }),
+      say(to('bo'), 13_800_138_000),
       say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Bulletin', data: { bulletin: 'casino' } } }),
+      say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Rename', data: '{"targetGroupName":"cas\\u0069no"}' } }),
+      say(to('bo'), '', { type: 'RC:ReferenceMsg', content: { content: 'see', referMsg: 'casino' } }),
       say(to('bo'), '', { type: 'RC:ReferenceMsg', content: { content: 'see', referMsg: { name: 'casino.pdf' } } }),
     ];
     for (const frame of [...(await requests('casino')), ...others]) await refused(ann, frame, 'sensitive_word');
@@ -50,6 +53,7 @@ describe('the rules for texts', { concurrency: true }, () => {
     await refused(ann, { ...piece, seq: 2, text: 'ino' }, 'sensitive_word');
     for (const frame of await requests('darn')) await ann.ok(frame);
     assert.deepEqual((await ann.ok(say(to('bo'), 'darn it'))).content, { content: '*** it' });
+    await ann.ok(say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Add', data: { timestamp: 13_800_138_000 } } }));
     assert.equal((await ann.ok(say(to('bo'), 'fine'))).content, undefined);
     assert.doesNotMatch(await received(bo), /casino|darn/);
   });
