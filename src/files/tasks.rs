@@ -130,7 +130,7 @@ impl Files {
         Ok(checksums)
     }
 
-    /// Stores a received copy. It replaces a local copy only if it matches the checksums, or if the local one is damaged.
+    /// Stores a received copy, and refuses one that fails the checksums. If the file has no checksums, a good local copy is kept.
     pub(super) async fn keep_copy(&self, id: FileId, size: u64, bytes: &mut Source<'_>) -> Result<()> {
         let spool = Spool::of(&self.disk, bytes, size).await?;
         let file = spool.open().await?;

@@ -74,7 +74,7 @@ impl Jobs {
         }
     }
 
-    /// Cancels all jobs that are based on earlier reviews. Copies of new uploads continue.
+    /// Cancels repair and upkeep jobs, because their reviews are out of date. New uploads are still copied.
     pub fn cancel_reviewed(&mut self) {
         self.waiting[Lane::Repair as usize].clear();
         self.waiting[Lane::Upkeep as usize].clear();

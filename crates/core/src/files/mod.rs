@@ -56,7 +56,7 @@ pub struct Record {
 pub struct Holding {
     /// The copy on its disk.
     pub copy: CopyState,
-    /// `false` only if the node is certain that the file has no checksum.
+    /// Whether the file may have a checksum. A node that does not know reports `true`.
     pub has_checksum: bool,
 }
 

@@ -5,9 +5,9 @@ use serde::{Deserialize, Serialize};
 /// How many good copies a file has on this node and the linked ones.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Safety {
-    /// Another node has just completed it, and is responsible for its second copy.
+    /// The file was just uploaded to another node, which makes the second copy.
     New,
-    /// It has not been reviewed since its upload, the start, or the last change of a link.
+    /// The copies have not been counted since the upload, the start of this node, or the last change of a link.
     Unconfirmed,
     Safe,
     Single,

@@ -193,7 +193,7 @@ pub fn amendments(view: View<'_>, conversation: ConversationId, id: MessageId) -
     Ok(all)
 }
 
-/// The expansion of a message of an app. Without a conversation, that of the first message with this id that has one.
+/// Returns the expansion of a message. If `conversation` is `None`, uses the oldest message of the app that has this id and an expansion.
 ///
 /// # Errors
 /// If the store cannot be read.

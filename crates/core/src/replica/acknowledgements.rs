@@ -17,7 +17,7 @@ struct Waiting {
     answer: Answer,
     /// When it is answered at the latest, if it waits for all linked nodes.
     deadline: Option<Timestamp>,
-    /// Whether the answer also waits for nodes with a full store. Only a loss of access justifies that delay.
+    /// Whether the item ends somebody's access, as a ban does. If so, the answer also waits for nodes whose store is full.
     ends_access: bool,
 }
 

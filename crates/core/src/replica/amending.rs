@@ -19,7 +19,7 @@ const MAX_ALL: usize = 5_000;
 const MAX_OWN: usize = 200;
 /// Maximum size of all amendments of one message, in bytes. Readers of the message load them.
 const MAX_BYTES: usize = 8 << 20;
-/// The sender can always make amendments of this size in all, so that others cannot freeze the message.
+/// Bytes of amendments that the sender can always make, so that other users cannot block the sender's edits.
 const OWN_BYTES: usize = 1 << 20;
 /// What reactions and the back end can add beyond these limits, so that one user cannot block them.
 const REACTION_BYTES: usize = 2 << 20;

@@ -187,7 +187,7 @@ impl Streams {
         }
     }
 
-    /// Refuses a client that uses the id of the back end's open stream. It could otherwise write text that counts as the back end's.
+    /// Prevents clients from writing to a stream that the back end has opened. Their text would be attributed to the back end.
     pub fn check_writer(&self, caller: Caller, id: MessageId) -> Result<(), Refused> {
         let is_foreign = matches!(caller, Caller::Session(..))
             && self.open.get(&id).is_some_and(|stream| stream.head.flags.has(Flags::FROM_SERVER));
@@ -247,7 +247,7 @@ impl Streams {
 
     /// The streams that this node has to end. With `all`, every stream: the only node shuts down.
     pub fn abandoned(&mut self, now: Timestamp, all: bool) -> Vec<Piece> {
-        // The node has stood still. Other nodes may have ended its streams, so it catches up first.
+        // The process was paused. Other nodes may have ended its streams, so it catches up first.
         if self.searched.replace(now).is_some_and(|last| now.since(last) > LATER) {
             self.open.values_mut().for_each(|stream| stream.due = stream.due.max(now.plus(LATER)));
         }
