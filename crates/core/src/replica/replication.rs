@@ -11,6 +11,7 @@
 //! contains the facts of all nodes in the order of the log.
 
 mod facts_only;
+mod joining;
 mod known;
 
 use super::{
@@ -25,8 +26,9 @@ use crate::{
     hash::{Map, map},
     log::{Item, ItemId, MAX_ENTRIES, Series, Vector},
     model::{NodeId, Timestamp},
-    store::{Appended, Space, State},
+    store::{Appended, State},
 };
+use joining::Joining;
 use std::{
     collections::{BTreeMap, BTreeSet},
     sync::Arc,
@@ -40,8 +42,6 @@ const REPORT_EVERY: u64 = 1_000_000;
 const MAX_WANTS: u32 = 100;
 /// Maximum number of nodes to remember as known.
 const MAX_NODES: usize = 1_024;
-/// How long a node with a complete disk waits for its peers after a start, in microseconds.
-const ALONE_AFTER: u64 = 3_000_000;
 /// Bytes of commits to send to a peer between two of its reports. This limits the queue of a peer that has stopped.
 const COMMIT_WINDOW: usize = 16 << 20;
 
@@ -80,15 +80,6 @@ struct Link {
 
 /// Vector, complete, refuses: see [`Have`].
 type Told = (Arc<Vector>, bool, bool);
-
-/// Whether this node may serve users.
-#[derive(Debug)]
-enum Joining {
-    /// It has everything that a complete peer had when it first reported, or needs no peer.
-    Done,
-    /// Not yet. `goals`: what each complete peer had when it first reported. `heard`: when a complete peer last reported.
-    Behind { goals: BTreeMap<NodeId, Vector>, heard: Timestamp, complete: bool },
-}
 
 #[derive(Debug)]
 pub(super) struct Replication {
@@ -210,6 +201,7 @@ impl Replication {
         if self.fault != Some(Fault::StaleFrames) {
             turn.effects.retain(|effect| !is_stale(effect));
         }
+        writer.forget_peer(peer);
         self.links.insert(peer, Link::default());
         self.known.insert(peer);
         self.met.insert(peer);
@@ -271,7 +263,10 @@ impl Replication {
         if let Some(link) = self.links.remove(&peer).filter(|link| link.reported) {
             self.unlinked.insert(peer, (link.have, link.shares_store));
         }
-        [Source::Own, Source::Others].into_iter().for_each(|source| writer.forget((peer, source)));
+        // A suspended node needs the revocations that wait for its store, and may have no other link.
+        if !writer.is_blocked() || writer.revocations.is_empty() {
+            writer.forget_peer(peer);
+        }
         if let Joining::Behind { goals, .. } = &mut self.joining {
             goals.remove(&peer);
         }
@@ -415,56 +410,6 @@ impl Replication {
             self.select(turn, writer);
         }
         self.join(turn, writer);
-    }
-
-    /// Lets this node serve users once it has caught up, has found no complete peer after a restart, or starts a new cluster.
-    fn join(&mut self, turn: &Turn, writer: &mut Writer) {
-        let Joining::Behind { goals, heard, complete } = &self.joining else { return };
-        // A full node cannot get the messages. With a complete disk, it is merely behind.
-        let skips_messages = *complete && writer.space != Space::Free;
-        let is_reached = |item: ItemId| writer.stored.covers(item) || skips_messages && !item.series.facts;
-        let caught_up = goals.values().any(|goal| goal.items().all(is_reached));
-        let alone = *complete && goals.is_empty() && turn.steady.since(*heard) > ALONE_AFTER;
-        let is_new = |link: &Link| link.reported && !link.complete && link.have.is_empty();
-        let founds = !complete
-            && writer.accepted().is_empty()
-            && self.links.len() >= self.founders
-            && self.links.values().all(is_new);
-        if !(caught_up || alone || founds) {
-            return;
-        }
-        let is_uncertain = !(caught_up && self.have_all_reported(writer))
-            && writer.can_begin_epoch()
-            && self.fault != Some(Fault::TrustDisk);
-        if !is_uncertain || turn.steady.since(writer.started) > ALONE_AFTER {
-            self.joined(writer, is_uncertain);
-        }
-    }
-
-    /// Whether all nodes have reported what they have. Until then, the disk may lack some of this node's own items.
-    fn have_all_reported(&self, writer: &Writer) -> bool {
-        self.links.len() >= self.founders
-            && self.others(writer).into_iter().all(|node| self.has_reported(node))
-    }
-
-    /// This node may serve users. `new_epoch`: its disk may lack some of its own items.
-    fn joined(&mut self, writer: &mut Writer, new_epoch: bool) {
-        if new_epoch {
-            writer.begin_epoch();
-        }
-        writer.complete();
-        self.new_epochs.clear();
-        self.joining = Joining::Done;
-    }
-
-    pub fn set_founders(&mut self, turn: &Turn, founders: usize, writer: &mut Writer) {
-        self.founders = founders;
-        self.join(turn, writer);
-    }
-
-    /// An operator has decided that this node's data is the one to continue with.
-    pub fn authorize(&mut self, writer: &mut Writer) {
-        self.joined(writer, writer.can_begin_epoch());
     }
 
     /// Reports new items of the log to the peers that have sent them.

@@ -253,6 +253,11 @@ impl Writer {
         self.waiting.remove(&from);
     }
 
+    /// Drops what is queued of all streams of a peer.
+    pub fn forget_peer(&mut self, peer: NodeId) {
+        self.waiting.retain(|(from, _), _| *from != peer);
+    }
+
     /// This node has caught up with a complete node.
     pub fn complete(&mut self) {
         if self.progress == Progress::Behind {

@@ -240,6 +240,22 @@ fn only_a_revocation_that_cannot_be_stored_suspends_a_node() {
 }
 
 #[test]
+fn a_suspended_node_without_links_stores_the_ban_before_it_serves() {
+    for space in [Space::Reserve, Space::Free] {
+        let mut pair = Pair::new();
+        pair.east.feed(Input::Space(Space::Exhausted));
+        pair.run();
+        pair.west.publish().unwrap();
+        pair.west.ban("cy").unwrap();
+        pair.run();
+        pair.east.feed_together(vec![Input::LinkDown(WEST), Input::Space(space)]);
+        pair.east.wait(1_000_000);
+        assert!(pair.east.has_ban("cy"));
+        assert!(pair.east.replica.is_ready());
+    }
+}
+
+#[test]
 fn a_full_node_serves_after_a_restart() {
     let Pair { east, mut west } = Pair::new();
     east.store.append(&Batch { complete: true, ..Batch::default() }).unwrap();

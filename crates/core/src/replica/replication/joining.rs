@@ -1,0 +1,73 @@
+//! When a node that has started may serve users, and whether it begins a new epoch then.
+
+use super::{Fault, Link, Replication, Turn, Writer};
+use crate::{
+    log::{ItemId, Vector},
+    model::{NodeId, Timestamp},
+    store::Space,
+};
+use std::collections::BTreeMap;
+
+/// How long a node with a complete disk waits for its peers after a start, in microseconds.
+const ALONE_AFTER: u64 = 3_000_000;
+
+/// Whether this node may serve users.
+#[derive(Debug)]
+pub(super) enum Joining {
+    /// It has everything that a complete peer had when it first reported, or needs no peer.
+    Done,
+    /// Not yet. `goals`: what each complete peer had when it first reported. `heard`: when a complete peer last reported.
+    Behind { goals: BTreeMap<NodeId, Vector>, heard: Timestamp, complete: bool },
+}
+
+impl Replication {
+    /// Lets this node serve users once it has caught up, has found no complete peer after a restart, or starts a new cluster.
+    pub(super) fn join(&mut self, turn: &Turn, writer: &mut Writer) {
+        let Joining::Behind { goals, heard, complete } = &self.joining else { return };
+        // A full node cannot get the messages. With a complete disk, it is merely behind.
+        let skips_messages = *complete && writer.space != Space::Free;
+        let is_reached = |item: ItemId| writer.stored.covers(item) || skips_messages && !item.series.facts;
+        let caught_up = goals.values().any(|goal| goal.items().all(is_reached));
+        let alone = *complete && goals.is_empty() && turn.steady.since(*heard) > ALONE_AFTER;
+        let is_new = |link: &Link| link.reported && !link.complete && link.have.is_empty();
+        let founds = !complete
+            && writer.accepted().is_empty()
+            && self.links.len() >= self.founders
+            && self.links.values().all(is_new);
+        if !(caught_up || alone || founds) {
+            return;
+        }
+        let is_uncertain = !(caught_up && self.have_all_reported(writer))
+            && writer.can_begin_epoch()
+            && self.fault != Some(Fault::TrustDisk);
+        if !is_uncertain || turn.steady.since(writer.started) > ALONE_AFTER {
+            self.joined(writer, is_uncertain);
+        }
+    }
+
+    /// Whether all nodes have reported what they have. Until then, the disk may lack some of this node's own items.
+    fn have_all_reported(&self, writer: &Writer) -> bool {
+        self.links.len() >= self.founders
+            && self.others(writer).into_iter().all(|node| self.has_reported(node))
+    }
+
+    /// This node may serve users. `new_epoch`: its disk may lack some of its own items.
+    fn joined(&mut self, writer: &mut Writer, new_epoch: bool) {
+        if new_epoch {
+            writer.begin_epoch();
+        }
+        writer.complete();
+        self.new_epochs.clear();
+        self.joining = Joining::Done;
+    }
+
+    pub fn set_founders(&mut self, turn: &Turn, founders: usize, writer: &mut Writer) {
+        self.founders = founders;
+        self.join(turn, writer);
+    }
+
+    /// An operator has decided that this node's data is the one to continue with.
+    pub fn authorize(&mut self, writer: &mut Writer) {
+        self.joined(writer, writer.can_begin_epoch());
+    }
+}
