@@ -2,8 +2,8 @@
 
 use super::*;
 use crate::{
-    log::{Body, Item},
-    model::{Content, INTERRUPTED, Kind, Message, Timestamp},
+    log::{Amend, Amendment, Body, Item},
+    model::{Content, Conversation, INTERRUPTED, Kind, Message, Timestamp},
     store::{
         Batch, Indexer, Intercepted, MemoryStore,
         conformance::{Author, user},
@@ -77,4 +77,35 @@ fn a_thousand_copies_cost_a_reader_one_item() {
     assert_eq!(chosen(View { store: &store, end: &end }, &first), vec![first; 4]);
     // One for each reader, and one for the summary of the list. Each call loads at most `ITEMS`.
     assert_eq!(LOADS.load(Relaxed), 5);
+}
+
+#[test]
+fn an_edit_expires_with_its_message_but_can_arrive_before_it() {
+    let mut east = Author::new(1);
+    let expired = east.message("ann", Kind::Private, "bo", 1_000, "expired");
+    let missing = Author::new(2).message("ann", Kind::Private, "bo", 6_000, "missing");
+    let edits = [&expired, &missing].map(|message| {
+        east.item(Body::Amendment(Box::new(Amendment {
+            by: user("ann"),
+            conversation: Conversation { kind: Kind::Private, target: "bo".into() },
+            id: message.concerned().message,
+            sender: "ann".into(),
+            sent: message.at(),
+            only: Arc::default(),
+            at: Timestamp::from_millis(7_000),
+            change: Amend::Edit(Content::trusted(r#""edited""#.into())),
+            locks: false,
+        })))
+    });
+    let (store, _) = store(vec![expired]);
+    store.write_checkpoint(Timestamp::from_millis(5_000)).unwrap();
+    let batch = Batch { at: Timestamp::from_millis(7_000), items: edits.to_vec(), ..Batch::default() };
+    let state = store.append(&batch).unwrap().state;
+    let end = Position { seq: state.seq, vector: state.vector.into() };
+    let (view, bo) = (View { store: &store, end: &end }, user("bo"));
+    let deleted =
+        || edits.each_ref().map(|edit| Shown::new(view).is_deleted(view.reader(&bo).unwrap(), edit).unwrap());
+    assert_eq!(deleted(), [false, false]);
+    store.trim(Timestamp::from_millis(5_001), 10).unwrap();
+    assert_eq!(deleted(), [true, false]);
 }

@@ -16,13 +16,15 @@ use std::{
 pub struct Shown<'a> {
     view: View<'a>,
     amendments: BTreeMap<ConversationId, Amendments>,
+    /// The time up to which retention has deleted messages. `None` until it is needed.
+    expired: Option<Timestamp>,
 }
 
 impl<'a> Shown<'a> {
     /// Creates an instance with an empty cache.
     #[must_use]
     pub fn new(view: View<'a>) -> Self {
-        Self { view, amendments: BTreeMap::new() }
+        Self { view, amendments: BTreeMap::new(), expired: None }
     }
 
     /// Prefetches the state of these items' conversations with one read. The items are then read in the order of the log.
@@ -45,14 +47,31 @@ impl<'a> Shown<'a> {
         })
     }
 
-    /// Whether the user has hidden or cleared the message that an item is or amends.
+    /// Whether the user has hidden or cleared the message that an item is or amends, or it has expired.
     ///
     /// # Errors
     /// If the store cannot be read.
     pub fn is_deleted(&mut self, reader: Reader<'_>, item: &Item) -> Result<bool> {
         let about = item.concerned();
         let sent = item.amendment().map_or_else(|| item.at(), |amendment| amendment.sent);
-        Ok(has_text(item) && self.has_deleted(reader, about.conversation, about.message, sent)?)
+        if !has_text(item) {
+            return Ok(false);
+        }
+        Ok(self.has_deleted(reader, about.conversation, about.message, sent)?
+            || item.amendment().is_some() && self.has_expired(about.conversation, about.message, sent)?)
+    }
+
+    /// Whether retention has deleted a message. A newer one that is missing may still arrive.
+    fn has_expired(&mut self, conversation: ConversationId, id: MessageId, sent: Timestamp) -> Result<bool> {
+        let store = self.view.store;
+        let expired = match self.expired {
+            Some(expired) => expired,
+            None => *self.expired.insert(match store.state()?.trimmed {
+                0 => Timestamp::ZERO,
+                trimmed => store.checkpoint(trimmed)?.at,
+            }),
+        };
+        Ok(sent <= expired && copies::message(self.view, conversation, id, |_| true)?.is_none())
     }
 
     /// Whether the user has hidden or cleared the message with this id, which was accepted at the time `sent`. This node need not have it.
