@@ -103,6 +103,17 @@ describe('a repeated id', { concurrency: true }, () => {
     assert.equal((await ann.ok({ ...open, again: true })).dup, undefined);
   });
 
+  test('of a directed stream is recalled only for its receivers', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    await backend.call('group/create', { userId: ['ann', 'bo', 'cy'], groupId: 'club', groupName: 'Club' });
+    const [ann, bo, cy] = await Promise.all(['ann', 'bo', 'cy'].map((user) => device(t, node, user)));
+    const stream = say(to('club', 3), '', { t: 'piece', seq: 1, text: 'for bo', to: ['bo'] });
+    await ann.ok(stream);
+    await ann.ok({ t: 'recall', cid: stream.id, ...to('club', 3) });
+    assert.match(await received(bo), /"recall"/);
+    assert.doesNotMatch(await received(cy), /"recall"/);
+  });
+
   test('has an expansion in each conversation, which the back end can name', async (t) => {
     const { node, node: { backend } } = await start(t);
     const [ann, cid] = [await device(t, node, 'ann'), newId()];

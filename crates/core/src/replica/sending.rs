@@ -163,6 +163,7 @@ impl Replica {
             turn.push(Effect::Reply(caller, Ok(Answer::Done)));
             return Ok(Attempt::Answered);
         }
+        let conversation = ConversationId::of(kind, from.app(), from.id(), &to);
         if matches!(caller, Caller::Session(..)) {
             if state.is_locked {
                 return Err(LOCKED);
@@ -174,16 +175,16 @@ impl Replica {
                 (None, accepted) => state.stopped || accepted.is_none() && !kind.is_between_two(),
             };
             // All members of a room get a recall, so invented ones count as messages.
-            let room = ConversationId::of(kind, from.app(), from.id(), &to);
             let is_unknown = kind == Kind::Chatroom && state.accepted.is_none();
-            if is_unknown && !self.rooms.accepts(turn.now, room, &from, "") {
+            if is_unknown && !self.rooms.accepts(turn.now, conversation, &from, "") {
                 return Err(Refused::Busy(Duration::from_secs(1)));
             }
             if is_silent {
                 recall.extra = "".into();
             }
         }
-        (recall.only, recall.at) = (state.only, self.clock.tick(turn.now));
+        let streamed = self.streams.receivers(conversation, id).filter(|_| state.accepted.is_none());
+        (recall.only, recall.at) = (streamed.unwrap_or(state.only), self.clock.tick(turn.now));
         Ok(self.accept(turn, caller, Body::Recall(recall), Answer::Done))
     }
 

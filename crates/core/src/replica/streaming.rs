@@ -187,6 +187,12 @@ impl Streams {
         }
     }
 
+    /// The [`only`](Message::only) of an open stream.
+    pub fn receivers(&self, conversation: ConversationId, id: MessageId) -> Option<Arc<[Arc<str>]>> {
+        let stream = self.open.get(&id).filter(|stream| stream.conversation == conversation)?;
+        Some(stream.head.only.clone())
+    }
+
     /// Prevents clients from writing to a stream that the back end has opened. Their text would be attributed to the back end.
     pub fn check_writer(&self, caller: Caller, id: MessageId) -> Result<(), Refused> {
         let is_foreign = matches!(caller, Caller::Session(..))
