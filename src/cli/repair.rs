@@ -15,6 +15,9 @@ pub(super) struct Arguments {
     /// Only list damaged files, without changing them. The exit code is 1 if there are any
     #[arg(long)]
     dry_run: bool,
+    /// Stop reporting the data that an earlier repair has dropped. The node can be running
+    #[arg(long, conflicts_with = "dry_run")]
+    accept_loss: bool,
 }
 
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
@@ -24,6 +27,11 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let store = config.store_directory();
     if !store.exists() {
         bail!("{} does not exist. Set the data directory with --data or --config", store.display());
+    }
+    if arguments.accept_loss {
+        let was_reported = hongyan_store::accept_loss(&store)?;
+        let result = if was_reported { "the loss is no longer reported" } else { "no loss is reported" };
+        return Ok(output::line(result)?);
     }
     if !arguments.dry_run {
         let reserve = (config.store.reserve as u64) << 20;
@@ -56,7 +64,8 @@ fn next_steps(store: &Path) -> String {
 The node can start again, but the dropped data is missing. Other nodes may still have it. To get it back:
   1. Start this node and wait until `hongyan status` shows that other nodes have all of its data.
   2. Stop this node and delete {}
-  3. Start this node again. It copies all data from the other nodes.",
+  3. Start this node again. It copies all data from the other nodes.
+In a cluster, `hongyan status` reports the loss until then. If no node has the data, run: hongyan repair --accept-loss",
         store.display()
     )
 }

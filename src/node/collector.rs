@@ -7,6 +7,7 @@ mod problems;
 mod tests;
 
 use super::{
+    incomplete::{self, Incomplete},
     lifecycle::{Drain, Lifecycle},
     status::{Database, Link, Peer, State, Status, Summary},
     storage::Storage,
@@ -55,6 +56,7 @@ pub(super) struct Collector {
     names: Mutex<Names>,
     store: Storage,
     apps: Arc<Differences>,
+    incomplete: Arc<Incomplete>,
     data: PathBuf,
     disk_hangs: AtomicBool,
     database: Mutex<Option<Database>>,
@@ -68,7 +70,7 @@ impl Collector {
         services: &Arc<Services>,
         mesh: Option<&MeshHandle>,
         store: &Storage,
-        apps: &Arc<Differences>,
+        (apps, incomplete): (&Arc<Differences>, &Arc<Incomplete>),
     ) -> Self {
         Self {
             lifecycle: lifecycle.clone(),
@@ -84,6 +86,7 @@ impl Collector {
             names: Mutex::default(),
             store: store.clone(),
             apps: apps.clone(),
+            incomplete: incomplete.clone(),
             data: config.data.clone(),
             disk_hangs: AtomicBool::new(false),
             database: Mutex::default(),
@@ -125,7 +128,9 @@ impl Collector {
         let hub = self.hub_status().await;
         let responds = hub.is_some();
         let files = self.services.files.status();
-        let has_copies = files.as_ref().is_some_and(|files| files.counts.is_replicated());
+        let incomplete = self.incomplete.peers();
+        let has_copies =
+            incomplete.is_empty() && files.as_ref().is_some_and(|files| files.counts.is_replicated());
         let replicated = self.mesh.as_ref().and(hub.as_ref()).map(|hub| hub.replicated && has_copies);
         let (members, peers) =
             self.mesh.as_ref().map(|mesh| (mesh.members(), mesh.peers())).unwrap_or_default();
@@ -184,6 +189,10 @@ impl Collector {
         status.problems.extend(hub.refusing.iter().map(|node| {
             format!("{} refuses messages, because its store is full or does not respond. Run hongyan status there", names.get(*node))
         }));
+        if self.incomplete.is_own() && self.mesh.is_some() {
+            status.problems.push(incomplete::problem(&self.node));
+        }
+        status.problems.extend(incomplete.iter().map(|node| incomplete::problem(&names.get(*node))));
         status.problems.extend(status.push.iter().flat_map(crate::push::PushStatus::problems));
         status.problems.extend(self.apps.problems(&self.node, |node| names.get(node)));
         status.problems.extend(self.services.failures.problems(&self.node));

@@ -7,6 +7,7 @@ mod collector;
 mod counters;
 mod database;
 mod http;
+mod incomplete;
 mod lifecycle;
 mod monitor;
 mod operator;
@@ -48,6 +49,7 @@ use crate::{
 use anyhow::{Context as _, anyhow};
 use futures_util::{FutureExt as _, TryFutureExt as _};
 use http::{HttpServer, Routes};
+use incomplete::Incomplete;
 use lifecycle::Lifecycle;
 use std::{future::IntoFuture, net::SocketAddr, sync::Arc, time::Duration};
 use tokio::{
@@ -220,6 +222,7 @@ impl Node {
         };
         let all_apps = ClusterApps::start(&config, &hub, replace_apps).await?;
         let differences = Differences::new(&all_apps, &services.calls);
+        let incomplete = Incomplete::new(config.store_directory(), &services.calls);
         services.words.load().await?;
         services.sign_in.sign_outs.load().await?;
         let options = api::Options::from_config(&config);
@@ -271,6 +274,7 @@ impl Node {
             tasks.spawn_once("links", peers.run(events, hub.clone(), edge.clone()).map(Ok));
             tasks.spawn("reports", &(edge.clone(), background.clone()), |(edge, stop)| edge.report(stop));
             tasks.spawn("app_differences", &differences, Differences::run);
+            tasks.spawn("incomplete_stores", &incomplete, Incomplete::run);
             handle
         });
         let collector = Arc::new(collector::Collector::new(
@@ -280,7 +284,7 @@ impl Node {
             &services,
             mesh.as_ref(),
             &store,
-            &differences,
+            (&differences, &incomplete),
         ));
         // The monitor enforces `store.max_size`, so a database needs it even without an admin address.
         if admin.is_some() || store.shared_id().is_some() {
@@ -367,6 +371,7 @@ impl Node {
                 }
             };
             has_copies = tokio::join!(replicated, services.files.drain(deadline)).1;
+            has_copies &= incomplete.peers().is_empty();
         }
         if let Some(remaining) = lifecycle::remaining(&hub, &edge, mesh.is_some()).await {
             lifecycle.end_drain(Drain { replicated: remaining.replicated && has_copies, ..remaining }).await;

@@ -1,7 +1,7 @@
 /** Two nodes that have worked without each other, and meet again. */
 
 import assert from 'node:assert/strict';
-import { rmSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -93,4 +93,21 @@ describe('a node that was away', { concurrency: true }, () => {
     await eventually(async () => (await names(bo)) === ',Club' && (await names(heir)) === '');
     assert.deepEqual((await heir.ask({ t: 'history', ...to('club', 3) })).messages ?? [], []);
   });
+});
+
+test('a node that has lost data in a repair does not count as a copy until the loss is accepted', async (t) => {
+  const { nodes: [node, repaired] } = await start(t, { count: 2 });
+  await node.publish('ann', 'bo', 'lost');
+  await eventually(async () => (await node.status()).replicated);
+  await repaired.stop('SIGTERM');
+  const store = join(repaired.data, 'db');
+  for (const name of readdirSync(store)) if (name.endsWith('.jnl')) rmSync(join(store, name));
+  await succeeds(repaired, 'repair');
+  await repaired.start();
+  const reports = async (one) => /west has lost data in a repair/.test((await one.status()).problems);
+  assert.equal(await reports(repaired), true);
+  await eventually(() => reports(node));
+  assert.equal((await node.status()).replicated, false);
+  await succeeds(repaired, 'repair', '--accept-loss');
+  await eventually(async () => !(await reports(repaired)) && !(await reports(node)) && (await node.status()).replicated);
 });

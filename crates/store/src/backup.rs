@@ -104,7 +104,7 @@ impl Embedded {
             let keyspace = keyspace?;
             link_keyspace(&keyspace.path(), &to.join("keyspaces").join(keyspace.file_name()))?;
         }
-        for name in ["version", format::FILE, repair::LOST] {
+        for name in ["version", format::FILE, repair::LOST, repair::INCOMPLETE] {
             match fs::copy(self.path.join(name), to.join(name)) {
                 Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
                 _ => {}

@@ -19,6 +19,8 @@ use std::{
 
 /// File with the batches whose loss was accepted: one line for each range, with its first and last number.
 pub(crate) const LOST: &str = "lost-batches";
+/// File that exists from a repair that may have dropped items until an operator accepts the loss.
+pub(crate) const INCOMPLETE: &str = "incomplete";
 /// Directory for damaged files.
 const DAMAGED: &str = "damaged";
 /// Maximum number of rounds. Each can reveal further damage, for example if the last batch of a keyspace was in a removed table.
@@ -38,6 +40,25 @@ pub(crate) fn accepted(directory: &Path) -> Result<Vec<(u64, u64)>> {
         (1 <= first && first <= last).then_some((first, last))
     };
     Ok(text.lines().filter_map(line).collect())
+}
+
+/// Whether a repair may have dropped items of the store in `path`. Its version vector still covers them.
+#[must_use]
+pub fn is_incomplete(path: &Path) -> bool {
+    path.join(INCOMPLETE).exists()
+}
+
+/// Makes [`is_incomplete`] false. The store can be open. Returns whether it was true.
+///
+/// # Errors
+/// If the directory cannot be written.
+pub fn accept_loss(path: &Path) -> Result<bool> {
+    let marker = path.join(INCOMPLETE);
+    match fs::remove_file(&marker) {
+        Ok(()) => Ok(true),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(io_error(&marker)(error)),
+    }
 }
 
 /// Truncates a journal at an unreadable end that was never acknowledged. Returns the file that contains the removed bytes.
@@ -128,6 +149,9 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
             None => new_directory(&path.join(DAMAGED)).map_err(io_error(path))?,
         };
         report.damaged = Some(damaged.clone());
+        if first_lost(&check.findings) < u64::MAX {
+            manifest::replace(&path.join(INCOMPLETE), &[]).map_err(io_error(path))?;
+        }
         for (i, finding) in check.findings.iter().enumerate() {
             let is_done = matches!(finding.fix, Fix::Keyspace { .. })
                 && check.findings[..i].iter().any(|earlier| earlier.fix == finding.fix);

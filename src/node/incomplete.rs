@@ -1,0 +1,85 @@
+//! Finds the nodes that have lost items in a repair.
+//!
+//! Their version vectors still cover these items, so replication counts such a node as a full copy, and never sends them again.
+
+use crate::{
+    calls::{PeerCalls, Service},
+    model::NodeId,
+};
+use futures_util::future::join_all;
+use parking_lot::Mutex;
+use std::{
+    collections::BTreeSet,
+    path::PathBuf,
+    sync::{
+        Arc,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+
+/// The answer is whether the store of the other node is incomplete.
+const SERVICE: Service = Service(3);
+const INTERVAL: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Which stores are incomplete.
+pub(super) struct Incomplete {
+    /// The directory of the embedded store.
+    store: PathBuf,
+    calls: PeerCalls,
+    own: Arc<AtomicBool>,
+    /// According to their last answers.
+    peers: Mutex<BTreeSet<NodeId>>,
+}
+
+impl Incomplete {
+    /// Answers other nodes from now on.
+    pub fn new(store: PathBuf, calls: &PeerCalls) -> Arc<Self> {
+        let own = Arc::new(AtomicBool::new(hongyan_store::is_incomplete(&store)));
+        let answer = own.clone();
+        calls.answer(SERVICE, move |_: NodeId, (): ()| std::future::ready(answer.load(Ordering::Relaxed)));
+        Arc::new(Self { store, calls: calls.clone(), own, peers: Mutex::default() })
+    }
+
+    /// Asks the linked nodes, and notices when an operator accepts the loss. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        loop {
+            tokio::time::sleep(INTERVAL).await;
+            join_all(self.calls.linked().into_iter().map(|node| self.ask(node))).await;
+            if self.is_own() {
+                let store = self.store.clone();
+                let marked = tokio::task::spawn_blocking(move || hongyan_store::is_incomplete(&store)).await;
+                self.own.store(marked.unwrap_or(true), Ordering::Relaxed);
+            }
+        }
+    }
+
+    async fn ask(&self, node: NodeId) {
+        let Ok(is_incomplete) = self.calls.call(node, SERVICE, &(), TIMEOUT).await else { return };
+        if is_incomplete {
+            self.peers.lock().insert(node);
+        } else {
+            self.peers.lock().remove(&node);
+        }
+    }
+
+    /// Whether the store of this node is incomplete.
+    pub fn is_own(&self) -> bool {
+        self.own.load(Ordering::Relaxed)
+    }
+
+    /// The linked nodes whose store is incomplete.
+    pub fn peers(&self) -> Vec<NodeId> {
+        let linked = self.calls.linked();
+        self.peers.lock().iter().copied().filter(|node| linked.contains(node)).collect()
+    }
+}
+
+/// The problem in the status.
+pub(super) fn problem(node: &str) -> String {
+    format!(
+        "{node} has lost data in a repair, and new nodes can copy the gap. Replace its store, or run there: hongyan repair \
+         --accept-loss. See docs/operations.md"
+    )
+}
