@@ -16,11 +16,11 @@ fn displayed(class: &str) -> &'static [&'static str] {
     match class {
         "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
         "RC:ImgTextMsg" => &["title", "content"],
-        "RC:FileMsg" | "RC:SightMsg" => &["name"],
+        "RC:FileMsg" | "RC:SightMsg" | "RC:CmdNtf" => &["name"],
         "RC:CombineMsg" | "RC:CombineV2Msg" => &["title", "nameList", "summaryList"],
         "RC:LBSMsg" => &["poi"],
-        "RC:InfoNtf" | "RC:ContactNtf" => &["message"],
-        "RC:GrpNtf" => &["message", "data"],
+        "RC:InfoNtf" => &["message"],
+        "RC:GrpNtf" | "RC:ContactNtf" | "RC:ProfileNtf" => &["message", "data"],
         "RC:DizNtf" => &["extension"],
         _ => &[],
     }

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { start } from './support/features.js';
+import { start, vendorClient } from './support/features.js';
 import { eventually } from './support/users.js';
 import { device, messages, received, refused, say, texts, to } from './support/wire.js';
 
@@ -44,10 +44,17 @@ describe('the rules for texts', { concurrency: true }, () => {
       say(to('bo'), 13_800_138_000),
       say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Bulletin', data: { bulletin: 'casino' } } }),
       say(to('bo'), '', { type: 'RC:GrpNtf', content: { operation: 'Rename', data: '{"targetGroupName":"cas\\u0069no"}' } }),
+      say(to('bo'), '', { type: 'RC:ProfileNtf', content: { data: 'casino' } }),
+      say(to('bo'), '', { type: 'RC:ContactNtf', content: { data: 'casino' } }),
+      say(to('bo'), '', { type: 'RC:CmdNtf', content: { name: 'casino' } }),
       say(to('bo'), '', { type: 'RC:ReferenceMsg', content: { content: 'see', referMsg: 'casino' } }),
       say(to('bo'), '', { type: 'RC:ReferenceMsg', content: { content: 'see', referMsg: { name: 'casino.pdf' } } }),
     ];
     for (const frame of [...(await requests('casino')), ...others]) await refused(ann, frame, 'sensitive_word');
+    const vendor = await vendorClient(node, await backend.token('di'));
+    const expanded = { 1: 3, 2: 'RC:TxtMsg', 3: '{"content":"darn"}', 11: '{"casino":{"v":"x"}}' };
+    assert.equal((await vendor.publish('ppMsgP', 'bo', expanded)).status, 21_501);
+    assert.deepEqual(await messages(bo, to('di')), []);
     const piece = { ...say(to('cy'), ''), t: 'piece' };
     await ann.ok({ ...piece, seq: 1, text: `${'\ufdfa'.repeat(2_000)} cas` });
     await refused(ann, { ...piece, seq: 2, text: 'ino' }, 'sensitive_word');

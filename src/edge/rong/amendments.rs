@@ -56,7 +56,8 @@ pub fn parse_initial(link: &Link, text: &str) -> Result<Option<Keys>, Failure> {
     let values: BTreeMap<Arc<str>, Initial> =
         serde_json::from_str(text).map_err(|_| Failure::BAD_EXPANSION)?;
     let (words, app) = (&link.session.edge.services.words, link.user().app());
-    if values.values().any(|value| words.check_text(app, &value.v) == Verdict::Blocked) {
+    let is_blocked = |text: &str| words.check_text(app, text) == Verdict::Blocked;
+    if values.iter().any(|(key, value)| is_blocked(key) || is_blocked(&value.v)) {
         return Err(Failure::SENSITIVE);
     }
     let keys: Keys = values.into_iter().map(|(key, value)| (key, Some(value.v))).collect();
