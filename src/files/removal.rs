@@ -143,6 +143,26 @@ impl Files {
         Ok(())
     }
 
+    /// Deletes the objects of all deleted files from the bucket.
+    ///
+    /// # Errors
+    /// If one of them is left, or the store fails.
+    pub async fn sweep_bucket(&self) -> Result<()> {
+        if self.bucket.is_none() {
+            return Ok(());
+        }
+        let ids = self.index.lock().select(|entry| entry.state == State::Deleted);
+        for ids in ids.chunks(PARALLEL) {
+            self.remove_all(ids.to_vec()).await?;
+            for id in ids {
+                if matches!(self.find(*id).await?, Found::Stored(_)) {
+                    return Err(FileError::new(Code::Unavailable, "the bucket does not delete files"));
+                }
+            }
+        }
+        Ok(())
+    }
+
     pub(super) async fn expire_regularly(&self) {
         let lifetimes = self.lifetimes();
         loop {

@@ -59,7 +59,10 @@ impl Purge {
         let weak = Arc::downgrade(&this);
         services.calls.answer(SERVICE, move |_, (): ()| {
             let this = weak.upgrade();
-            async move { Some(this?.report().await) }
+            async move {
+                let this = this?;
+                Some(this.finish(this.report().await).await)
+            }
         });
         this
     }
@@ -67,26 +70,31 @@ impl Purge {
     async fn report(&self) -> Report {
         // The search index follows the store. Without a request, it has its own schedule.
         let purged = self.purge().await.and(self.services.search.purge().await);
+        let purged = purged.and(self.services.files.sweep_bucket().await.map_err(Into::into));
         (self.name.clone(), purged.map_err(|error| format!("{error:#}")))
+    }
+
+    /// Purges a shared store again. Names and other facts that were erased just now can only be deleted after [`SHARED`].
+    async fn finish(&self, first: Report) -> Report {
+        if self.storage.shared_id().is_none() || first.1.is_err() {
+            return first;
+        }
+        tokio::time::sleep(Duration::from_micros(SHARED) + Duration::from_secs(1)).await;
+        self.report().await
     }
 
     /// Purges this node, then the linked ones. Returns a line for each node of the cluster, and whether all have succeeded.
     pub async fn everywhere(&self) -> (Vec<String>, bool) {
-        let (calls, mut reports) = (&self.services.calls, vec![self.report().await]);
+        let (calls, first) = (&self.services.calls, self.report().await);
         let linked = calls.linked();
-        let answers =
-            join_all(linked.iter().map(|node| calls.call::<_, Option<Report>>(*node, SERVICE, &(), TIMEOUT)))
-                .await;
+        let others = linked.iter().map(|node| calls.call::<_, Option<Report>>(*node, SERVICE, &(), TIMEOUT));
+        let (own, answers) = tokio::join!(self.finish(first), join_all(others));
+        let mut reports = vec![own];
         for (node, answer) in linked.iter().zip(answers) {
             let answer = answer
                 .map_err(|error| error.to_string())
                 .and_then(|report| report.ok_or_else(|| "it is shutting down".into()));
             reports.push(answer.unwrap_or_else(|why| (node.to_string(), Err(why))));
-        }
-        if self.storage.shared_id().is_some() && reports[0].1.is_ok() {
-            // Names and other facts that were erased just now can only be deleted after this time.
-            tokio::time::sleep(Duration::from_micros(SHARED) + Duration::from_secs(1)).await;
-            reports[0] = self.report().await;
         }
         let known = self.services.hub.status().await.map(|status| status.backlog).unwrap_or_default();
         let absent = known.into_iter().filter(|(node, _)| !linked.contains(node));

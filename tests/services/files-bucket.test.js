@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto';
 import { basename } from 'node:path';
 import { after, before, describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
-import { MIB, PNG, apiUpload, assertContent, at, download, eventually, onDisk, portOf, request, run, startCluster, startNode, startProxy, user, variables } from './support/files.js';
+import { MIB, PNG, admin, apiUpload, assertContent, at, download, eventually, onDisk, portOf, request, run, startCluster, startNode, startProxy, user, variables } from './support/files.js';
 import { largeUpload } from './support/large-upload.js';
 import { S3, noS3 } from './support/s3.js';
 
@@ -57,7 +57,7 @@ describe('a bucket', { skip: noS3 }, () => {
 
   test('while it is down, uploads fail, chat goes on, and deletions wait', async (t) => {
     const proxy = await startProxy(t, () => portOf(s3.url));
-    const node = await startNode(t, { ...settings, 'files.s3_url': `${proxy.url}/chat`, 'files.upload_timeout': 20 });
+    const [node] = await startCluster(t, ['a'], { ...settings, 'files.s3_url': `${proxy.url}/chat`, 'files.upload_timeout': 20 });
     const ann = await user(t, node, 'ann');
     const { url } = await ann.upload(new Blob(['x']));
     Object.assign(proxy, { isDown: true }).cut();
@@ -66,6 +66,7 @@ describe('a bucket', { skip: noS3 }, () => {
     await ann.send(text('chat goes on'));
     await ann.deleteFile(url);
     assert.deepEqual([(await download(url)).status, await isInBucket(url), await ann.files()], [410, true, { files: [] }]);
+    assert.match((await run(['--data', node.data, ...admin(node), 'purge'])).text, /not purged: the bucket/);
     proxy.isDown = false;
     await eventually(async () => !(await isInBucket(url)) && onDisk(node).length === 0);
   });

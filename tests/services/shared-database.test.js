@@ -1,4 +1,4 @@
-/** Files, the server API and erasure, with two nodes that share a PostgreSQL database. `TEST_LONG=1` adds a purge, which takes a minute. */
+/** Files, the server API and erasure, with two nodes that share a PostgreSQL database. `TEST_LONG=1` adds two purges, which take a minute each. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
@@ -18,16 +18,18 @@ import { POSTGRES, postgres } from './support/webhooks.js';
 /** Runs a client of PostgreSQL. `POSTGRES` can be a directory with links to the server's programs. */
 const run = async (program, ...words) => (await promisify(execFile)(join(dirname(realpathSync(join(POSTGRES, 'initdb'))), program), words, { maxBuffer: 1 << 28 })).stdout;
 
+async function marksInDump(database) {
+  const dump = (await run('pg_dump', database)).replace(/\\\\x([0-9a-f]+)/g, (_, hex) => Buffer.from(hex, 'hex').toString('latin1'));
+  return marksIn(Buffer.from(dump, 'latin1'));
+}
+
 test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
   let database;
   const { nodes: [east, west], service, users } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
   const [one, other] = [east.backend, west.backend];
   const [ann, bo] = [await users.connect(east, 'ann'), await users.connect(west, 'bo')];
   const sql = (command) => run('psql', '-XAtc', command, database);
-  async function dumped() {
-    const dump = (await run('pg_dump', database)).replace(/\\\\x([0-9a-f]+)/g, (_, hex) => Buffer.from(hex, 'hex').toString('latin1'));
-    return marksIn(Buffer.from(dump, 'latin1'));
-  }
+  const dumped = () => marksInDump(database);
   /** Waits until a call at the other node has this field. */
   const sees = (path, fields, name, value) => eventually(async () => JSON.stringify((await other.call(path, fields))[name]) === JSON.stringify(value));
 
@@ -105,4 +107,17 @@ test('two nodes share a database', { skip: !POSTGRES && 'PostgreSQL is not insta
     await eventually(() => bo.texts().includes('both go on'));
     assert.deepEqual([await history(bo, 1, 'ann'), east.process.exitCode, west.process.exitCode], [['***', 'MARK-kept'], null, null]);
   });
+});
+
+test('a purge that begins at a node without the database removes erased names from it', { skip: !process.env.TEST_LONG && 'it takes a minute: set TEST_LONG=1' }, async (t) => {
+  const { nodes: [east, west] } = await start(t, { count: 2 });
+  const database = await postgres(t);
+  await west.stop();
+  west.group = { ...west.group, settings: { ...west.group.settings, 'store.url': database } };
+  await west.start();
+  await east.backend.call('user/getToken', { userId: 'ann', name: 'MARK-name' });
+  await eventually(async () => (await marksInDump(database)).includes('name'));
+  await east.backend.call('user/erase', { userId: 'ann' });
+  await succeeds(east, 'purge');
+  assert.deepEqual(await marksInDump(database), []);
 });
