@@ -94,8 +94,8 @@ impl Files {
         Ok(self.secrets(user)?.into_iter().map(sign).collect())
     }
 
-    /// The ids that the file for which a page has chosen `key` can have. A new file gets the first. Keys are unique within an app.
-    pub(super) fn ids_of_key(&self, user: &UserKey, key: &str) -> Result<Vec<FileId>> {
+    /// The signatures of a key that a page has chosen for a file. A new file uses the first.
+    pub(super) fn key_signatures(&self, user: &UserKey, key: &str) -> Result<Vec<FileId>> {
         let signatures = self.sign(user, Purpose::FileKey, &format!("{}\0{key}", user.app()))?;
         Ok(signatures.into_iter().map(|signature| FileId(u128::from_be_bytes(signature))).collect())
     }

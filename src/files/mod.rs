@@ -10,7 +10,7 @@
 //! | `disk`, `spool`, `bucket`, `xml` | the bytes |
 //! | `uploads`, `access` | uploads in parts, and who may make them |
 //! | `routes`, `download`, `content` | HTTP for clients |
-//! | `vendor`, `blocks`, `form`, `anonymous` | uploads in one request: RongCloud's upload script and the server API |
+//! | `vendor`, `keys`, `blocks`, `form`, `anonymous` | uploads in one request: RongCloud's upload script and the server API |
 //! | `peers`, `reader` | files on other nodes; reads that check their bytes |
 //! | `copies`, `tasks`, `status` | the driver of [`hongyan_core::files`], which decides about copies and their repair |
 //! | `removal`, `erasure`, `backup`, `check` | deletion and expiry; the commands for operators |
@@ -35,6 +35,7 @@ mod error;
 mod follow;
 mod form;
 mod index;
+mod keys;
 mod peers;
 mod reader;
 mod record;

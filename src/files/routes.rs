@@ -116,7 +116,7 @@ impl Files {
         let user = async { self.caller(request).await.map(|claims| claims.user) };
         match (method, path) {
             ("POST", ["uploads"]) => {
-                let user = user.await?;
+                user.await?;
                 let NewUpload { name, size } = serde_json::from_slice(&collect(body, MAX_JSON).await?)
                     .map_err(|_| {
                         FileError::new(
@@ -124,6 +124,8 @@ impl Files {
                             "the body must be JSON with a text `name` and a whole number `size`",
                         )
                     })?;
+                // The user may have been banned or erased while the body arrived.
+                let user = self.caller(request).await?.user;
                 let (id, stored) = self.begin(user, &name, size).await?;
                 let missing: Vec<u16> = (1..=stored.parts()).collect();
                 self.progress(id, &stored, &missing)

@@ -6,7 +6,7 @@ use super::{
     Code, FileError, FileId, FileInfo, Files, MIB, Result,
     claims::Claim,
     content::{self, SAMPLE},
-    record::{Found, Place, State, Stored},
+    record::{Place, State, Stored},
     source::{self, Source},
     spool::Spool,
 };
@@ -21,7 +21,7 @@ const MAX_PARTS: u64 = 10_000;
 const DISK_PART: u64 = MIB;
 const BUCKET_PART: u64 = 5 * MIB;
 /// How long a request waits for a record that another node may just have written.
-const REPLICATION: Duration = Duration::from_secs(2);
+pub(super) const REPLICATION: Duration = Duration::from_secs(2);
 
 /// The size of the parts of an upload to disk.
 pub(super) fn disk_part_size(size: u64) -> u64 {
@@ -275,13 +275,10 @@ impl Files {
         name: &str,
         mut spool: Spool,
     ) -> Result<FileInfo> {
-        let ids = key.map_or_else(|| Ok(vec![FileId::random()]), |key| self.ids_of_key(&owner, key))?;
-        for id in &ids {
-            if !matches!(self.find(*id).await?, Found::Unknown) {
-                return Err(FileError::new(Code::Exists, "this key has been used. Choose another one"));
-            }
-        }
-        let id = ids[0];
+        let id = match key {
+            Some(key) => self.id_for_key(&owner, key).await?,
+            None => FileId::random(),
+        };
         let stored = self.create(id, owner, name, spool.size(), spool.claim.take()).await?;
         let finished = self.put_whole(id, &stored, spool).await;
         Ok(self.or_remove(id, finished).await?.info(id))

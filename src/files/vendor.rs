@@ -10,7 +10,7 @@
 //! All but the form have the header `Authorization: UpToken TOKEN`. `KEY` and `NAME` are optional, and in base64url.
 
 use super::{
-    Code, FileError, FileId, FileInfo, Files, Result,
+    Code, FileError, Files, Result,
     blocks::{Context, MAX_BLOCKS},
     content::{self, ESCAPED},
     form,
@@ -25,7 +25,7 @@ use base64::{
     engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig},
 };
 use bytes::Bytes;
-use futures_util::{StreamExt as _, future, stream};
+use futures_util::{StreamExt as _, stream};
 use percent_encoding::{percent_decode_str, utf8_percent_encode};
 use serde_json::{Value, json};
 
@@ -90,31 +90,37 @@ impl Files {
             let owner = self.uploader(token).await?;
             return self.store_for_page(owner, fields.remove("key"), file_name, spool, request).await;
         }
-        let owner = self.uploader(token.unwrap_or_default()).await?;
+        let token = token.unwrap_or_default();
+        let owner = self.uploader(token).await?;
         let size = path.get(1).and_then(|size| size.parse::<u64>().ok());
         let pairs = path.get(2..).unwrap_or_default();
         let (key, name) = (option(pairs, "key")?, option(pairs, "fname")?);
         let spool = match (path[0], size) {
             ("mkblk", Some(len)) => {
-                return self.receive_block(owner, len, &mut source::processed(request, body)).await;
+                self.receive_block(&owner, len, &mut source::processed(request, body)).await?
             }
             ("mkfile", Some(size)) => self.join_blocks(&owner, size, body).await?,
             ("mkblk" | "mkfile", None) => return Err(invalid("the path has no size")),
             _ => self.receive_all(&owner, size, &mut decoded(source::processed(request, body))).await?,
         };
+        // The user may have been banned or erased while the body arrived.
+        self.uploader(token).await?;
         match size {
             Some(size) if size != spool.size() => Err(FileError::wrong_length(size)),
+            Some(len) if path[0] == "mkblk" => {
+                let id = self.blocks.add(owner, spool)?;
+                Ok(json!({ "ctx": Context { node: self.node, id, len }.text(), "offset": len }))
+            }
             _ => self.store_for_page(owner, key, name, spool, request).await,
         }
     }
 
-    async fn receive_block(&self, owner: UserKey, len: u64, body: &mut Source<'_>) -> Result<Value> {
-        let mut claim = self.claim(&owner);
+    async fn receive_block(&self, owner: &UserKey, len: u64, body: &mut Source<'_>) -> Result<Spool> {
+        let mut claim = self.claim(owner);
         self.extend_claim(&mut claim, len)?;
         let mut block = Spool::of(&self.disk, body, len).await?;
         block.claim = Some(claim);
-        let id = self.blocks.add(owner, block)?;
-        Ok(json!({ "ctx": Context { node: self.node, id, len }.text(), "offset": len }))
+        Ok(block)
     }
 
     async fn join_blocks(&self, owner: &UserKey, size: u64, body: &mut Source<'static>) -> Result<Spool> {
@@ -172,15 +178,6 @@ impl Files {
             "mimeType": file.media_type,
             "url": self.link(file.id, &base(request)),
         }))
-    }
-
-    /// The file that a page of `user`'s app has uploaded with this key, or for which it has got this hash.
-    pub(super) async fn file_of_key(&self, user: &UserKey, key: &str) -> Result<FileInfo> {
-        let mut ids = self.ids_of_key(user, key)?;
-        // A key can look like a hash.
-        ids.extend(key.parse::<FileId>());
-        let lookups: Vec<_> = ids.into_iter().map(|id| Box::pin(self.info(id))).collect();
-        future::select_ok(lookups).await.map(|(file, _)| file)
     }
 
     /// The link to a file that RongCloud's upload script has sent.

@@ -1,7 +1,9 @@
 /** Who can store files: clients without a token, the user `*`, and the users of an app that changes. */
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { statSync } from 'node:fs';
+import { request as httpRequest } from 'node:http';
 import { describe, test } from 'node:test';
 import { Backend } from './support/backend.js';
 import { beginForm, start, succeeds, vendorClient } from './support/features.js';
@@ -29,6 +31,40 @@ describe('access to files', { concurrency: true }, () => {
     await assertContent(url, large);
     assert.equal((await waiting.finish('none')).code, 'bad_token');
     assert.equal((await beginForm(west, Buffer.alloc(7 * MIB), stranger).finish(token)).status, 200);
+  });
+
+  test('an upload that is under way ends with an erasure', async (t) => {
+    const { node } = await start(t);
+    const token = await node.token('ann');
+    const upToken = `UpToken ${(await request(node, token, 'POST', '/v1/uploads/token')).token}`;
+    const uploads = [['/putb64/-1', upToken, 'AAAAAAAA'], ['/mkblk/8', upToken, 'AAAAAAAA'], ['/v1/uploads', `Bearer ${token}`, '{"size":8}']].map(([path, authorization, body]) => {
+      const outgoing = httpRequest(node.url + path, { method: 'POST', headers: { authorization, 'content-length': body.length } });
+      outgoing.write(body.slice(0, 4));
+      return async () => (await once(outgoing.end(body.slice(4)), 'response'))[0].resume().statusCode;
+    });
+    await eventually(() => onDisk(node).length === 2);
+    await node.backend.call('user/erase', { userId: 'ann' });
+    assert.deepEqual(await Promise.all(uploads.map((finish) => finish())), [401, 401, 401]);
+    await eventually(() => onDisk(node).length === 0);
+  });
+
+  test('two nodes that accept the same key keep both files', async (t) => {
+    const { nodes: [east, west] } = await start(t, { count: 2 });
+    const tokens = { ann: await east.token('ann'), bo: await west.token('bo'), cy: await west.token('cy') };
+    const upload = async (node, name) => beginForm(node, `of ${name}`, { key: 'photo' }).finish((await request(node, tokens[name], 'POST', '/v1/uploads/token')).token);
+    await west.stop();
+    const first = await upload(east, 'ann');
+    await east.stop();
+    await west.start();
+    const second = await upload(west, 'bo');
+    await east.start();
+    for (const node of [east, west]) {
+      await eventually(async () => (await download(at(node, first.url))).status === 200 && (await download(at(node, second.url))).status === 200);
+      for (const [name, content] of [['ann', 'of ann'], ['bo', 'of bo'], ['cy', 'of ann']]) {
+        await assertContent((await request(node, tokens[name], 'GET', '/v1/uploads?key=photo')).url, content);
+      }
+      assert.equal((await upload(node, 'cy')).code, 'exists');
+    }
   });
 
   test('the files of the user * are not those of the back end', async (t) => {

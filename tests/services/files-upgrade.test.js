@@ -4,7 +4,8 @@ import assert from 'node:assert/strict';
 import { readFileSync, rmSync } from 'node:fs';
 import { basename } from 'node:path';
 import { describe, test } from 'node:test';
-import { assertContent, at, binary, download, eventually, flip, has, hasBytes, pathOf, randomFile, restart, startCluster, statusOf } from './support/files.js';
+import { beginForm } from './support/features.js';
+import { assertContent, at, binary, download, eventually, flip, has, hasBytes, pathOf, randomFile, request, restart, startCluster, statusOf } from './support/files.js';
 
 const old = process.env.TEST_WITHOUT_CHECKSUMS;
 
@@ -43,6 +44,9 @@ describe('an upgrade', { concurrency: true, skip: !old && 'TEST_WITHOUT_CHECKSUM
     const files = [await randomFile(a, 200_000), await randomFile(b, 200_000)];
     const haveCopies = () => files.every(({ url, bytes }) => hasBytes(a, url, bytes) && hasBytes(b, url, bytes));
     assert.ok(haveCopies());
+    const token = await a.token('ann');
+    const keyed = await beginForm(a, 'keyed', { key: 'k' }).finish((await request(a, token, 'POST', '/v1/uploads/token')).token);
+    assert.equal((await request(b, token, 'GET', '/v1/uploads?key=k')).url, at(b, keyed.url));
     await a.kill();
     rmSync(a.data, { recursive: true });
     await a.start();
