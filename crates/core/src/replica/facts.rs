@@ -86,6 +86,9 @@ impl Replica {
         self.unconfirmed.is_reading = false;
         let Ok(valid) = valid else { return self.unconfirmed.due.extend(keys) };
         for (key, valid) in keys.into_iter().zip(valid) {
+            if let (FactKey::TokensBefore(user), Some(before)) = (&key, valid.as_ref().and_then(Fact::time)) {
+                self.sessions.kick_revoked(turn, UserId::of(user), before);
+            }
             // If the key is due again, a fact has arrived during the read.
             if !self.unconfirmed.due.contains(&key)
                 && let Some(fact) = self.unconfirmed.facts.remove(&key)
@@ -128,9 +131,12 @@ impl Replica {
     fn apply(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
         let user = UserId::of(key.user());
         match key {
-            FactKey::Banned(_) => {
+            FactKey::Banned(banned) => {
                 if let Some(until) = fact.time().filter(|until| *until > turn.now) {
                     self.sessions.kick(turn, user, Kick::Banned(until));
+                } else {
+                    // This node may have missed the ban. Sessions with revoked tokens would not have come back after it.
+                    self.unconfirmed.due.insert(FactKey::TokensBefore(banned.clone()));
                 }
             }
             FactKey::Record(Table::DEACTIVATED, app, id) => {

@@ -58,6 +58,8 @@ pub(super) struct Session {
     pub opened: Timestamp,
     /// When it began, by [`Turn::steady`].
     pub started: Timestamp,
+    /// When its token was issued.
+    token_issued: Timestamp,
     /// What the device had when it connected.
     pub known: Arc<Vector>,
     stream: Stream,
@@ -132,6 +134,7 @@ impl Sessions {
             device: open.device,
             opened: at,
             started: turn.steady,
+            token_issued: open.token_issued,
             known: Arc::new(open.cursor.clone().unwrap_or_default()),
             stream: Stream::Opening,
             sent: 0,
@@ -360,8 +363,17 @@ impl Sessions {
 
     /// Ends all sessions of a user.
     pub fn kick(&mut self, turn: &mut Turn, user: UserId, why: Kick) {
+        self.kick_if(turn, user, why, |_| true);
+    }
+
+    /// Ends the sessions of a user whose tokens were issued before this time.
+    pub fn kick_revoked(&mut self, turn: &mut Turn, user: UserId, before: Timestamp) {
+        self.kick_if(turn, user, Kick::TokenRevoked, |of| of.token_issued < before && !of.has_ended());
+    }
+
+    fn kick_if(&mut self, turn: &mut Turn, user: UserId, why: Kick, ends: impl Fn(&Session) -> bool) {
         for id in self.users.get(&user).into_iter().flat_map(|user| &user.sessions) {
-            if let Some(session) = self.all.get_mut(id) {
+            if let Some(session) = self.all.get_mut(id).filter(|session| ends(session)) {
                 session.stream = Stream::Ended;
                 turn.push(Effect::Kick(*id, why));
                 turn.ended.push(*id);

@@ -70,6 +70,30 @@ fn a_fact_that_is_older_than_the_stored_one_has_no_effect() {
 }
 
 #[test]
+fn a_ban_that_arrives_after_its_end_ends_the_sessions_with_revoked_tokens() {
+    for is_revoked in [true, false] {
+        let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
+        east.wait(10_000);
+        let (now, ban) = (east.now, FactKey::Banned(user("ann")));
+        let before = FactValue::Time(if is_revoked { now } else { Timestamp::ZERO });
+        assert!(
+            east.hear(west.fact(FactKey::TokensBefore(user("ann")), now.millis(), Some(before))).is_empty()
+        );
+        let items = vec![
+            west.fact(ban.clone(), now.millis(), Some(FactValue::Time(Timestamp::MAX))),
+            west.fact(ban, now.millis() + 1, None),
+        ];
+        east.feed(Input::Frame(
+            WEST,
+            Frame::Log { source: Source::Own, stream: 1, items, skipped: Vector::new() },
+        ));
+        east.effects.retain(|effect| matches!(effect, Effect::Kick(..)));
+        assert_eq!(east.effects.len(), usize::from(is_revoked));
+        assert!(east.effects.iter().all(|kick| matches!(kick, Effect::Kick(SESSION, Kick::TokenRevoked))));
+    }
+}
+
+#[test]
 fn a_ban_takes_effect_when_the_store_can_be_read_again() {
     let mut east = Node::with_ann();
     east.is_unavailable = true;
