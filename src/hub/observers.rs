@@ -33,12 +33,19 @@ pub(super) struct Observers {
     node: NodeId,
     pub readers: Readers,
     pub is_suspended: AtomicBool,
+    pub may_lack_erasures: AtomicBool,
     rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
 }
 
 impl Observers {
     pub const fn new(node: NodeId, readers: Readers) -> Self {
-        Self { node, readers, is_suspended: AtomicBool::new(false), rooms: OnceLock::new() }
+        Self {
+            node,
+            readers,
+            is_suspended: AtomicBool::new(false),
+            may_lack_erasures: AtomicBool::new(false),
+            rooms: OnceLock::new(),
+        }
     }
 
     pub fn room_events(&self, events: Vec<RoomEvent>) {
@@ -136,6 +143,12 @@ impl Hub {
     #[must_use]
     pub fn is_suspended(&self) -> bool {
         self.inner.observers.is_suspended.load(Ordering::Relaxed)
+    }
+
+    /// See [`Replica::may_lack_erasures`].
+    #[must_use]
+    pub fn may_lack_erasures(&self) -> bool {
+        self.inner.observers.may_lack_erasures.load(Ordering::Relaxed)
     }
 
     /// Why the node serves nobody, as a sentence for clients. `None` if it is ready.

@@ -201,25 +201,38 @@ impl Push {
         self.hub.erasing().erased_at(sender).is_some_and(|erased| sent <= erased)
     }
 
-    /// Why a notification that had to wait is no longer wanted. `None` if it is, or if that cannot be read.
-    pub(super) async fn obsolete(&self, job: &Job) -> Option<Outcome> {
+    /// Why a notification that had to wait is no longer wanted. `None` if it is.
+    pub(super) async fn obsolete(&self, job: &Job) -> Result<Option<Outcome>, StoreError> {
         let (user, address) = (job.to.owner.clone(), job.to.value.address.clone());
         let (id, message) = (job.notification.id, job.item.zip(job.notification.conversation.clone()));
         if self.apps.secret(user.app()).is_none() {
-            return Some(Outcome::Banned);
+            return Ok(Some(Outcome::Banned));
         }
-        if self.is_erased(UserId::in_app(user.app(), &job.notification.sender), job.notification.at) {
-            return Some(Outcome::Recalled);
-        }
+        let sender = UserId::in_app(user.app(), &job.notification.sender);
         let seen = self.seen.of(&[UserId::of(&user)]);
         if job.item.is_some_and(|item| seen.iter().any(|(_, seen)| seen.covers(item))) {
-            return Some(Outcome::Seen);
+            return Ok(Some(Outcome::Seen));
         }
-        let sent = job.notification.at;
+        let (sent, hid_preview, now) = (job.notification.at, job.to.value.hide_preview, self.hub.now());
+        let (mentioned, utc_offset) = (job.notification.mentioned, self.utc_offset);
         let _permit = self.reads.acquire().await;
         let found = self.hub.read(move |view| {
-            if !registrations::active(view, &user)?.iter().any(|record| record.value.address == address) {
+            // The text is already chosen, so it does not fit a device that has turned previews off.
+            let fits = |to: &Registration| to.address == address && (hid_preview || !to.hide_preview);
+            if !registrations::active(view, &user)?.iter().any(|record| fits(&record.value)) {
                 return Ok(Some(Outcome::Unregistered));
+            }
+            let limits =
+                Restrictions::read(view, &user, message.as_ref().map(|(_, of)| of), (now, utc_offset))?;
+            // A notification does not say whom its message mentions.
+            let mention = Mention { user: mentioned, everybody: mentioned };
+            if limits.banned {
+                return Ok(Some(Outcome::Banned));
+            }
+            for (level, outcome) in [(limits.level, Outcome::Muted), (limits.quiet, Outcome::Quiet)] {
+                if !level.notifies(mention) {
+                    return Ok(Some(outcome));
+                }
             }
             let Some((item, conversation)) = message else { return Ok(None) };
             let conversation = conversation.id(&user);
@@ -233,7 +246,9 @@ impl Push {
                 stored.is_some_and(|item| item.message().is_some_and(|of| of.flags.has(Flags::RECALLED)));
             Ok(is_recalled.then_some(Outcome::Recalled))
         });
-        found.await.ok().flatten()
+        let found = found.await;
+        // The read can take long, so this comes last.
+        if self.is_erased(sender, sent) { Ok(Some(Outcome::Recalled)) } else { found }
     }
 }
 

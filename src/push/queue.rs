@@ -31,6 +31,8 @@ const SLOTS: usize = 250_000;
 const ATTEMPTS: u32 = 10;
 /// No attempt begins later than this after the first.
 const RETRY_TIME: Duration = Duration::from_secs(3_600);
+/// How often a node that cannot tell whether a notification is still wanted checks again.
+const HELD: Duration = Duration::from_secs(1);
 /// A notification that has waited for this time, here or at its author, is checked again.
 const STALE: Duration = Duration::from_secs(10);
 /// How long further requests wait for the first one to a host, so that they share its HTTP/2 connection.
@@ -161,9 +163,8 @@ impl Push {
         loop {
             let own = device.permits.acquire().await;
             let mut paused = *device.paused.lock();
-            // A suspended node may lack an erasure or a revocation.
-            if self.hub.is_suspended() {
-                paused = paused.max(Instant::now() + Duration::from_secs(1));
+            if self.hub.may_lack_erasures() {
+                paused = paused.max(Instant::now() + HELD);
             }
             if paused > Instant::now() {
                 if let Some(slot) = self.queue.slots.lock().get_mut(&id) {
@@ -235,11 +236,28 @@ impl Push {
 
     /// `None` if the notification is no longer wanted.
     async fn attempt(&self, job: &Job, check: bool, failures: u32) -> Option<Answer> {
-        if check && let Some(outcome) = self.obsolete(job).await {
-            self.conclude(job, outcome, "");
+        if check && !self.is_wanted(job).await {
             return None;
         }
         Some(self.send(&job.to, &job.notification, failures).await)
+    }
+
+    /// Waits until it is known whether a notification is still wanted. `false` if the node shuts down first.
+    async fn is_wanted(&self, job: &Job) -> bool {
+        loop {
+            match self.obsolete(job).await {
+                Ok(Some(outcome)) => {
+                    self.conclude(job, outcome, "");
+                    return false;
+                }
+                Err(error) if error.is_temporary() => {}
+                Ok(None) | Err(_) if self.hub.may_lack_erasures() => {}
+                Ok(None) | Err(_) => return true,
+            }
+            if !self.pause(Instant::now() + HELD).await {
+                return false;
+            }
+        }
     }
 
     /// Acts on an answer. Returns the time until the next attempt, if there is one.

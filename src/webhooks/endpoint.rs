@@ -36,7 +36,7 @@ const WINDOW_BYTES: usize = 16 << 20;
 const QUEUE: usize = 100_000;
 /// A webhook counts as failing for this time after its last failure, unless a request succeeds.
 const FAILING: Duration = Duration::from_secs(30);
-/// How often a suspended node checks whether it can send again.
+/// How often a node that may lack an erasure checks whether it can send again.
 const HELD: Duration = Duration::from_secs(1);
 
 /// The failures since the last success.
@@ -175,8 +175,8 @@ impl Webhooks {
         let (mut sending, mut storing) = (FuturesUnordered::new(), FuturesUnordered::new());
         let (mut count, mut bytes, erasures) = (0, 0, self.hub.erasing());
         loop {
-            // A suspended node may lack the erasure of a sender.
-            let is_held = self.hub.is_suspended();
+            let is_held =
+                self.hub.is_suspended() || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures();
             while !is_held && let Some((lane, event)) = schedule.start(follow::steady(started)) {
                 sending.push(self.attempt(endpoint, lane, event.payload(&erasures)));
             }

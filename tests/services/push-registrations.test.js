@@ -136,6 +136,26 @@ test('a retry is not sent after the message was recalled', async () => {
   assert.equal(max.requests.length, 0);
 });
 
+test('a retry is not sent after a ban, or to a device that has turned previews off', async () => {
+  const changes = {
+    banned: () => call(node, 'user/block', { userId: 'retry-banned', minute: 1 }),
+    unregistered: (device, tab) => tab.ok(device.frame({ preview: false })),
+  };
+  for (const [outcome, change] of Object.entries(changes)) {
+    const device = await absent(node, service, `retry-${outcome}`);
+    const tab = await Device.connect(node, `retry-${outcome}`);
+    await tab.ok({ t: 'visibility', visible: false });
+    device.answers = [[503, { 'retry-after': '2' }]];
+    await expectOutcome(node, outcome, async () => {
+      await say(node, 'ann', `retry-${outcome}`, 'private');
+      await device.next();
+      await change(device, tab);
+    });
+    tab.close();
+    assert.equal(device.requests.length, 0);
+  }
+});
+
 // One after the other: a service that hangs delays each batch of messages by up to a second.
 describe('failures', () => {
   test('a retry waits for Retry-After, and shows the newest message', async () => {

@@ -61,6 +61,7 @@ impl Driver {
     /// Tells the handles whether the node serves users.
     pub(super) fn publish_readiness(&self) {
         let (is_ready, is_suspended) = (self.replica.is_ready(), self.replica.is_suspended());
+        self.observers.may_lack_erasures.store(self.replica.may_lack_erasures(), Ordering::Relaxed);
         if self.observers.is_suspended.load(Ordering::Relaxed) != is_suspended {
             self.observers.is_suspended.store(is_suspended, Ordering::Relaxed);
             if is_suspended {

@@ -8,6 +8,7 @@ use super::{Fault, Kick, Replica, Turn};
 use crate::{
     log::{Body, Fact, FactKey, MemberSetting, Table},
     model::NodeId,
+    store::Space,
 };
 
 /// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file or an hourly log.
@@ -37,6 +38,15 @@ impl Replica {
     #[must_use]
     pub const fn is_suspended(&self) -> bool {
         self.is_suspended
+    }
+
+    /// Whether other nodes may have an erasure that this one cannot get, although it is linked. It then passes no texts to other services.
+    ///
+    /// A node gets the facts of a shared store by reading them, so without that store it does not learn of them.
+    #[must_use]
+    pub fn may_lack_erasures(&self) -> bool {
+        let is_unreachable = self.writer.refused || self.writer.space == Space::Unresponsive;
+        self.is_suspended || self.options.store.is_some() && is_unreachable
     }
 
     /// Begins or ends the suspension. Call it in each turn, before ended sessions are removed.

@@ -36,6 +36,16 @@ fn appends(node: &mut Node, input: Input) -> bool {
 }
 
 #[test]
+fn a_node_without_its_database_may_lack_erasures() {
+    let (mut east, west) = region();
+    assert!(!east.replica.may_lack_erasures());
+    east.feed(Input::Stalled);
+    assert!(east.replica.may_lack_erasures() && east.replica.is_ready());
+    east.feed(report(write(&west, 2).state.vector));
+    assert!(!east.replica.may_lack_erasures());
+}
+
+#[test]
 fn commits_are_sent_only_to_nodes_with_the_same_store() {
     let (mut east, _) = region();
     east.feed(Input::LinkUp(NodeId(3)));
