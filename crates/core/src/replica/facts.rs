@@ -2,11 +2,14 @@
 //!
 //! Facts arrive in any order, and one that is older than the stored fact with its key must have no effect. A new fact of this node is known to
 //! be the latest. Others take effect after a read of the store has confirmed them.
+//!
+//! A ban and its end can arrive together, and before or after a revocation of tokens. The node then ends the sessions that would not have
+//! come back after the ban: those with a token that was revoked before.
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
     log::{Fact, FactKey, GroupSetting, MemberSetting, Table},
-    model::{Conversation, NodeId, Timestamp, UserId},
+    model::{Conversation, NodeId, Timestamp, UserId, UserKey},
     store::Result,
 };
 use std::collections::{BTreeMap, BTreeSet};
@@ -24,6 +27,8 @@ pub(super) struct Unconfirmed {
     /// The keys that have to be read.
     due: BTreeSet<FactKey>,
     is_reading: bool,
+    /// The revocations of users whose ban has to be read next.
+    revocations: BTreeMap<UserKey, Fact>,
 }
 
 impl Unconfirmed {
@@ -62,11 +67,17 @@ impl Replica {
                 }
             }
             _ if !self.has_effect(key) => {}
+            FactKey::TokensBefore(_) => {
+                self.unconfirmed.due.insert(key.clone());
+            }
             _ if is_latest || self.options.fault == Some(Fault::LostFacts) => {
                 self.unconfirmed.facts.remove(key);
                 self.apply(turn, key, fact);
             }
             _ => {
+                if let (FactKey::Banned(user), Some(_)) = (key, &fact.value) {
+                    self.sessions.hold(UserId::of(user));
+                }
                 let known = self.unconfirmed.facts.entry(key.clone()).or_insert_with(|| fact.clone());
                 if *known < *fact {
                     *known = fact.clone();
@@ -85,10 +96,8 @@ impl Replica {
     ) {
         self.unconfirmed.is_reading = false;
         let Ok(valid) = valid else { return self.unconfirmed.due.extend(keys) };
+        let mut users = BTreeSet::new();
         for (key, valid) in keys.into_iter().zip(valid) {
-            if let (FactKey::TokensBefore(user), Some(before)) = (&key, valid.as_ref().and_then(Fact::time)) {
-                self.sessions.kick_revoked(turn, UserId::of(user), before);
-            }
             // If the key is due again, a fact has arrived during the read.
             if !self.unconfirmed.due.contains(&key)
                 && let Some(fact) = self.unconfirmed.facts.remove(&key)
@@ -96,15 +105,47 @@ impl Replica {
             {
                 self.apply(turn, &key, &fact);
             }
+            users.extend(self.check_tokens(turn, key, valid));
+        }
+        for user in users {
+            let keys = [FactKey::Banned(user.clone()), FactKey::TokensBefore(user.clone())];
+            if !keys.iter().any(|key| self.unconfirmed.due.contains(key)) {
+                self.sessions.release(turn, UserId::of(&user));
+            }
         }
         self.unconfirmed.read(turn);
+    }
+
+    /// Ends the sessions whose token was revoked before the latest change of the user's ban. That takes two reads: the revocation, then the ban.
+    /// Returns the user if `key` is that of either.
+    fn check_tokens(&mut self, turn: &mut Turn, key: FactKey, valid: Option<Fact>) -> Option<UserKey> {
+        match key {
+            FactKey::TokensBefore(user) => {
+                if let Some(revocation) = valid {
+                    self.unconfirmed.revocations.insert(user.clone(), revocation);
+                    self.unconfirmed.due.insert(FactKey::Banned(user.clone()));
+                }
+                Some(user)
+            }
+            FactKey::Banned(user) => {
+                if let Some((revocation, ban)) = self.unconfirmed.revocations.remove(&user).zip(valid)
+                    && let Some(before) = revocation.time().filter(|_| revocation.at <= ban.at)
+                {
+                    self.sessions.kick_revoked(turn, UserId::of(&user), before);
+                }
+                Some(user)
+            }
+            _ => None,
+        }
     }
 
     /// Whether a fact can have an effect on this node. Sessions that begin later read the store.
     fn has_effect(&self, key: &FactKey) -> bool {
         let is_connected = |id: &str| self.sessions.users.contains_key(&UserId::in_app(key.user().app(), id));
         match key {
-            FactKey::Banned(user) | FactKey::Conversation(_, user, ..) => is_connected(user.id()),
+            FactKey::Banned(user) | FactKey::TokensBefore(user) | FactKey::Conversation(_, user, ..) => {
+                is_connected(user.id())
+            }
             FactKey::Blocked(_, other) | FactKey::Record(Table::DEACTIVATED, _, other) => is_connected(other),
             FactKey::Attribute(room, _)
             | FactKey::Group(GroupSetting::Created, room)
@@ -112,9 +153,7 @@ impl Replica {
                 self.rooms.users(room.conversation()).next().is_some()
             }
             FactKey::Class(..) => true,
-            // Revoked tokens cannot begin sessions, and existing sessions continue.
-            FactKey::TokensBefore(_)
-            | FactKey::Name(_)
+            FactKey::Name(_)
             | FactKey::Portrait(_)
             | FactKey::Registered(_)
             | FactKey::Group(..)
@@ -135,7 +174,6 @@ impl Replica {
                 if let Some(until) = fact.time().filter(|until| *until > turn.now) {
                     self.sessions.kick(turn, user, Kick::Banned(until));
                 } else {
-                    // This node may have missed the ban. Sessions with revoked tokens would not have come back after it.
                     self.unconfirmed.due.insert(FactKey::TokensBefore(banned.clone()));
                 }
             }

@@ -238,7 +238,8 @@ impl Sessions {
         let Some(session) = self.all.get_mut(&id) else { return };
         let room =
             session.unacked.len() * 2 <= session.window && session.unacked_bytes * 2 <= self.window_bytes;
-        if !room || session.window == 0 || !matches!(session.stream, Stream::Paused(_)) {
+        let is_held = self.users.get(&session.user).is_some_and(|user| user.is_held);
+        if !room || is_held || session.window == 0 || !matches!(session.stream, Stream::Paused(_)) {
             return;
         }
         if let Stream::Paused(from) = std::mem::replace(&mut session.stream, Stream::Reading) {
@@ -292,7 +293,7 @@ impl Sessions {
         let sent = session.sent;
         for (seq, item) in items {
             if user.receives(session.user, item, self.fault) && !session.known.covers(item.id) {
-                if session.is_full(self.window_bytes) {
+                if user.is_held || session.is_full(self.window_bytes) {
                     turn.push(Effect::Cursor(id, session.sent, cursor.clone().into()));
                     pause(session, cursor, seq - 1);
                     return self.advance(turn, id);
@@ -342,7 +343,7 @@ impl Sessions {
                     if Some(*id) == *sender {
                         continue;
                     }
-                    if session.is_full(self.window_bytes) {
+                    if of.is_held || session.is_full(self.window_bytes) {
                         let mut cursor = self.vector.clone();
                         run[..before].iter().for_each(|(item, _)| cursor.add(item.id));
                         cursor.merge(&session.known);
@@ -359,6 +360,20 @@ impl Sessions {
         }
         run.iter().for_each(|(item, _)| self.vector.add(item.id));
         self.seq += run.len() as Seq;
+    }
+
+    /// Sends no more entries to a user until [`Self::release`].
+    pub fn hold(&mut self, user: UserId) {
+        if let Some(user) = self.users.get_mut(&user) {
+            user.is_held = true;
+        }
+    }
+
+    /// Lets the sessions of a user catch up on what was held back.
+    pub fn release(&mut self, turn: &mut Turn, user: UserId) {
+        let Some(user) = self.users.get_mut(&user).filter(|user| user.is_held) else { return };
+        user.is_held = false;
+        user.sessions.clone().into_iter().for_each(|id| self.advance(turn, id));
     }
 
     /// Ends all sessions of a user.

@@ -94,6 +94,42 @@ fn a_ban_that_arrives_after_its_end_ends_the_sessions_with_revoked_tokens() {
 }
 
 #[test]
+fn a_revocation_that_arrives_after_a_later_ban_ends_the_sessions() {
+    for is_ban_later in [true, false] {
+        let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
+        east.wait(10_000);
+        let now = east.now;
+        let lifted = if is_ban_later { now.millis() + 1 } else { now.millis() - 1 };
+        assert!(east.hear(west.fact(FactKey::Banned(user("ann")), lifted, None)).is_empty());
+        let revocation =
+            west.fact(FactKey::TokensBefore(user("ann")), now.millis(), Some(FactValue::Time(now)));
+        let is_ended = matches!(east.hear(revocation)[..], [Effect::Kick(SESSION, Kick::TokenRevoked)]);
+        assert_eq!(is_ended, is_ban_later);
+    }
+}
+
+#[test]
+fn messages_that_arrive_with_a_ban_are_delivered_only_if_it_has_ended() {
+    for is_lifted in [false, true] {
+        let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
+        let (now, ban) = (east.now.millis(), FactKey::Banned(user("ann")));
+        let mut items = vec![
+            west.fact(ban.clone(), now + 1, Some(FactValue::Time(Timestamp::MAX))),
+            west.message("bo", Kind::Private, "ann", now + 2, "after the ban"),
+        ];
+        items.extend(is_lifted.then(|| west.fact(ban, now + 3, None)));
+        east.effects.clear();
+        east.feed(Input::Frame(
+            WEST,
+            Frame::Log { source: Source::Own, stream: 1, items, skipped: Vector::new() },
+        ));
+        let has = |wanted: fn(&Effect) -> bool| east.effects.iter().any(wanted);
+        assert_eq!(has(|effect| matches!(effect, Effect::Entry(..))), is_lifted);
+        assert_eq!(has(|effect| matches!(effect, Effect::Kick(..))), !is_lifted);
+    }
+}
+
+#[test]
 fn a_ban_takes_effect_when_the_store_can_be_read_again() {
     let mut east = Node::with_ann();
     east.is_unavailable = true;

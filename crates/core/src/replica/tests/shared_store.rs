@@ -39,9 +39,10 @@ fn appends(node: &mut Node, input: Input) -> bool {
 fn a_node_without_its_database_may_lack_erasures() {
     let (mut east, west) = region();
     assert!(!east.replica.may_lack_erasures());
+    assert!(appends(&mut east, report(write(&west, 2).state.vector)));
     east.feed(Input::Stalled);
     assert!(east.replica.may_lack_erasures() && east.replica.is_ready());
-    east.feed(report(write(&west, 2).state.vector));
+    east.feed(Input::Appended(east.store.append(&Batch::default()).unwrap()));
     assert!(!east.replica.may_lack_erasures());
 }
 
