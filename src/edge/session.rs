@@ -17,7 +17,7 @@ use super::{
 use crate::{
     hub::{Encoded, Hub, Port, ReadQuota},
     log::{Body, ConversationSetting, Item, Recall, Vector},
-    model::{Content, Conversation, DeviceId, Message, MessageId, UserKey},
+    model::{Content, Conversation, DeviceId, Message, MessageId, UserId, UserKey},
     read::{Attribute, Entry, GroupLimits},
     replica::{Answer, Kick, Piece, Refused, RoomEnd, SessionId, Welcome},
 };
@@ -196,6 +196,7 @@ impl Session {
     /// The same for a client that may use the vendor's protocol.
     pub(super) fn with_tap(edge: &Arc<Edge>, client: Client, tap: Option<Arc<Tap>>) -> Arc<Self> {
         let quota = edge.quotas.of(&client.user, &edge.config.limits);
+        let hub = edge.hub.with_quota(quota.reads.clone()).until_erasure_of(UserId::of(&client.user));
         Arc::new(Self {
             id: edge.hub.next_session(),
             client,
@@ -212,7 +213,7 @@ impl Session {
                 replaced: Vec::new(),
                 newest: MessageId::last_at(edge.hub.now().plus(RECENT)),
             }),
-            hub: edge.hub.with_quota(quota.reads.clone()),
+            hub,
             quota,
             watch: crate::push::Watch::default(),
             waker: AtomicWaker::new(),

@@ -178,6 +178,8 @@ async fn ask(
 ) -> Result<Arc<str>, ClientError> {
     let (client, webhooks) = (&session.client, &session.edge.services.webhooks);
     let checked = webhooks.before_text(&client.user, client.address, conversation, class, text).await;
+    // A ban ends the session, but not a request that waits for the back end.
+    session.check_account().await?;
     checked.map_err(|why| checks::refusal(&why))
 }
 

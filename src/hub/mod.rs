@@ -28,7 +28,7 @@ pub use watch::{Change, Changed, Changes, Watch};
 use crate::{
     log::{ConversationSetting, Item},
     metrics::Metrics,
-    model::{Conversation, Message, MessageId, NodeId, Timestamp, UserKey},
+    model::{Conversation, Message, MessageId, NodeId, Timestamp, UserId, UserKey},
     read::{Attribute, Entry, GroupLimits, View},
     replica::{Answer, Backlog, Input, Kick, Open, Options, Refused, Request, RoomEnd, SessionId, Welcome},
     store::{Erasing, Store, StoreError},
@@ -187,6 +187,8 @@ pub struct Hub {
     inner: Arc<Inner>,
     /// Limits the reads of this handle.
     quota: Option<Arc<ReadQuota>>,
+    /// The user for whom it acts, and the last erasure of that id before it was created.
+    user: Option<(UserId, Option<Timestamp>)>,
 }
 
 /// Settings of a hub.
@@ -239,13 +241,20 @@ impl Hub {
             ready,
             closed,
         };
-        Ok((Self { inner: Arc::new(inner), quota: None }, end))
+        Ok((Self { inner: Arc::new(inner), quota: None, user: None }, end))
     }
 
     /// A handle whose reads are subject to `quota`. Those of the original handle have no limit.
     #[must_use]
     pub fn with_quota(&self, quota: Arc<ReadQuota>) -> Self {
         Self { quota: Some(quota), ..self.clone() }
+    }
+
+    /// A handle whose calls are refused once `user` is erased. A request with several steps, or one that waits for the back end, can
+    /// outlast its session.
+    #[must_use]
+    pub fn until_erasure_of(self, user: UserId) -> Self {
+        Self { user: Some((user, self.inner.erasing.erased_at(user))), ..self }
     }
 
     /// Sends a request on behalf of `user` and waits for the answer. By then, all its changes are on disk.
@@ -262,6 +271,9 @@ impl Hub {
         let busy = || (0..count).map(|_| Err(Refused::Busy(RETRY))).collect();
         if count == 0 || self.inner.closed.load(Ordering::Acquire) || !self.is_ready() {
             return busy();
+        }
+        if self.user.is_some_and(|(user, erased)| self.inner.erasing.erased_at(user) != erased) {
+            return vec![Err(Refused::TokenRevoked); count];
         }
         let (sender, answers) = oneshot::channel();
         if self

@@ -2,6 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { start, vendorClient } from './support/features.js';
 import { eventually } from './support/users.js';
 import { device, messages, received, refused, say, texts, to } from './support/wire.js';
@@ -84,6 +85,32 @@ describe('the rules for texts', { concurrency: true }, () => {
     for (const frame of await requests('darn')) await ann.ok(frame);
     assert.deepEqual(classes(), ['RC:TxtMsg', ...['attribute', 'expansion', 'group_name', 'keys', 'reaction', 'recall'].map((name) => `hongyan:${name}`)]);
     assert.doesNotMatch(await received(bo), /casino|darn/);
+  });
+
+  test('drop a text whose writer is banned or erased while before_send checks it', async (t) => {
+    const { node, node: { backend }, receiver } = await start(t, { hooks: ['before_send'] });
+    receiver.answer = () => ({ pass: 1 });
+    node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
+    const bo = await device(t, node, 'bo');
+    await bo.ok({ t: 'room_join', target: 'live' });
+    await eventually(async () => (await bo.ok({ t: 'room_set', target: 'live', key: 'probe', value: 'probe' })) && receiver.requests.length > 0);
+    const endings = { banned: ['user/block', { minute: 1 }], erased: ['user/erase', {}] };
+    for (const [userId, [path, fields]] of Object.entries(endings)) {
+      let resolve;
+      const ended = new Promise((end) => (resolve = end));
+      receiver.answer = async ({ text }) => (text === userId && (await ended), { pass: 1 });
+      const writer = await device(t, node, userId);
+      await writer.ok({ t: 'room_join', target: 'live' });
+      writer.send({ t: 'room_set', r: 901, target: 'live', key: 'left', value: userId });
+      writer.send({ t: 'group_create', r: 902, name: userId, users: ['bo'] });
+      await eventually(() => receiver.requests.filter(({ text }) => text === userId).length === 2);
+      await backend.call(path, { userId, ...fields });
+      resolve();
+    }
+    // A refused request leaves no trace, so there is nothing to wait for.
+    await sleep(1_000);
+    assert.deepEqual((await bo.ok({ t: 'groups' })).groups, []);
+    assert.doesNotMatch(JSON.stringify(await bo.ok({ t: 'room_info', target: 'live' })), /left/);
   });
 
   test('apply blocks, white lists and mutes to invitations', async (t) => {
