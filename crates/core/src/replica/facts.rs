@@ -27,8 +27,8 @@ pub(super) struct Unconfirmed {
     /// The keys that have to be read.
     due: BTreeSet<FactKey>,
     is_reading: bool,
-    /// The revocations of users whose ban has to be read next.
-    revocations: BTreeMap<UserKey, Fact>,
+    /// The revocations of tokens that have arrived, until the user's ban has been read.
+    revocations: BTreeMap<UserKey, Vec<Fact>>,
 }
 
 impl Unconfirmed {
@@ -67,8 +67,9 @@ impl Replica {
                 }
             }
             _ if !self.has_effect(key) => {}
-            FactKey::TokensBefore(_) => {
-                self.unconfirmed.due.insert(key.clone());
+            FactKey::TokensBefore(user) => {
+                self.unconfirmed.revocations.entry(user.clone()).or_default().push(fact.clone());
+                self.unconfirmed.due.insert(FactKey::Banned(user.clone()));
             }
             _ if is_latest || self.options.fault == Some(Fault::LostFacts) => {
                 self.unconfirmed.facts.remove(key);
@@ -105,7 +106,7 @@ impl Replica {
             {
                 self.apply(turn, &key, &fact);
             }
-            users.extend(self.check_tokens(turn, key, valid));
+            users.extend(self.check_tokens(turn, key, valid.as_ref()));
         }
         for user in users {
             let keys = [FactKey::Banned(user.clone()), FactKey::TokensBefore(user.clone())];
@@ -116,27 +117,23 @@ impl Replica {
         self.unconfirmed.read(turn);
     }
 
-    /// Ends the sessions whose token was revoked before the latest change of the user's ban. That takes two reads: the revocation, then the ban.
-    /// Returns the user if `key` is that of either.
-    fn check_tokens(&mut self, turn: &mut Turn, key: FactKey, valid: Option<Fact>) -> Option<UserKey> {
-        match key {
-            FactKey::TokensBefore(user) => {
-                if let Some(revocation) = valid {
-                    self.unconfirmed.revocations.insert(user.clone(), revocation);
-                    self.unconfirmed.due.insert(FactKey::Banned(user.clone()));
-                }
-                Some(user)
-            }
+    /// Ends sessions with revoked tokens, if `key` is that of a user's revocation or ban. Returns this user.
+    ///
+    /// The revocation is read when the end of a ban has arrived, and the ban when a revocation has arrived.
+    fn check_tokens(&mut self, turn: &mut Turn, key: FactKey, valid: Option<&Fact>) -> Option<UserKey> {
+        let (user, before) = match key {
+            FactKey::TokensBefore(user) => (user, valid.and_then(Fact::time)),
             FactKey::Banned(user) => {
-                if let Some((revocation, ban)) = self.unconfirmed.revocations.remove(&user).zip(valid)
-                    && let Some(before) = revocation.time().filter(|_| revocation.at <= ban.at)
-                {
-                    self.sessions.kick_revoked(turn, UserId::of(&user), before);
-                }
-                Some(user)
+                let revocations = self.unconfirmed.revocations.remove(&user).unwrap_or_default();
+                let is_earlier = |revocation: &&Fact| valid.is_some_and(|ban| revocation.at <= ban.at);
+                (user, revocations.iter().filter(is_earlier).filter_map(Fact::time).max())
             }
-            _ => None,
+            _ => return None,
+        };
+        if let Some(before) = before {
+            self.sessions.kick_revoked(turn, UserId::of(&user), before);
         }
+        Some(user)
     }
 
     /// Whether a fact can have an effect on this node. Sessions that begin later read the store.

@@ -101,9 +101,17 @@ fn a_revocation_that_arrives_after_a_later_ban_ends_the_sessions() {
         let now = east.now;
         let lifted = if is_ban_later { now.millis() + 1 } else { now.millis() - 1 };
         assert!(east.hear(west.fact(FactKey::Banned(user("ann")), lifted, None)).is_empty());
-        let revocation =
-            west.fact(FactKey::TokensBefore(user("ann")), now.millis(), Some(FactValue::Time(now)));
-        let is_ended = matches!(east.hear(revocation)[..], [Effect::Kick(SESSION, Kick::TokenRevoked)]);
+        // The second revocation replaces the first one, and is later than the ban.
+        let revoke = |at: Timestamp| {
+            west.fact(FactKey::TokensBefore(user("ann")), at.millis(), Some(FactValue::Time(at)))
+        };
+        let items = [now, now.plus(5_000)].map(revoke).into();
+        east.feed(Input::Frame(
+            WEST,
+            Frame::Log { source: Source::Own, stream: 1, items, skipped: Vector::new() },
+        ));
+        let is_ended =
+            east.effects.iter().any(|effect| matches!(effect, Effect::Kick(SESSION, Kick::TokenRevoked)));
         assert_eq!(is_ended, is_ban_later);
     }
 }
