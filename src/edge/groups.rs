@@ -9,9 +9,8 @@ use super::{
 };
 use crate::{
     discussion::{self, Change, Discussion},
-    hub::NotRegistered,
     log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
-    model::{Conversation, Kind, MessageId, UserId, UserKey},
+    model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
     notification::{Level, Levels},
     read::{self, FindFrom, names},
     replica::{Answer, Refused, Request},
@@ -68,8 +67,7 @@ pub(super) async fn create(
     let requests = discussion.create(user, others.clone(), notice).map_err(|why| ClientError::from(&why))?;
     call(&session, vec![(user.clone(), Request::MayJoin)]).await?;
     invite(&session, &discussion, others, 1).await?;
-    record_name(&session, &discussion.key, &discussion.name).await?;
-    call(&session, requests).await?;
+    call_naming(&session, &discussion.key, &discussion.name, requests).await?;
     Ok(Response::Created(target))
 }
 
@@ -81,13 +79,25 @@ async fn check_unmuted(session: &Session, group: &GroupKey) -> Result<()> {
     Ok(())
 }
 
-/// Records that the user names a group, so that an erasure finds the name.
-async fn record_name(session: &Session, group: &GroupKey, name: &str) -> Result<()> {
-    match session.hub.set(vec![names::authorship(&session.client.user, group, name)]).await {
+/// Makes requests that name a group, and records that the user has chosen the name, so that an erasure finds it.
+///
+/// Both are one call. A record without its name would replace that of the current name.
+async fn call_naming(
+    session: &Session,
+    group: &GroupKey,
+    name: &str,
+    mut requests: Vec<(UserKey, Request)>,
+) -> Result {
+    let user = &session.client.user;
+    let (key, value) = names::authorship(user, group, name);
+    requests.insert(0, (user.clone(), Request::Set { key, value, replaces: Timestamp::ZERO }));
+    for (index, answer) in session.hub.call_all(requests).await.into_iter().enumerate() {
         // A cluster without records has no erasures either.
-        Ok(()) | Err(NotRegistered::Refused(Refused::Outdated(_))) => Ok(()),
-        Err(why) => Err(why.into()),
+        if index > 0 || !matches!(answer, Err(Refused::Outdated(_))) {
+            answer.map_err(|why| ClientError::from(&why))?;
+        }
     }
+    Ok(Response::Answer(Answer::Done))
 }
 
 /// Checks the rules and limits for inviting `users` to a discussion of `members` members, and counts the invitations.
@@ -133,20 +143,33 @@ pub(super) async fn change(session: Arc<Session>, group: Conversation, changes: 
         };
     }
     for change in changes {
-        let key = key.clone();
-        let discussion = session.hub.read(move |view| Discussion::read(view, key)).await?;
-        let new =
-            if let Change::Add(users) = &change { discussion.new_members(users.clone()) } else { Vec::new() };
-        let requests = discussion.change(&session.client.user, change.clone(), session.hub.new_id());
-        let requests = requests.map_err(|why| ClientError::from(&why))?;
-        if let Change::Rename(name) = &change {
-            check_unmuted(&session, &discussion.key).await?;
-            record_name(&session, &discussion.key, name).await?;
+        let (discussion, mut requests) = decide(&session, &key, &change).await?;
+        if let Change::Add(users) = &change {
+            invite(&session, &discussion, discussion.new_members(users.clone()), discussion.members.len())
+                .await?;
+            // The user may have lost the right to invite while the back end checked the ids.
+            requests = decide(&session, &key, &change).await?.1;
         }
-        invite(&session, &discussion, new, discussion.members.len()).await?;
-        call(&session, requests).await?;
+        if let Change::Rename(name) = &change {
+            check_unmuted(&session, &key).await?;
+            call_naming(&session, &key, name, requests).await?;
+        } else {
+            call(&session, requests).await?;
+        }
     }
     Ok(Response::Answer(Answer::Done))
+}
+
+/// Reads a discussion. Returns it with the requests for a change, if the user may make that.
+async fn decide(
+    session: &Session,
+    key: &GroupKey,
+    change: &Change,
+) -> Result<(Discussion, Vec<(UserKey, Request)>)> {
+    let key = key.clone();
+    let discussion = session.hub.read(move |view| Discussion::read(view, key)).await?;
+    let requests = discussion.change(&session.client.user, change.clone(), session.hub.new_id());
+    Ok((discussion, requests.map_err(|why| ClientError::from(&why))?))
 }
 
 fn managed_by_application() -> ClientError {
@@ -165,7 +188,7 @@ pub(super) async fn join(
     if let Some(name) = name {
         let of = key.clone();
         if session.hub.read(move |view| read::group_name(view, &of)).await?.is_none() {
-            record_name(&session, &key, &name).await?;
+            call_naming(&session, &key, &name, Vec::new()).await?;
             let fact = (FactKey::Group(GroupSetting::Name, key), Some(FactValue::Text(name)));
             session.hub.set(vec![fact]).await?;
         }

@@ -128,13 +128,6 @@ impl Session {
         self.token_issued.get().copied().unwrap_or_default()
     }
 
-    /// Fails if its user has been banned or deactivated.
-    pub(super) async fn check_account(&self) -> Result<(), ClientError> {
-        let (user, now) = (self.client.user.clone(), self.hub.now());
-        let account = self.hub.read(move |view| account::Account::read(view, &user)).await?;
-        account.denies(now).map_or(Ok(()), |why| Err(ClientError::new(Code::Banned, why.to_string())))
-    }
-
     /// Fails if its token would no longer be admitted. A session outlives the revocation of its token, but must not gain access that lasts longer.
     pub(super) async fn check_token(&self) -> Result<(), ClientError> {
         let (user, issued, now) = (self.client.user.clone(), self.issued(), self.hub.now());

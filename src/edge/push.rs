@@ -25,7 +25,7 @@ pub(super) async fn answer(session: Arc<Session>, request: PushRequest) -> Resul
                 Invalid::NotConfigured(_) => ClientError::new(Code::NotSupported, invalid.to_string()),
                 Invalid::Store(error) => error.into(),
             })?;
-            push.register(user, valid).await?;
+            push.register(&session.hub, user, valid).await?;
         }
         PushRequest::Unregister(which) => push.unregister(user, device, which).await?,
     }

@@ -178,8 +178,10 @@ async fn ask(
 ) -> Result<Arc<str>, ClientError> {
     let (client, webhooks) = (&session.client, &session.edge.services.webhooks);
     let checked = webhooks.before_text(&client.user, client.address, conversation, class, text).await;
-    // A ban ends the session, but not a request that waits for the back end.
-    session.check_account().await?;
+    // A ban or a logout ends the session, but not a request that waits for the back end.
+    if session.ended().is_some() {
+        session.check_token().await?;
+    }
     checked.map_err(|why| checks::refusal(&why))
 }
 

@@ -6,7 +6,7 @@
 use super::{Push, providers::base64};
 use crate::{
     account::Account,
-    hub::NotRegistered,
+    hub::{Hub, NotRegistered},
     log::{FactKey, FactValue, Table},
     model::{DeviceId, Timestamp, UserId, UserKey},
     read::{
@@ -198,9 +198,11 @@ impl Push {
     /// Stores a registration that [`Self::validate`] has accepted. It replaces the device's earlier one with the same service.
     /// Repeating it writes nothing.
     ///
+    /// * `hub`: the handle of the user's session, which refuses the write after an erasure.
+    ///
     /// # Errors
     /// If the user has [`MAX_REGISTRATIONS`] others, or the store fails.
-    pub async fn register(&self, user: &UserKey, new: Registration) -> Result<(), NotRegistered> {
+    pub async fn register(&self, hub: &Hub, user: &UserKey, new: Registration) -> Result<(), NotRegistered> {
         let _lock = self.lock(user).await;
         let ([active, stale], ended) = self.stored(user).await?;
         // Each tab of a browser is a device, and all have the same subscription.
@@ -230,7 +232,7 @@ impl Push {
         let told =
             ended.iter().filter(|old| is_replaced(old.value.service, &old.value.address, &old.value.device));
         writes.extend(told.map(|old| (key(Table::ENDED_REGISTRATIONS, user, &old.name), None)));
-        self.commit(writes).await?;
+        hub.set(writes).await?;
         self.registered.add(user);
         Ok(())
     }

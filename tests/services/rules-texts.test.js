@@ -94,8 +94,8 @@ describe('the rules for texts', { concurrency: true }, () => {
     const bo = await device(t, node, 'bo');
     await bo.ok({ t: 'room_join', target: 'live' });
     await eventually(async () => (await bo.ok({ t: 'room_set', target: 'live', key: 'probe', value: 'probe' })) && receiver.requests.length > 0);
-    const endings = { banned: ['user/block', { minute: 1 }], erased: ['user/erase', {}] };
-    for (const [userId, [path, fields]] of Object.entries(endings)) {
+    const endings = { banned: ['block'], erased: ['erase'], robbed: ['token/expire', 'block', 'unblock'] };
+    for (const [userId, paths] of Object.entries(endings)) {
       let resolve;
       const ended = new Promise((end) => (resolve = end));
       receiver.answer = async ({ text }) => (text === userId && (await ended), { pass: 1 });
@@ -104,13 +104,38 @@ describe('the rules for texts', { concurrency: true }, () => {
       writer.send({ t: 'room_set', r: 901, target: 'live', key: 'left', value: userId });
       writer.send({ t: 'group_create', r: 902, name: userId, users: ['bo'] });
       await eventually(() => receiver.requests.filter(({ text }) => text === userId).length === 2);
-      await backend.call(path, { userId, ...fields });
+      for (const path of paths) await backend.call(`user/${path}`, { userId, minute: 1, time: Date.now() });
       resolve();
     }
     // A refused request leaves no trace, so there is nothing to wait for.
     await sleep(1_000);
     assert.deepEqual((await bo.ok({ t: 'groups' })).groups, []);
     assert.doesNotMatch(JSON.stringify(await bo.ok({ t: 'room_info', target: 'live' })), /left/);
+  });
+
+  test('refuse an invitation whose writer is removed while before_send checks it', async (t) => {
+    const { node, receiver } = await start(t, { hooks: ['before_send'] });
+    const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+    const discussion = to((await bo.ok({ t: 'group_create', name: 'Trip', users: ['ann'] })).target, 2);
+    receiver.answer = async ({ text }) => (text === 'stranger' && (await bo.ok({ t: 'group_remove', users: ['ann'], ...discussion })), { pass: 1 });
+    node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
+    await eventually(async () => (await bo.ok({ t: 'group_set', name: 'probe', ...discussion })) && receiver.requests.length > 0);
+    await refused(ann, { t: 'group_add', users: ['stranger'], ...discussion }, 'not_member');
+  });
+
+  test('leave no name of a user who renames a discussion during the erasure', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const bo = await device(t, node, 'bo');
+    for (const userId of ['u1', 'u2', 'u3', 'u4', 'u5', 'u6']) {
+      const writer = await device(t, node, userId);
+      const discussion = to((await bo.ok({ t: 'group_create', name: 'Trip', users: [userId] })).target, 2);
+      await writer.ok({ t: 'group_set', name: 'private', ...discussion });
+      let count = 100;
+      const timer = setInterval(() => writer.send({ t: 'group_set', r: ++count, name: `private ${count}`, ...discussion }), 2);
+      await sleep(20);
+      await backend.call('user/erase', { userId }).finally(() => clearInterval(timer));
+    }
+    assert.deepEqual((await bo.ok({ t: 'groups' })).groups.map(({ name }) => name), Array(6).fill(''));
   });
 
   test('apply blocks, white lists and mutes to invitations', async (t) => {
