@@ -100,6 +100,17 @@ async fn call_naming(
     Ok(Response::Answer(Answer::Done))
 }
 
+/// Makes the requests of a change. A full node stores removals, but not their notice. The change has succeeded nevertheless.
+async fn call_with_notice(session: &Session, requests: Vec<(UserKey, Request)>) -> Result {
+    let notices: Vec<_> = requests.iter().map(|(_, request)| matches!(request, Request::Send(_))).collect();
+    for (is_notice, answer) in notices.into_iter().zip(session.hub.call_all(requests).await) {
+        if !(is_notice && matches!(answer, Err(Refused::Busy(_)))) {
+            answer.map_err(|why| ClientError::from(&why))?;
+        }
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
 /// Checks the rules and limits for inviting `users` to a discussion of `members` members, and counts the invitations.
 async fn invite(
     session: &Session,
@@ -154,7 +165,7 @@ pub(super) async fn change(session: Arc<Session>, group: Conversation, changes: 
             check_unmuted(&session, &key).await?;
             call_naming(&session, &key, name, requests).await?;
         } else {
-            call(&session, requests).await?;
+            call_with_notice(&session, requests).await?;
         }
     }
     Ok(Response::Answer(Answer::Done))

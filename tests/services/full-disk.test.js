@@ -109,6 +109,17 @@ describe('full stores', { concurrency: true }, () => {
     assert.match((await run(['why', '--user', 'bo', '--data', disk])).text, /push registrations: webpush/);
   });
 
+  test('a member can leave a discussion at a full node, but invite nobody', { skip: noMounts }, async (t) => {
+    const { east, leave } = await start(t);
+    const bo = await device(t, east.node, 'bo');
+    const { target } = await bo.ok({ t: 'group_create', name: 'Trip', users: ['ann'] });
+    leave(RESERVE * 0.8);
+    await eventually(async () => /the disk is full/.test(await readiness(east.node)), 'the node is not ready');
+    await refused(bo, { t: 'group_add', kind: 2, target, users: ['cy'] }, 'busy');
+    await bo.ok({ t: 'group_remove', kind: 2, target, users: ['bo'] });
+    assert.ok(!(await bo.ok({ t: 'groups' })).groups.some((group) => group.target === target));
+  });
+
   test('a node serves nobody while it cannot store a ban', { skip: noMounts }, async (t) => {
     const { east, west, leave } = await start(t);
     const banned = async () => east.try('user/block/query');
