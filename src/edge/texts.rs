@@ -176,6 +176,10 @@ async fn ask(
     class: &str,
     text: &str,
 ) -> Result<Arc<str>, ClientError> {
+    // Checks are limited per session, so those of ended sessions could use up the limit of the app.
+    if session.ended().is_some() {
+        return Err(ClientError::new(Code::Busy, "the session has ended"));
+    }
     let (client, webhooks) = (&session.client, &session.edge.services.webhooks);
     let checked = webhooks.before_text(&client.user, client.address, conversation, class, text).await;
     // A ban or a logout ends the session, but not a request that waits for the back end.

@@ -113,6 +113,24 @@ describe('the rules for texts', { concurrency: true }, () => {
     assert.doesNotMatch(JSON.stringify(await bo.ok({ t: 'room_info', target: 'live' })), /left/);
   });
 
+  test('end the checks of a session that has closed', async (t) => {
+    const { node, receiver } = await start(t, { hooks: ['before_send'] });
+    receiver.answer = () => ({ pass: 1 });
+    node.configure({ ...receiver.hooks('before_send'), before_send_texts: true });
+    const ann = await device(t, node, 'ann');
+    await eventually(async () => (await ann.ok({ t: 'group_create', name: 'probe', users: [] })) && receiver.requests.length > 0);
+    const { id } = await ann.ok(say(to('bo'), 'hi'));
+    receiver.answer = async () => {
+      ann.close();
+      await eventually(async () => (await node.status()).sessions === 0);
+      return { pass: 1 };
+    };
+    ann.send({ t: 'expand', r: 900, id, expansion: { a: 'value', b: 'value', c: 'value' }, ...to('bo') });
+    await eventually(() => receiver.texts('before_send').includes('value'));
+    await sleep(500);
+    assert.equal(receiver.requests.filter(({ text }) => text === 'value').length, 1);
+  });
+
   test('refuse an invitation whose writer is removed while before_send checks it', async (t) => {
     const { node, receiver } = await start(t, { hooks: ['before_send'] });
     const [ann, bo] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
