@@ -15,7 +15,7 @@ pub(super) struct Arguments {
     /// Only list damaged files, without changing them. The exit code is 1 if there are any
     #[arg(long)]
     dry_run: bool,
-    /// Stop reporting the data that an earlier repair has dropped. The node can be running
+    /// Accept the data loss of an earlier repair, so that status no longer reports it. Works while the node runs
     #[arg(long, conflicts_with = "dry_run")]
     accept_loss: bool,
 }

@@ -79,9 +79,9 @@ async fn check_unmuted(session: &Session, group: &GroupKey) -> Result<()> {
     Ok(())
 }
 
-/// Makes requests that name a group, and records that the user has chosen the name, so that an erasure finds it.
+/// Submits `requests` together with a record that the user has chosen this name. An erasure uses the record to find the name.
 ///
-/// Both are one call. A record without its name would replace that of the current name.
+/// One call contains both. Otherwise, a refused rename would overwrite the record of the current name.
 async fn call_naming(
     session: &Session,
     group: &GroupKey,
@@ -100,7 +100,9 @@ async fn call_naming(
     Ok(Response::Answer(Answer::Done))
 }
 
-/// Makes the requests of a change. A full node stores removals, but not their notice. The change has succeeded nevertheless.
+/// Applies a change and sends its notice to the members.
+///
+/// A full node accepts removals but refuses messages, so a notice that is refused as busy is not an error.
 async fn call_with_notice(session: &Session, requests: Vec<(UserKey, Request)>) -> Result {
     let notices: Vec<_> = requests.iter().map(|(_, request)| matches!(request, Request::Send(_))).collect();
     for (is_notice, answer) in notices.into_iter().zip(session.hub.call_all(requests).await) {
@@ -171,7 +173,7 @@ pub(super) async fn change(session: Arc<Session>, group: Conversation, changes: 
     Ok(Response::Answer(Answer::Done))
 }
 
-/// Reads a discussion. Returns it with the requests for a change, if the user may make that.
+/// Reads a discussion, and returns it with the requests that apply `change`. Fails if the user may not make the change.
 async fn decide(
     session: &Session,
     key: &GroupKey,

@@ -176,7 +176,7 @@ async fn ask(
     class: &str,
     text: &str,
 ) -> Result<Arc<str>, ClientError> {
-    // Checks are limited per session, so those of ended sessions could use up the limit of the app.
+    // The limit on checks is per session. Without this, a user could exceed it by closing sessions and opening new ones.
     if session.ended().is_some() {
         return Err(ClientError::new(Code::Busy, "the session has ended"));
     }

@@ -187,7 +187,7 @@ pub struct Hub {
     inner: Arc<Inner>,
     /// Limits the reads of this handle.
     quota: Option<Arc<ReadQuota>>,
-    /// The user for whom it acts, and the last erasure of that id before it was created.
+    /// The user of this handle, and the time of the user's last erasure when the handle was created.
     user: Option<(UserId, Option<Timestamp>)>,
 }
 

@@ -1,6 +1,7 @@
 //! Finds the nodes that have lost items in a repair.
 //!
-//! Their version vectors still cover these items, so replication counts such a node as a full copy, and never sends them again.
+//! The version vector of a repaired node still covers the lost items. Its peers therefore never send them again, and would count the node
+//! as a full copy.
 
 use crate::{
     calls::{PeerCalls, Service},
@@ -23,13 +24,13 @@ const SERVICE: Service = Service(3);
 const INTERVAL: Duration = Duration::from_secs(2);
 const TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Which stores are incomplete.
+/// Tracks which nodes have an incomplete store.
 pub(super) struct Incomplete {
     /// The directory of the embedded store.
     store: PathBuf,
     calls: PeerCalls,
     own: Arc<AtomicBool>,
-    /// According to their last answers.
+    /// The peers that have last reported an incomplete store.
     peers: Mutex<BTreeSet<NodeId>>,
 }
 
@@ -76,7 +77,7 @@ impl Incomplete {
     }
 }
 
-/// The problem in the status.
+/// The sentence that `hongyan status` shows for a node with an incomplete store.
 pub(super) fn problem(node: &str) -> String {
     format!(
         "{node} has lost data in a repair, and new nodes can copy the gap. Replace its store, or run there: hongyan repair \

@@ -217,7 +217,7 @@ impl Push {
         let (mentioned, utc_offset) = (job.notification.mentioned, self.utc_offset);
         let _permit = self.reads.acquire().await;
         let found = self.hub.read(move |view| {
-            // The text is already chosen, so it does not fit a device that has turned previews off.
+            // The notification already contains its text, so it is dropped if the device has turned previews off.
             let fits = |to: &Registration| to.address == address && (hid_preview || !to.hide_preview);
             if !registrations::active(view, &user)?.iter().any(|record| fits(&record.value)) {
                 return Ok(Some(Outcome::Unregistered));
@@ -247,7 +247,7 @@ impl Push {
             Ok(is_recalled.then_some(Outcome::Recalled))
         });
         let found = found.await;
-        // The read can take long, so this comes last.
+        // Checked last, because an erasure can arrive during the read.
         if self.is_erased(sender, sent) { Ok(Some(Outcome::Recalled)) } else { found }
     }
 }

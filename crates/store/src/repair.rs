@@ -19,7 +19,7 @@ use std::{
 
 /// File with the batches whose loss was accepted: one line for each range, with its first and last number.
 pub(crate) const LOST: &str = "lost-batches";
-/// File that exists from a repair that may have dropped items until an operator accepts the loss.
+/// Marker file that a repair creates if it may have dropped items. [`accept_loss`] removes it.
 pub(crate) const INCOMPLETE: &str = "incomplete";
 /// Directory for damaged files.
 const DAMAGED: &str = "damaged";
@@ -48,7 +48,7 @@ pub fn is_incomplete(path: &Path) -> bool {
     path.join(INCOMPLETE).exists()
 }
 
-/// Makes [`is_incomplete`] false. The store can be open. Returns whether it was true.
+/// Removes the marker that [`is_incomplete`] checks, and returns whether it existed. A node may be using the store.
 ///
 /// # Errors
 /// If the directory cannot be written.

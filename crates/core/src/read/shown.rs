@@ -47,7 +47,7 @@ impl<'a> Shown<'a> {
         })
     }
 
-    /// Whether the user has hidden or cleared the message that an item is or amends, or it has expired.
+    /// Whether the message that an item is or amends was hidden or cleared by the user, or has expired.
     ///
     /// # Errors
     /// If the store cannot be read.

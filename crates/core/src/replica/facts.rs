@@ -3,8 +3,8 @@
 //! Facts arrive in any order, and one that is older than the stored fact with its key must have no effect. A new fact of this node is known to
 //! be the latest. Others take effect after a read of the store has confirmed them.
 //!
-//! A ban and its end can arrive together, and before or after a revocation of tokens. The node then ends the sessions that would not have
-//! come back after the ban: those with a token that was revoked before.
+//! A node that was cut off can receive a ban after it has been lifted. It then ends only the sessions with revoked tokens, because all
+//! others could have reconnected. The ban and the revocation can arrive in either order.
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
@@ -27,7 +27,7 @@ pub(super) struct Unconfirmed {
     /// The keys that have to be read.
     due: BTreeSet<FactKey>,
     is_reading: bool,
-    /// The revocations of tokens that have arrived, until the user's ban has been read.
+    /// New token revocations by user. Each is removed when it has been compared with the user's ban.
     revocations: BTreeMap<UserKey, Vec<Fact>>,
 }
 
@@ -117,9 +117,9 @@ impl Replica {
         self.unconfirmed.read(turn);
     }
 
-    /// Ends sessions with revoked tokens, if `key` is that of a user's revocation or ban. Returns this user.
+    /// Ends the sessions with revoked tokens that a ban should have ended. Returns the user if `key` is a ban or a revocation.
     ///
-    /// The revocation is read when the end of a ban has arrived, and the ban when a revocation has arrived.
+    /// When one of these two facts arrives, the node reads the other one. `valid` is the result of this read.
     fn check_tokens(&mut self, turn: &mut Turn, key: FactKey, valid: Option<&Fact>) -> Option<UserKey> {
         let (user, before) = match key {
             FactKey::TokensBefore(user) => (user, valid.and_then(Fact::time)),

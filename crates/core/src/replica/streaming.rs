@@ -187,7 +187,7 @@ impl Streams {
         }
     }
 
-    /// The [`only`](Message::only) of an open stream.
+    /// The members to whom an open stream is directed. Empty if it is for all, and `None` if there is no such stream.
     pub fn receivers(&self, conversation: ConversationId, id: MessageId) -> Option<Arc<[Arc<str>]>> {
         let stream = self.open.get(&id).filter(|stream| stream.conversation == conversation)?;
         Some(stream.head.only.clone())

@@ -40,9 +40,9 @@ impl Replica {
         self.is_suspended
     }
 
-    /// Whether other nodes may have an erasure that this one cannot get, although it is linked. It then passes no texts to other services.
+    /// Whether this node is suspended or cannot reach its shared store. In both cases, it can miss an erasure although it is linked.
     ///
-    /// A node gets the facts of a shared store by reading them, so without that store it does not learn of them.
+    /// Push notifications and the webhook events of messages wait while this is true.
     #[must_use]
     pub fn may_lack_erasures(&self) -> bool {
         let is_unreachable = self.writer.refused || self.writer.space == Space::Unresponsive;

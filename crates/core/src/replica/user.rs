@@ -24,7 +24,7 @@ pub(super) struct User {
     pub sessions: Vec<SessionId>,
     /// See [`Reader::erased`]. An erasure ends all sessions, so new ones read it again.
     pub erased: Option<Timestamp>,
-    /// A ban waits for its confirmation, so the sessions get no entries.
+    /// Whether delivery is paused until the store has confirmed or refuted a ban of this user.
     pub is_held: bool,
     /// The current groups, and those that the user has left recently.
     pub groups: Map<ConversationId, Access>,

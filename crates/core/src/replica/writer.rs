@@ -253,7 +253,7 @@ impl Writer {
         self.waiting.remove(&from);
     }
 
-    /// Drops what is queued of all streams of a peer.
+    /// Drops all queued items that a peer has sent.
     pub fn forget_peer(&mut self, peer: NodeId) {
         self.waiting.retain(|(from, _), _| *from != peer);
     }

@@ -14,10 +14,17 @@ const ALONE_AFTER: u64 = 3_000_000;
 /// Whether this node may serve users.
 #[derive(Debug)]
 pub(super) enum Joining {
-    /// It has everything that a complete peer had when it first reported, or needs no peer.
+    /// The node has caught up with a complete peer, or has started without one.
     Done,
-    /// Not yet. `goals`: what each complete peer had when it first reported. `heard`: when a complete peer last reported.
-    Behind { goals: BTreeMap<NodeId, Vector>, heard: Timestamp, complete: bool },
+    /// The node is still catching up, and serves nobody.
+    Behind {
+        /// The first version vector that each complete peer has reported. Reaching one of them is enough.
+        goals: BTreeMap<NodeId, Vector>,
+        /// When a complete peer last reported.
+        heard: Timestamp,
+        /// Whether this node's store had already caught up before this start.
+        complete: bool,
+    },
 }
 
 impl Replication {
