@@ -124,6 +124,9 @@ impl Replica {
         let (user, before) = match key {
             FactKey::TokensBefore(user) => (user, valid.and_then(Fact::time)),
             FactKey::Banned(user) => {
+                if self.sessions.users.get(&UserId::of(&user)).is_some_and(|user| user.is_held) {
+                    self.unconfirmed.due.insert(FactKey::TokensBefore(user.clone()));
+                }
                 let revocations = self.unconfirmed.revocations.remove(&user).unwrap_or_default();
                 let is_earlier = |revocation: &&Fact| valid.is_some_and(|ban| revocation.at <= ban.at);
                 (user, revocations.iter().filter(is_earlier).filter_map(Fact::time).max())
@@ -167,11 +170,9 @@ impl Replica {
     fn apply(&mut self, turn: &mut Turn, key: &FactKey, fact: &Fact) {
         let user = UserId::of(key.user());
         match key {
-            FactKey::Banned(banned) => {
+            FactKey::Banned(_) => {
                 if let Some(until) = fact.time().filter(|until| *until > turn.now) {
                     self.sessions.kick(turn, user, Kick::Banned(until));
-                } else {
-                    self.unconfirmed.due.insert(FactKey::TokensBefore(banned.clone()));
                 }
             }
             FactKey::Record(Table::DEACTIVATED, app, id) => {

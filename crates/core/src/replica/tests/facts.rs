@@ -138,6 +138,16 @@ fn messages_that_arrive_with_a_ban_are_delivered_only_if_it_has_ended() {
 }
 
 #[test]
+fn lifting_a_ban_that_never_existed_ends_no_session() {
+    let mut east = Node::with_ann();
+    for (key, is_set) in [(FactKey::TokensBefore(user("ann")), true), (FactKey::Banned(user("ann")), false)] {
+        east.wait(10_000);
+        east.set(&key, is_set.then_some(FactValue::Time(east.now)));
+    }
+    assert!(!east.effects.iter().any(|effect| matches!(effect, Effect::Kick(..))));
+}
+
+#[test]
 fn a_ban_takes_effect_when_the_store_can_be_read_again() {
     let mut east = Node::with_ann();
     east.is_unavailable = true;
