@@ -203,7 +203,7 @@ pub(super) fn plain<T: AsRef<str> + From<String>>(
 }
 
 /// Refuses a key or an id with a blocking word.
-fn key(session: &Session, key: &str) -> Result<(), ClientError> {
+pub(super) fn key(session: &Session, key: &str) -> Result<(), ClientError> {
     plain(session, &mut key.to_owned()).map(drop)
 }
 

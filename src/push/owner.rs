@@ -112,14 +112,8 @@ impl Push {
             return Ok(Err(Outcome::Seen));
         };
         let limits = Restrictions::read(view, user, Some(&conversation), (self.hub.now(), self.utc_offset))?;
-        if limits.banned {
-            return Ok(Err(Outcome::Banned));
-        }
-        for (level, outcome) in [(limits.level, Outcome::Muted), (limits.quiet, Outcome::Quiet)] {
-            digests.retain(|digest| level.notifies(digest.mention(user.id())));
-            if digests.is_empty() {
-                return Ok(Err(outcome));
-            }
+        if let Err(outcome) = limits.retain(&mut digests, |digest| digest.mention(user.id())) {
+            return Ok(Err(outcome));
         }
         let registrations = registrations::active(view, user)?;
         if registrations.is_empty() {
@@ -183,11 +177,8 @@ impl Push {
         of: &Announcement,
     ) -> Result<Decision, StoreError> {
         let limits = Restrictions::read(view, user, None, (self.hub.now(), self.utc_offset))?;
-        if limits.banned {
-            return Ok(Err(Outcome::Banned));
-        }
-        if !limits.quiet.notifies(Mention::default()) {
-            return Ok(Err(Outcome::Quiet));
+        if let Some(outcome) = limits.refusal(Mention::default()) {
+            return Ok(Err(outcome));
         }
         let job = |to: Record<Registration>| {
             Some(Job { notification: of.notification(user, &to.value)?, to, item: None })
@@ -225,14 +216,8 @@ impl Push {
             let limits =
                 Restrictions::read(view, &user, message.as_ref().map(|(_, of)| of), (now, utc_offset))?;
             // A notification does not say whom its message mentions.
-            let mention = Mention { user: mentioned, everybody: mentioned };
-            if limits.banned {
-                return Ok(Some(Outcome::Banned));
-            }
-            for (level, outcome) in [(limits.level, Outcome::Muted), (limits.quiet, Outcome::Quiet)] {
-                if !level.notifies(mention) {
-                    return Ok(Some(outcome));
-                }
+            if let Some(outcome) = limits.refusal(Mention { user: mentioned, everybody: mentioned }) {
+                return Ok(Some(outcome));
             }
             let Some((item, conversation)) = message else { return Ok(None) };
             let conversation = conversation.id(&user);

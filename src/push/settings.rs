@@ -1,10 +1,11 @@
 //! Users' settings that concern notifications.
 
+use super::Outcome;
 use crate::{
     account::Account,
     log::Table,
     model::{Conversation, Timestamp, UserKey},
-    notification::{Level, Levels},
+    notification::{Level, Levels, Mention},
     read::{View, records},
     store::StoreError,
 };
@@ -35,11 +36,11 @@ impl QuietHours {
 /// What restricts a user's notifications at one time.
 pub(super) struct Restrictions {
     /// Also if the user is deactivated.
-    pub banned: bool,
+    banned: bool,
     /// The level of the quiet hours. [`Level::Unset`] outside of them.
-    pub quiet: Level,
+    quiet: Level,
     /// The level of the conversation, or that of its kind.
-    pub level: Level,
+    level: Level,
 }
 
 impl Restrictions {
@@ -59,5 +60,24 @@ impl Restrictions {
                 .unwrap_or_default(),
             level: levels.map(Levels::effective).unwrap_or_default(),
         })
+    }
+
+    /// Keeps the messages that may cause a notification. If none is left, returns the reason.
+    pub fn retain<T>(&self, messages: &mut Vec<T>, mention: impl Fn(&T) -> Mention) -> Result<(), Outcome> {
+        if self.banned {
+            return Err(Outcome::Banned);
+        }
+        for (level, outcome) in [(self.level, Outcome::Muted), (self.quiet, Outcome::Quiet)] {
+            messages.retain(|message| level.notifies(mention(message)));
+            if messages.is_empty() {
+                return Err(outcome);
+            }
+        }
+        Ok(())
+    }
+
+    /// Why a message with this mention causes no notification. `None` if it may cause one.
+    pub fn refusal(&self, mention: Mention) -> Option<Outcome> {
+        self.retain(&mut vec![mention], |mention| *mention).err()
     }
 }

@@ -11,10 +11,9 @@ use super::{
 };
 use crate::{
     amendments::check_keys,
-    edge::protocol::ClientRequest,
+    edge::{protocol::ClientRequest, texts},
     log::{Amend, Keys},
     model::{Conversation, Kind, MessageId, Timestamp},
-    words::Verdict,
 };
 use serde::Deserialize;
 use std::{collections::BTreeMap, sync::Arc};
@@ -55,8 +54,7 @@ pub fn parse_initial(link: &Link, text: &str) -> Result<Option<Keys>, Failure> {
     }
     let values: BTreeMap<Arc<str>, Initial> =
         serde_json::from_str(text).map_err(|_| Failure::BAD_EXPANSION)?;
-    let (words, app) = (&link.session.edge.services.words, link.user().app());
-    let is_blocked = |text: &str| words.check_text(app, text) == Verdict::Blocked;
+    let is_blocked = |text: &str| texts::key(&link.session, text).is_err();
     if values.iter().any(|(key, value)| is_blocked(key) || is_blocked(&value.v)) {
         return Err(Failure::SENSITIVE);
     }
