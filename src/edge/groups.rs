@@ -155,6 +155,10 @@ pub(super) async fn change(session: Arc<Session>, group: Conversation, changes: 
             _ => Err(managed_by_application()),
         };
     }
+    // The first change must not take effect if a later one is refused.
+    for change in changes.iter().skip(1) {
+        decide(&session, &key, change).await?;
+    }
     for change in changes {
         let (discussion, mut requests) = decide(&session, &key, &change).await?;
         if let Change::Add(users) = &change {

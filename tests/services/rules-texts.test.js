@@ -186,6 +186,13 @@ describe('the rules for texts', { concurrency: true }, () => {
     await ann.ok(say(to(target, 2), 'after'));
   });
 
+  test('leave the name unchanged if another part of the request is refused', async (t) => {
+    const { node } = await start(t);
+    const { bo, target } = await scene(t, node);
+    await refused(bo, { t: 'group_set', name: 'Renamed', open: false, ...to(target, 2) }, 'not_allowed');
+    assert.ok(!JSON.stringify(await bo.ok({ t: 'groups' })).includes('Renamed'));
+  });
+
   test('tell notices of the server from those of clients, which can neither edit nor recall them', async (t) => {
     const { node, node: { backend } } = await start(t);
     const { ann, bo, target } = await scene(t, node);
