@@ -15,15 +15,28 @@ struct Waiting {
     item: ItemId,
     caller: Caller,
     answer: Answer,
-    /// When it is answered at the latest, if it waits for all linked nodes.
+    /// Until when it waits for all linked nodes. Only facts do.
     deadline: Option<Timestamp>,
     /// Whether the item ends somebody's access, as a ban does. If so, the answer also waits for nodes whose store is full.
     ends_access: bool,
 }
 
+impl Waiting {
+    /// Whether enough other nodes have the item. `replicated`: see [`Acknowledgements::replicated`].
+    fn is_safe(&self, now: Timestamp, replicated: bool, replication: &Replication) -> bool {
+        let (able, copies) = replication.copies(self.item, false);
+        if replicated && copies == 0 && able > 0 {
+            return false;
+        }
+        self.deadline.is_none_or(|deadline| {
+            now >= deadline || copies >= replication.copies(self.item, self.ends_access).0
+        })
+    }
+}
+
 #[derive(Debug, Default)]
 pub(super) struct Acknowledgements {
-    /// Whether messages wait until another node has them, as long as one is linked.
+    /// Whether answers wait until another node has the item, as long as one is linked.
     replicated: bool,
     /// For items that are not on disk, in the order of the log.
     storing: VecDeque<Waiting>,
@@ -75,12 +88,10 @@ impl Acknowledgements {
     }
 
     fn replicate(&mut self, turn: &mut Turn, waiting: Waiting, replication: &Replication) {
-        let (linked, copies) = replication.copies(waiting.item, waiting.ends_access);
-        let waits = if waiting.deadline.is_some() { copies < linked } else { self.replicated && copies == 0 };
-        if waits && linked > 0 {
-            self.replicating.push_back(waiting);
-        } else {
+        if waiting.is_safe(turn.steady, self.replicated, replication) {
             turn.push(Effect::Reply(waiting.caller, Ok(waiting.answer)));
+        } else {
+            self.replicating.push_back(waiting);
         }
     }
 
@@ -92,11 +103,7 @@ impl Acknowledgements {
     /// Answers the requests whose items other nodes have stored by now, or whose deadline has passed.
     pub fn advance(&mut self, turn: &mut Turn, replication: &Replication) {
         self.replicating.retain(|waiting| {
-            let (linked, copies) = replication.copies(waiting.item, waiting.ends_access);
-            let safe = match waiting.deadline {
-                Some(deadline) => copies >= linked || turn.steady >= deadline,
-                None => copies > 0 || linked == 0,
-            };
+            let safe = waiting.is_safe(turn.steady, self.replicated, replication);
             if safe {
                 turn.push(Effect::Reply(waiting.caller, Ok(waiting.answer.clone())));
             }
