@@ -4,6 +4,7 @@ pub mod cluster;
 pub mod differences;
 pub mod routes;
 mod stored;
+mod versions;
 
 use crate::{
     model::{BadId, Timestamp, check_id},

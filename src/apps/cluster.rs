@@ -5,12 +5,14 @@
 use super::{
     App, Apps,
     stored::{Cipher, Sealed, Stored},
+    versions,
 };
 use crate::{
     config::{self, Config},
     hub::Hub,
     log::Table,
     model::{Timestamp, UserKey},
+    read::records::Record,
     store::StoreError,
 };
 use anyhow::{Context as _, bail, ensure};
@@ -56,6 +58,8 @@ pub(super) struct State {
     pub configured: Vec<config::App>,
     /// The apps of the cluster. `None`: this node cannot decrypt it, and refuses its users.
     pub stored: BTreeMap<String, Option<Stored>>,
+    /// The names of the [`versions`] of each app.
+    versions: BTreeMap<String, Vec<Arc<str>>>,
 }
 
 /// Combines the configured apps with those of the cluster.
@@ -129,16 +133,29 @@ impl ClusterApps {
     }
 
     async fn load(&self) -> Result<(), StoreError> {
+        let mut records = Vec::new();
+        self.hub.each_record::<Sealed>(Table::APPS, usize::MAX, |record| records.push(record)).await?;
+        let (apps, others): (Vec<_>, Vec<_>) =
+            records.into_iter().partition(|record| record.owner == UserKey::of_cluster());
+        let (mut names, mut opened) = (BTreeMap::<_, Vec<_>>::new(), BTreeMap::<_, Vec<_>>::new());
+        for Record { owner, name, at, value } in others {
+            names.entry(owner.app().to_owned()).or_default().push(name);
+            opened
+                .entry(owner.app().to_owned())
+                .or_default()
+                .push((at, self.cipher.open(owner.app(), value)));
+        }
         let mut stored = BTreeMap::new();
-        for record in self.hub.records::<Sealed>(Table::APPS, &UserKey::of_cluster()).await? {
-            let app = self.cipher.open(&record.name, record.value);
+        for Record { name, at, value, .. } in apps {
+            let versions = opened.remove(&*name).unwrap_or_default();
+            let app = self.cipher.open(&name, value).and_then(|record| versions::merge(at, record, versions));
             if app.is_none() {
-                error!(app = &*record.name, "cannot decrypt an app. Give all nodes the same store.key_file");
+                error!(app = &*name, "cannot decrypt an app. Give all nodes the same store.key_file");
             }
-            stored.insert(record.name.to_string(), app);
+            stored.insert(name.to_string(), app);
         }
         let mut state = self.state.lock();
-        state.stored = stored;
+        (state.stored, state.versions) = (stored, names);
         self.apply(&state);
         Ok(())
     }
@@ -154,7 +171,7 @@ impl ClusterApps {
                     .await;
             let _updating = self.updating.lock().await;
             loaded = self.hub.now();
-            watch.done("read the changes of the cluster's apps", self.load().await);
+            watch.done("read the changes of the cluster's apps", self.hub.apply_apps(self.load()).await);
         }
     }
 
@@ -181,7 +198,12 @@ impl ClusterApps {
             bail!("app {field} {why}");
         }
         let sealed = changed.map(|stored| self.cipher.seal(&stored)).transpose()?;
-        self.hub.set_record(Table::APPS, &UserKey::of_cluster(), key, sealed.as_ref()).await?;
+        let mut records = vec![(UserKey::of_cluster(), key.into(), sealed.as_ref())];
+        let (owner, version) = (UserKey::of_app(key), self.hub.new_id().to_string());
+        records.extend(sealed.as_ref().map(|sealed| (owner.clone(), version.into(), Some(sealed))));
+        let replaced = self.state.lock().versions.get(key).cloned().unwrap_or_default();
+        records.extend(replaced.into_iter().map(|name| (owner.clone(), name, None)));
+        self.hub.set_records(Table::APPS, records).await?;
         info!(app = key, "an app of the cluster was changed");
         Ok(self.load().await?)
     }
@@ -195,41 +217,32 @@ impl ClusterApps {
                 stored.clone().context("this node cannot decrypt the app. Check its store.key_file")
             }
             None => configured
-                .map(|app| Stored { app: app.clone(), previous: Vec::new() })
+                .map(|app| Stored::new(app.clone(), Timestamp::ZERO))
                 .context("this node has no app with this key. List them with: hongyan app list"),
         };
         let mut stored = match change {
             Change::Create(app) => {
                 let is_new = !state.stored.contains_key(key) && configured.is_none_or(|known| *known == *app);
                 ensure!(is_new, "an app with the key {key} already exists");
-                Stored { app: config::App { key: key.into(), ..*app }, previous: Vec::new() }
+                Stored::new(config::App { key: key.into(), ..*app }, now)
             }
             Change::Update { name, disabled, settings } => {
-                let Stored { mut app, previous } = current()?;
-                if let Some(settings) = settings {
-                    app =
-                        config::App { key: app.key, secret: app.secret, disabled: app.disabled, ..*settings };
-                }
-                app.disabled = disabled.unwrap_or(app.disabled);
-                app.name = name.unwrap_or(app.name);
-                Stored { app, previous }
+                let mut stored = current()?;
+                stored.update(name, disabled, settings.map(|settings| *settings), now);
+                stored
             }
             Change::Rotate { secret, overlap } => {
-                let Stored { mut app, mut previous } = current()?;
-                ensure!(secret != app.secret, "the app already has this secret");
-                let end = now.plus(overlap.saturating_mul(1_000_000).min(Timestamp::MAX.0));
-                previous.push((std::mem::replace(&mut app.secret, secret), end));
-                for (_, until) in &mut previous {
-                    *until = end.min(*until);
-                }
-                Stored { app, previous }
+                let mut stored = current()?;
+                ensure!(secret != stored.app.secret, "the app already has this secret");
+                stored.rotate(secret, overlap, now);
+                stored
             }
             Change::Unshare => {
                 ensure!(state.stored.contains_key(key), "the cluster does not store this app");
                 return Ok(None);
             }
         };
-        stored.previous.retain(|(_, until)| *until > now);
+        stored.drop_ended(now);
         ensure!(
             stored.previous.len() <= MAX_PREVIOUS,
             "{MAX_PREVIOUS} earlier secrets are still valid. Wait until one expires, or end them all with --overlap 0"

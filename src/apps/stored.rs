@@ -1,6 +1,9 @@
 //! An app as the cluster stores it, and its encryption with `store.key_file`.
 
-use super::Secret;
+use super::{
+    Secret,
+    versions::{History, touch},
+};
 use crate::{
     config::{self, Config},
     model::Timestamp,
@@ -22,9 +25,60 @@ pub(super) struct Stored {
     /// Earlier secrets, and until when each is valid.
     #[serde(default)]
     pub previous: Vec<(String, Timestamp)>,
+    /// `None` in the records of earlier releases.
+    #[serde(default)]
+    pub history: Option<History>,
 }
 
 impl Stored {
+    /// An app whose parts were all set at this time.
+    pub const fn new(app: config::App, at: Timestamp) -> Self {
+        Self { app, previous: Vec::new(), history: Some(History::at(at)) }
+    }
+
+    /// Changes what is given. `settings` include the name, but not the secret or `disabled`.
+    pub fn update(
+        &mut self,
+        name: Option<String>,
+        disabled: Option<bool>,
+        settings: Option<config::App>,
+        now: Timestamp,
+    ) {
+        let history = self.history.get_or_insert_default();
+        let name = name.or_else(|| Some(settings.as_ref()?.name.clone()));
+        if let Some(settings) = settings {
+            let config::App { key, secret, disabled, .. } = std::mem::take(&mut self.app);
+            self.app = config::App { key, secret, disabled, ..settings };
+            touch(&mut history.settings, now);
+        }
+        if let Some(name) = name {
+            self.app.name = name;
+            touch(&mut history.name, now);
+        }
+        if let Some(disabled) = disabled {
+            self.app.disabled = disabled;
+            touch(&mut history.disabled, now);
+        }
+    }
+
+    /// Replaces the secret. The earlier ones stay valid for at most `overlap` seconds.
+    pub fn rotate(&mut self, secret: String, overlap: u64, now: Timestamp) {
+        let end = now.plus(overlap.saturating_mul(1_000_000).min(Timestamp::MAX.0));
+        self.previous.push((std::mem::replace(&mut self.app.secret, secret), end));
+        for (_, until) in &mut self.previous {
+            *until = end.min(*until);
+        }
+        touch(&mut self.history.get_or_insert_default().secret, now);
+        self.drop_ended(now);
+    }
+
+    /// Removes the earlier secrets that are no longer valid.
+    pub fn drop_ended(&mut self, now: Timestamp) {
+        for (secret, _) in self.previous.extract_if(.., |(_, until)| *until <= now) {
+            self.history.get_or_insert_default().end(&secret);
+        }
+    }
+
     /// The app at the time `now`.
     pub fn at(&self, now: Timestamp) -> super::App {
         let valid = self.previous.iter().filter(|(_, until)| *until > now);

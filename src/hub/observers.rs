@@ -166,6 +166,18 @@ impl Hub {
         self.inner.observers.rooms.get_or_init(|| Box::new(listener));
     }
 
+    /// Runs `load`, which has to put the stored apps into effect. Then users get the messages that have waited for this.
+    ///
+    /// # Errors
+    /// That of `load`.
+    pub async fn apply_apps<E>(&self, load: impl Future<Output = Result<(), E>>) -> Result<(), E> {
+        let end = self.inspect(|replica| replica.position().seq).await;
+        load.await?;
+        // An error means that the node is stopping.
+        let _ = self.submit(end.map(crate::replica::Input::AppsApplied).into_iter().collect()).await;
+        Ok(())
+    }
+
     async fn inspect<T: Send + 'static>(
         &self,
         ask: impl FnOnce(&Replica) -> T + Send + 'static,

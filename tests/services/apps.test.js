@@ -120,6 +120,24 @@ test('the old secret and its tokens are valid during the overlap only', async ()
   assert.ok(!east.output.includes(secret) && !west.output.includes(secret));
 });
 
+test('a change at a node that has missed a rotation and a disable does not undo them', async () => {
+  const leaked = secretIn(await app(east, 'create', '--key', 'wiki', '--show-secret'));
+  await eventually(async () => (await code(backend(west, 'wiki', leaked))) === 200);
+  await west.kill();
+  const secret = secretIn(await app(east, 'rotate', 'wiki', '--overlap', '0', '--show-secret'));
+  await app(east, 'disable', 'wiki');
+  await east.kill();
+  await west.start();
+  await app(west, 'update', 'wiki', '--name', 'Renamed');
+  await east.start();
+  for (const node of [east, west]) {
+    await eventually(async () => new RegExp(`^wiki +disabled +${secret} +Renamed$`, 'm').test(await app(node, 'list', '--show-secret')));
+  }
+  await cluster.settled();
+  await app(west, 'enable', 'wiki');
+  assert.deepEqual([await code(backend(west, 'wiki', leaked)), await code(backend(west, 'wiki', secret))], [1004, 200]);
+});
+
 test('status reports configured apps that differ, until one is shared', async () => {
   const secret = secretIn(await app(east, 'create', '--key', 'game', '--local', '--show-secret'));
   for (const node of [east, west]) {

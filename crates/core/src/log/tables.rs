@@ -79,7 +79,7 @@ tables! {
     CONVERSATION_TAGS = 67, Data::Personal("conversationTags");
     /// The conversations that a user has tagged.
     TAGGED_CONVERSATIONS = 68, Data::Personal("taggedConversations");
-    /// The apps of the cluster, by key.
+    /// The apps of the cluster, by key. With an app as the owner: its versions that no later one includes.
     APPS = 70, Data::Shared;
     /// The last name that a user has given to each group or discussion. The name of the record is `kind:id`.
     GROUP_NAMES = 80, Data::Personal("groupNames");

@@ -81,6 +81,8 @@ pub enum Input {
     Space(crate::store::Space),
     /// The result of an [`Effect::Read`].
     Found(Found),
+    /// The changes of apps up to this position are in effect. Until then, the users of an app that another node has changed get nothing.
+    AppsApplied(crate::store::Seq),
     /// Another node supports this feature level. Follows [`Self::LinkUp`]; without it, the level is 0.
     Level(NodeId, u32),
     /// A link to another node is up.

@@ -10,7 +10,7 @@ use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
     log::{Fact, FactKey, GroupSetting, MemberSetting, Table},
     model::{Conversation, NodeId, Timestamp, UserId, UserKey},
-    store::Result,
+    store::{Result, Seq},
 };
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -29,6 +29,8 @@ pub(super) struct Unconfirmed {
     is_reading: bool,
     /// New token revocations by user. Each is removed when it has been compared with the user's ban.
     revocations: BTreeMap<UserKey, Vec<Fact>>,
+    /// The position of the last change of an app by another node.
+    apps_changed: Seq,
 }
 
 impl Unconfirmed {
@@ -66,6 +68,9 @@ impl Replica {
                     self.streams.erased(turn.steady, user, fact.at);
                 }
             }
+            FactKey::Record(Table::APPS, owner, name) if author != self.options.node => {
+                self.app_changed(if *owner == UserKey::of_cluster() { name } else { owner.app() });
+            }
             _ if !self.has_effect(key) => {}
             FactKey::TokensBefore(user) => {
                 self.unconfirmed.revocations.entry(user.clone()).or_default().push(fact.clone());
@@ -76,8 +81,8 @@ impl Replica {
                 self.apply(turn, key, fact);
             }
             _ => {
-                if let (FactKey::Banned(user), Some(_)) = (key, &fact.value) {
-                    self.sessions.hold(UserId::of(user));
+                if let Some(user) = excluded_by(key).filter(|_| fact.value.is_some()) {
+                    self.sessions.doubt(user, key);
                 }
                 let known = self.unconfirmed.facts.entry(key.clone()).or_insert_with(|| fact.clone());
                 if *known < *fact {
@@ -97,46 +102,60 @@ impl Replica {
     ) {
         self.unconfirmed.is_reading = false;
         let Ok(valid) = valid else { return self.unconfirmed.due.extend(keys) };
-        let mut users = BTreeSet::new();
         for (key, valid) in keys.into_iter().zip(valid) {
+            self.check_tokens(turn, &key, valid.as_ref());
             // If the key is due again, a fact has arrived during the read.
-            if !self.unconfirmed.due.contains(&key)
-                && let Some(fact) = self.unconfirmed.facts.remove(&key)
-                && Some(&fact) == valid.as_ref()
+            if self.unconfirmed.due.contains(&key) {
+                continue;
+            }
+            if let Some(fact) =
+                self.unconfirmed.facts.remove(&key).filter(|fact| Some(fact) == valid.as_ref())
             {
                 self.apply(turn, &key, &fact);
             }
-            users.extend(self.check_tokens(turn, key, valid.as_ref()));
-        }
-        for user in users {
-            let keys = [FactKey::Banned(user.clone()), FactKey::TokensBefore(user.clone())];
-            if !keys.iter().any(|key| self.unconfirmed.due.contains(key)) {
-                self.sessions.release(turn, UserId::of(&user));
+            if let Some(user) = excluded_by(&key) {
+                self.sessions.settle(turn, user, &key, &self.rooms);
             }
         }
         self.unconfirmed.read(turn);
     }
 
-    /// Ends the sessions with revoked tokens that a ban should have ended. Returns the user if `key` is a ban or a revocation.
+    /// Another node has changed an app. Its secret may have ended, which only the edge can tell.
+    fn app_changed(&mut self, app: &str) {
+        self.unconfirmed.apps_changed = self.sessions.seq;
+        let users = self.sessions.users.iter().filter(|(_, user)| user.key.app() == app);
+        let (users, fact): (Vec<_>, _) = (users.map(|(id, _)| *id).collect(), any_app());
+        users.into_iter().for_each(|user| self.sessions.doubt(user, &fact));
+    }
+
+    /// The edge has applied the changes of apps up to this position.
+    pub(super) fn apps_applied(&mut self, turn: &mut Turn, seq: Seq) {
+        if seq >= self.unconfirmed.apps_changed {
+            self.sessions.settle_all(turn, &any_app(), &self.rooms);
+        }
+    }
+
+    /// Ends the sessions with revoked tokens that a ban should have ended.
     ///
-    /// When one of these two facts arrives, the node reads the other one. `valid` is the result of this read.
-    fn check_tokens(&mut self, turn: &mut Turn, key: FactKey, valid: Option<&Fact>) -> Option<UserKey> {
+    /// When a ban or a revocation arrives, the node reads the other one. `valid` is the result of this read.
+    fn check_tokens(&mut self, turn: &mut Turn, key: &FactKey, valid: Option<&Fact>) {
         let (user, before) = match key {
             FactKey::TokensBefore(user) => (user, valid.and_then(Fact::time)),
             FactKey::Banned(user) => {
-                if self.sessions.users.get(&UserId::of(&user)).is_some_and(|user| user.is_held) {
-                    self.unconfirmed.due.insert(FactKey::TokensBefore(user.clone()));
+                if self.sessions.waits_for(UserId::of(user), key) {
+                    let revocation = FactKey::TokensBefore(user.clone());
+                    self.sessions.doubt(UserId::of(user), &revocation);
+                    self.unconfirmed.due.insert(revocation);
                 }
-                let revocations = self.unconfirmed.revocations.remove(&user).unwrap_or_default();
+                let revocations = self.unconfirmed.revocations.remove(user).unwrap_or_default();
                 let is_earlier = |revocation: &&Fact| valid.is_some_and(|ban| revocation.at <= ban.at);
                 (user, revocations.iter().filter(is_earlier).filter_map(Fact::time).max())
             }
-            _ => return None,
+            _ => return,
         };
         if let Some(before) = before {
-            self.sessions.kick_revoked(turn, UserId::of(&user), before);
+            self.sessions.kick_revoked(turn, UserId::of(user), before);
         }
-        Some(user)
     }
 
     /// Whether a fact can have an effect on this node. Sessions that begin later read the store.
@@ -195,4 +214,20 @@ impl Replica {
             _ => self.rooms.set(turn, key, fact),
         }
     }
+}
+
+/// The user whose access, to the service or to a chatroom, a fact with this key can end.
+fn excluded_by(key: &FactKey) -> Option<UserId> {
+    match key {
+        FactKey::Banned(user) | FactKey::TokensBefore(user) => Some(UserId::of(user)),
+        FactKey::Member(MemberSetting::Banned, _, id) | FactKey::Record(Table::DEACTIVATED, _, id) => {
+            Some(UserId::in_app(key.user().app(), id))
+        }
+        _ => None,
+    }
+}
+
+/// Stands for all changes of apps that are not applied yet.
+fn any_app() -> FactKey {
+    FactKey::Record(Table::APPS, UserKey::of_cluster(), "".into())
 }

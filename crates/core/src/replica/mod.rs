@@ -100,7 +100,7 @@ pub struct Options {
     pub node: NodeId,
     /// Number of other nodes that start a new cluster together with this one. `None` if it will never have peers.
     pub founders: Option<usize>,
-    /// Whether messages are acknowledged only after another node has stored them, as long as one is linked.
+    /// Whether items are acknowledged only after another node has stored them, as long as one is linked.
     pub replicated: bool,
     /// Bytes of accepted items that may wait for the disk. Beyond that, requests are refused as busy.
     pub pending: usize,
@@ -249,6 +249,7 @@ impl Replica {
             }
             Input::Space(space) => self.set_space(space),
             Input::Found(found) => self.found(turn, found),
+            Input::AppsApplied(seq) => self.apps_applied(turn, seq),
             Input::LinkUp(peer) => {
                 self.replication.up(turn, peer, &mut self.writer);
                 let silent = self.options.fault == Some(Fault::SilentRooms);
@@ -448,10 +449,10 @@ impl Replica {
             Body::Fact(key, fact) => self.fact_stored(turn, item.id.series.node, key, fact),
             Body::Message(Message { kind: Kind::Chatroom, .. })
             | Body::Recall(Recall { kind: Kind::Chatroom, .. }) => {
-                self.rooms.deliver(turn, item, sender);
+                self.sessions.send_room_item(turn, self.rooms.stored(turn.now, item, sender), item);
             }
             Body::Amendment(of) if of.is_for_group() && of.conversation.kind == Kind::Chatroom => {
-                self.rooms.deliver(turn, item, None);
+                self.sessions.send_room_item(turn, self.rooms.stored(turn.now, item, None), item);
             }
             Body::Message(_) | Body::Recall(_) => self.streams.stored(turn.steady, item),
             Body::Unreadable if crate::store::index::is_placeholder(item) => {}
@@ -497,6 +498,8 @@ impl Replica {
                 self.replication.on_have(turn, from, have, &mut self.writer);
                 self.acknowledgements.advance(turn, &self.replication);
             }
+            // The peer may know of a ban that this node cannot store or read.
+            Frame::Status(_) if self.may_lack_erasures() => {}
             Frame::Status(message) => self.deliver_status(turn, &message),
             Frame::Delivered { to, by, id } => self.sessions.delivered(turn, &to, &by, id),
             Frame::EnterRoom(user, room) => {

@@ -272,11 +272,11 @@ impl Rooms {
         true
     }
 
-    /// A message of a room was stored. Sends it to the sessions in the room, except for the one that has written it.
-    pub fn deliver(&mut self, turn: &mut Turn, item: &Arc<Item>, sender: Option<SessionId>) {
+    /// An item of a room was stored. Returns the sessions that get it: those in the room, except for the one that has written it.
+    pub fn stored(&mut self, now: Timestamp, item: &Item, sender: Option<SessionId>) -> Vec<SessionId> {
         let room = item.concerned().conversation;
-        let Some(of) = self.all.get_mut(&room) else { return };
-        let second = turn.now.0 / 1_000_000;
+        let Some(of) = self.all.get_mut(&room) else { return Vec::new() };
+        let second = now.0 / 1_000_000;
         // `accepts` counts local messages. A message from another node counts only if it was sent in the current second.
         // Otherwise, a backlog could use up the rate limit.
         let is_current = item.message().is_some_and(|message| message.at.0 / 1_000_000 >= second);
@@ -288,9 +288,7 @@ impl Rooms {
             None => self.sessions(room).collect(),
         };
         sessions.retain(|id| Some(*id) != sender);
-        if !sessions.is_empty() {
-            turn.push(Effect::RoomItem(sessions, item.clone()));
-        }
+        sessions
     }
 
     /// The sessions in a room that see a message.

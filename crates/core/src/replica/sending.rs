@@ -204,7 +204,10 @@ impl Replica {
             let members = self.sessions.members(id).filter(|member| *member != sender).filter(sees);
             members.flat_map(|member| self.sessions.live(member)).collect()
         };
-        for session in sessions {
+        let is_in_doubt = |id: &super::SessionId| {
+            self.sessions.all.get(id).is_some_and(|of| self.sessions.is_in_doubt(of.user))
+        };
+        for session in sessions.into_iter().filter(|id| !is_in_doubt(id)) {
             turn.push(Effect::Status(session, message.clone()));
         }
     }

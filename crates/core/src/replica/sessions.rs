@@ -7,6 +7,7 @@
 //! device has (R4).
 
 mod cache;
+mod doubts;
 
 use super::{
     Caller, Effect, Fault, Frame, Kick, MessageState, Open, Query, Request, Resume, SessionId, Turn,
@@ -20,7 +21,7 @@ use crate::{
     store::{Result, Seq},
 };
 use std::{
-    collections::{BTreeSet, VecDeque},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     sync::Arc,
 };
 
@@ -97,6 +98,8 @@ pub(super) struct Sessions {
     window_bytes: usize,
     pub all: Map<SessionId, Session>,
     pub users: Map<UserId, User>,
+    /// The users to whom delivery is paused.
+    doubts: BTreeMap<UserId, doubts::Doubt>,
     /// Counts the changes of receivers that concern all senders, such as a new white list.
     pub receiver_changes: u64,
     /// Members of groups who are connected here.
@@ -116,6 +119,7 @@ impl Sessions {
             window_bytes,
             all: map(),
             users: map(),
+            doubts: BTreeMap::new(),
             receiver_changes: 0,
             members: map(),
             vector,
@@ -179,6 +183,7 @@ impl Sessions {
             if user.sessions.is_empty()
                 && let Some(user) = self.users.remove(&session.user)
             {
+                self.doubts.remove(&session.user);
                 for group in user.groups.keys() {
                     self.leave(*group, session.user);
                 }
@@ -238,8 +243,8 @@ impl Sessions {
         let Some(session) = self.all.get_mut(&id) else { return };
         let room =
             session.unacked.len() * 2 <= session.window && session.unacked_bytes * 2 <= self.window_bytes;
-        let is_held = self.users.get(&session.user).is_some_and(|user| user.is_held);
-        if !room || is_held || session.window == 0 || !matches!(session.stream, Stream::Paused(_)) {
+        let is_in_doubt = self.doubts.contains_key(&session.user);
+        if !room || is_in_doubt || session.window == 0 || !matches!(session.stream, Stream::Paused(_)) {
             return;
         }
         if let Stream::Paused(from) = std::mem::replace(&mut session.stream, Stream::Reading) {
@@ -293,7 +298,7 @@ impl Sessions {
         let sent = session.sent;
         for (seq, item) in items {
             if user.receives(session.user, item, self.fault) && !session.known.covers(item.id) {
-                if user.is_held || session.is_full(self.window_bytes) {
+                if self.doubts.contains_key(&session.user) || session.is_full(self.window_bytes) {
                     turn.push(Effect::Cursor(id, session.sent, cursor.clone().into()));
                     pause(session, cursor, seq - 1);
                     return self.advance(turn, id);
@@ -343,7 +348,7 @@ impl Sessions {
                     if Some(*id) == *sender {
                         continue;
                     }
-                    if of.is_held || session.is_full(self.window_bytes) {
+                    if self.doubts.contains_key(&user) || session.is_full(self.window_bytes) {
                         let mut cursor = self.vector.clone();
                         run[..before].iter().for_each(|(item, _)| cursor.add(item.id));
                         cursor.merge(&session.known);
@@ -360,20 +365,6 @@ impl Sessions {
         }
         run.iter().for_each(|(item, _)| self.vector.add(item.id));
         self.seq += run.len() as Seq;
-    }
-
-    /// Sends no more entries to a user until [`Self::release`].
-    pub fn hold(&mut self, user: UserId) {
-        if let Some(user) = self.users.get_mut(&user) {
-            user.is_held = true;
-        }
-    }
-
-    /// Lets the sessions of a user catch up on what was held back.
-    pub fn release(&mut self, turn: &mut Turn, user: UserId) {
-        let Some(user) = self.users.get_mut(&user).filter(|user| user.is_held) else { return };
-        user.is_held = false;
-        user.sessions.clone().into_iter().for_each(|id| self.advance(turn, id));
     }
 
     /// Ends all sessions of a user.

@@ -42,7 +42,7 @@ impl Replica {
 
     /// Whether this node is suspended or cannot reach its shared store. In both cases, it can miss an erasure although it is linked.
     ///
-    /// Push notifications and the webhook events of messages wait while this is true.
+    /// Push notifications and the webhook events of messages wait while this is true. Status messages from other nodes are dropped.
     #[must_use]
     pub fn may_lack_erasures(&self) -> bool {
         let is_unreachable = self.writer.refused || self.writer.space == Space::Unresponsive;

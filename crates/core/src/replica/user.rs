@@ -24,8 +24,6 @@ pub(super) struct User {
     pub sessions: Vec<SessionId>,
     /// See [`Reader::erased`]. An erasure ends all sessions, so new ones read it again.
     pub erased: Option<Timestamp>,
-    /// Whether delivery is paused until the store has confirmed or refuted a ban of this user.
-    pub is_held: bool,
     /// The current groups, and those that the user has left recently.
     pub groups: Map<ConversationId, Access>,
     /// The user has left all other groups at or before this time. `None` until the groups have been read.
@@ -55,7 +53,6 @@ impl User {
             key,
             sessions: Vec::new(),
             erased: None,
-            is_held: false,
             groups: map(),
             others_left: None,
             left: 0,

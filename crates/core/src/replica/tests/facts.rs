@@ -1,7 +1,7 @@
 //! Facts and memberships that arrive from another node after later ones.
 
 use super::*;
-use crate::log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting};
+use crate::log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Table};
 use std::sync::Arc;
 
 const SESSION: SessionId = SessionId(1);
@@ -25,10 +25,15 @@ impl Node {
 
     /// Returns the effects of an item from `WEST`.
     fn hear(&mut self, item: Arc<Item>) -> Vec<Effect> {
+        self.hear_all(vec![item])
+    }
+
+    /// Returns the effects of items from `WEST` that are stored together.
+    fn hear_all(&mut self, items: Vec<Arc<Item>>) -> Vec<Effect> {
         self.effects.clear();
         self.feed(Input::Frame(
             WEST,
-            Frame::Log { source: Source::Own, stream: 1, items: vec![item], skipped: Vector::new() },
+            Frame::Log { source: Source::Own, stream: 1, items, skipped: Vector::new() },
         ));
         self.effects.drain(..).filter(|effect| !matches!(effect, Effect::Send(..))).collect()
     }
@@ -135,6 +140,57 @@ fn messages_that_arrive_with_a_ban_are_delivered_only_if_it_has_ended() {
         assert_eq!(has(|effect| matches!(effect, Effect::Entry(..))), is_lifted);
         assert_eq!(has(|effect| matches!(effect, Effect::Kick(..))), !is_lifted);
     }
+}
+
+#[test]
+fn chatroom_messages_that_arrive_with_a_ban_are_delivered_only_if_it_has_ended() {
+    let room = GroupKey::new(Kind::Chatroom, user("room"));
+    let bans = [
+        FactKey::Banned(user("ann")),
+        FactKey::Member(MemberSetting::Banned, room.clone(), "ann".into()),
+        FactKey::Record(Table::DEACTIVATED, UserKey::of_app("app"), "ann".into()),
+    ];
+    for (ban, is_lifted) in bans.iter().flat_map(|ban| [(ban, false), (ban, true)]) {
+        let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
+        east.enter(&room);
+        let now = east.now.millis();
+        let mut items = vec![west.fact(ban.clone(), now + 1, Some(FactValue::Time(Timestamp::MAX)))];
+        items.push(west.message("bo", Kind::Chatroom, "room", now + 2, "after the ban"));
+        items.extend(is_lifted.then(|| west.fact(ban.clone(), now + 3, None)));
+        let effects = east.hear_all(items);
+        let delivered = effects.iter().filter(|effect| matches!(effect, Effect::RoomItem(..))).count();
+        assert_eq!(delivered, usize::from(is_lifted), "{ban:?}");
+    }
+}
+
+#[test]
+fn delivery_waits_until_the_change_of_an_app_is_applied() {
+    let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
+    let (now, before) = (east.now.millis(), east.replica.position().seq);
+    let mut change_and_write = |east: &mut Node, app: &str, at| {
+        let change = west.fact(FactKey::Record(Table::APPS, UserKey::of_cluster(), app.into()), at, None);
+        east.hear_all(vec![change, west.message("bo", Kind::Private, "ann", at, "hi")])
+    };
+    let has_entry = |effects: &[Effect]| effects.iter().any(|effect| matches!(effect, Effect::Entry(..)));
+    assert!(has_entry(&change_and_write(&mut east, "other", now + 1)));
+    assert!(!has_entry(&change_and_write(&mut east, "app", now + 2)));
+    east.feed(Input::AppsApplied(before));
+    assert!(!has_entry(&east.effects));
+    east.feed(Input::AppsApplied(east.replica.position().seq));
+    assert!(has_entry(&east.effects));
+}
+
+#[test]
+fn with_a_required_copy_a_ban_waits_for_it_beyond_the_deadline_of_facts() {
+    let mut east = Node::new(true);
+    east.link(WEST, Vector::new());
+    east.set(&FactKey::Banned(user("ann")), Some(FactValue::Time(Timestamp::MAX)));
+    east.wait(2_000_000);
+    let is_answered =
+        |east: &Node| east.effects.iter().any(|effect| matches!(effect, Effect::Reply(_, Ok(_))));
+    assert!(!is_answered(&east));
+    east.has(east.vector(), false);
+    assert!(is_answered(&east));
 }
 
 #[test]

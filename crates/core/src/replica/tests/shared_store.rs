@@ -47,6 +47,17 @@ fn a_node_without_its_database_may_lack_erasures() {
 }
 
 #[test]
+fn a_node_without_its_database_drops_the_status_messages_of_peers() {
+    let (mut east, _) = region();
+    east.feed(east.open_for("bo", SessionId(1)));
+    let item = Author::new(WEST.0).message("cy", Kind::Private, "bo", 1_000, "typing");
+    let status = || Input::Frame(WEST, Frame::Status(item.message().unwrap().clone().into()));
+    east.feed(status());
+    east.feed_together(vec![Input::Stalled, status()]);
+    assert_eq!(east.effects.iter().filter(|effect| matches!(effect, Effect::Status(..))).count(), 1);
+}
+
+#[test]
 fn commits_are_sent_only_to_nodes_with_the_same_store() {
     let (mut east, _) = region();
     east.feed(Input::LinkUp(NodeId(3)));
