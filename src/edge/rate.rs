@@ -67,6 +67,8 @@ pub struct Cost {
     pub written: usize,
     /// Users whose name or presence it requests.
     pub lookups: usize,
+    /// Whether further bytes may be charged when it is served. It is refused while the user owes more than one pause makes up for.
+    pub is_open_ended: bool,
 }
 
 /// The limits of one user.
@@ -125,7 +127,13 @@ impl RateLimiter {
 
     /// Whether a frame is accepted. The error is the number of milliseconds after which the next one is.
     pub fn frame(&mut self, cost: Cost) -> Result<(), u64> {
-        let taken = self.frames.take().and_then(|()| if cost.send { self.sends.take() } else { Ok(()) });
+        let excess = self.bytes.owed() - MAX_PAUSE.as_secs_f64();
+        let taken = if cost.is_open_ended && excess > 0.0 {
+            Err((excess * 1_000.0).ceil() as u64)
+        } else {
+            self.frames.take()
+        };
+        let taken = taken.and_then(|()| if cost.send { self.sends.take() } else { Ok(()) });
         let taken = taken.and_then(|()| if cost.lookups > 0 { self.lookups.take() } else { Ok(()) });
         if taken.is_ok() {
             self.bytes.charge(cost.written);
@@ -207,7 +215,7 @@ mod tests {
     fn new_sessions_do_not_get_a_new_burst() {
         let (quotas, user) = (Quotas::default(), UserKey::new("app", "ann").unwrap());
         let limits = Limits { bytes_per_second: 1_000, ..Limits::default() };
-        let large = Cost { send: true, written: 6_000, lookups: 0 };
+        let large = Cost { send: true, written: 6_000, ..Cost::default() };
         assert!(quotas.of(&user, &limits).frames.lock().frame(large).is_ok());
         assert!(quotas.of(&user, &limits).frames.lock().pause().is_none());
         quotas.forget_unused();
@@ -222,7 +230,7 @@ mod tests {
         let mut limiter = RateLimiter::new(&Limits::default());
         let lookup = Cost { lookups: 100, ..Cost::default() };
         assert_eq!((0..200).filter(|_| limiter.frame(lookup).is_ok()).count(), 100);
-        assert!(limiter.frame(Cost { send: true, written: 100, lookups: 0 }).is_ok());
+        assert!(limiter.frame(Cost { send: true, written: 100, ..Cost::default() }).is_ok());
         assert_eq!((0..200).filter(|_| limiter.open().is_ok()).count(), 100);
     }
 

@@ -149,10 +149,11 @@ fn cost(frame: &Decoded) -> Cost {
         Of::Push(PushRequest::Unregister(_)) => ITEM,
         Of::Read { .. } => return Cost { written: ITEM, ..Cost::default() },
         Of::Users(ids) | Of::Watch(ids) => return Cost { lookups: ids.len(), ..Cost::default() },
+        Of::Piece { .. } => return Cost { is_open_ended: true, ..Cost::default() },
         Of::Find(..) => return Cost { lookups: FOUND, ..Cost::default() },
         _ => return Cost::default(),
     };
-    Cost { send: true, written, lookups: 0 }
+    Cost { send: true, written, ..Cost::default() }
 }
 
 fn process_one(session: &Arc<Session>, frame: ClientFrame) -> Option<Input> {

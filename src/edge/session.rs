@@ -560,6 +560,10 @@ impl Port for Session {
         self.queue_unless_busy(&ServerFrame::Status(message));
     }
 
+    fn charge(&self, bytes: usize) {
+        self.quota.frames.lock().refill(bytes);
+    }
+
     fn piece(&self, piece: &Piece) {
         if self.client.streams {
             self.queue_unless_busy(&ServerFrame::Piece(piece));

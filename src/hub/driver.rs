@@ -396,6 +396,7 @@ impl Driver {
             Effect::Piece(sessions, piece) => {
                 self.tell_all(sessions, piece.text.len(), move |port| port.piece(&piece));
             }
+            Effect::Charge(session, bytes) => self.tell(session, |port| port.charge(bytes)),
             Effect::Delivered(session, conversation, id) => {
                 self.tell(session, |port| port.delivered(&conversation, id));
             }

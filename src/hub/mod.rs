@@ -71,6 +71,8 @@ pub trait Port: Send + Sync + 'static {
     fn status(&self, message: &Message);
     /// Sends a piece of a streamed message. Dropped if the client does not read.
     fn piece(&self, _piece: &crate::replica::Piece) {}
+    /// Counts bytes for the rate limit of the session's user, see [`Effect::Charge`](crate::replica::Effect::Charge).
+    fn charge(&self, _bytes: usize) {}
     /// A device of the receiver has received this message of the session's user.
     fn delivered(&self, conversation: &Conversation, id: MessageId);
     /// A watched user is now online or offline.

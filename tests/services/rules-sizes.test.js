@@ -27,6 +27,28 @@ function reparsed(rounds) {
 
 const keys = (message) => Object.keys(message.expansion ?? {}).length;
 
+describe('a small request', { concurrency: true }, () => {
+  test('that repeats a large stream counts for the bytes of its writer', async (t) => {
+    const { node } = await start(t);
+    const ann = await device(t, node, 'ann');
+    const piece = { t: 'piece', id: newId(), type: 'RC:TxtMsg', text: 'x', whole: true, ...to('bo') };
+    await ann.ok({ ...piece, seq: 1, content: { extra: 'x'.repeat(120_000) } });
+    // 24 MB for each reader.
+    await Promise.allSettled(Array.from({ length: 200 }, (_, n) => ann.ok({ ...piece, seq: n + 2, content: {} })));
+    await refused(ann, { ...piece, seq: 202, content: {} }, 'rate_limited');
+  });
+
+  test('sends no receipt to somebody who has blocked its sender', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const [ann, bo, cy] = await Promise.all(['ann', 'bo', 'cy'].map((name) => device(t, node, name)));
+    await bo.ok({ t: 'block', user: 'ann' });
+    for (const one of [ann, cy]) await one.ok({ t: 'read', id: newId(), upto: '', ...to('bo') });
+    await backend.send('di', 'bo', 'last');
+    await eventually(() => bo.frames.some((frame) => frame.t === 'msg'));
+    assert.deepEqual(bo.frames.filter((frame) => frame.t === 'receipt').map((frame) => frame.target), ['cy']);
+  });
+});
+
 describe('large items', { concurrency: true }, () => {
   test('with full expansions lock nobody out, and are not cut', async (t) => {
     const { node, node: { backend }, users } = await start(t);

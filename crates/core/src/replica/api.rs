@@ -133,6 +133,8 @@ pub enum Effect {
     Status(SessionId, Arc<Message>),
     /// Send a piece of a streamed message to these sessions. It is not an entry.
     Piece(Vec<SessionId>, Piece),
+    /// A request has sent others this many bytes that it did not contain. They count for the rate limit of the session's user.
+    Charge(SessionId, usize),
     /// A message that the session's user has sent was delivered to the other user of this conversation.
     Delivered(SessionId, Conversation, MessageId),
     /// A watched user is now online (`true`) or offline (`false`).

@@ -18,11 +18,12 @@ use crate::{
     log::{
         Amend, Body, Draft, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark, Recall,
     },
-    model::{Flags, Kind, MessageId, UserId, UserKey},
+    model::{Flags, Kind, UserId, UserKey},
     store::Result as StoreResult,
 };
 use std::{
     collections::{BTreeMap, BTreeSet},
+    sync::Arc,
     time::Duration,
 };
 
@@ -62,11 +63,12 @@ pub(super) enum Attempt {
 }
 
 impl Request {
-    /// The message that it sends or streams.
-    fn message(&self) -> Option<&super::Outgoing> {
+    /// The conversation in which it sends or streams a message, or sends a receipt.
+    fn receiver(&self) -> Option<(Kind, &Arc<str>)> {
         match self {
-            Self::Send(out) => Some(out),
-            Self::Piece(piece) => piece.message.as_ref(),
+            Self::Send(out) => Some((out.kind, &out.to)),
+            Self::Piece(piece) => piece.message.as_ref().map(|out| (out.kind, &out.to)),
+            Self::Read { conversation, .. } => Some((conversation.kind, &conversation.target)),
             _ => None,
         }
     }
@@ -221,13 +223,13 @@ impl Replica {
                 let is_allowed = !state.blocked && !state.muted && !state.stopped;
                 let asked = std::mem::replace(&mut session.lookup, Lookup::Done(state));
                 if let Some((of, request)) = session.requests.front()
-                    && let Some(out) = request.message()
+                    && let Some((kind, to)) = request.receiver()
                     && *of == r
                     && is_allowed
                     && let Some(user) = self.sessions.users.get_mut(&session.user)
                     && asked == Lookup::Running(user.changes)
                 {
-                    user.allow(out.kind, out.to.clone());
+                    user.allow(kind, to.clone());
                 }
                 self.serve(turn, id);
             }
@@ -280,19 +282,10 @@ impl Replica {
                 Answer::Done
             }
             Request::Read { conversation, upto, newest, removed } => {
-                // The client can send any cursor. Nodes that do not exist would only take space.
-                let mut upto = upto.clone();
-                upto.retain_known(self.writer.accepted());
-                let (key, conversation) = (user.clone(), conversation.clone());
-                let at = self.clock.tick(turn.now);
-                // An id from the future would mark all later messages as read.
-                let newest = newest
-                    .map(|id| if id.time().since(at) > MAX_ID_AHEAD { MessageId::last_at(at) } else { id });
-                let mark = ReadMark { user: key, conversation, upto, newest, removed: *removed, at };
-                if !self.sessions.users.get(&UserId::of(user)).is_some_and(|user| user.has_read(&mark)) {
-                    return Ok(self.accept(turn, caller, Body::Read(mark), Answer::Done));
-                }
-                Answer::Done
+                let (user, conversation, upto) = (user.clone(), conversation.clone(), upto.clone());
+                let mark =
+                    ReadMark { user, conversation, upto, newest: *newest, removed: *removed, at: turn.now };
+                return Ok(self.mark_read(turn, caller, mark, state));
             }
             Request::Set { key, value, replaces } => {
                 self.require_level(turn, key.level(), &[])?;

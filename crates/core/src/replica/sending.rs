@@ -5,7 +5,8 @@ use super::{
     amending::LOCKED, requests::Attempt,
 };
 use crate::{
-    log::{Body, Concerned, Draft, Recall},
+    access::MAX_ID_AHEAD,
+    log::{Body, Concerned, Draft, ReadMark, Recall},
     model::{ConversationId, Flags, INTERRUPTED, Kind, Message, MessageId, UserId, UserKey, check_id},
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -140,6 +141,38 @@ impl Replica {
             only: out.only.clone(),
             marks: out.marks,
         }
+    }
+
+    /// Marks a conversation as read. A user who refuses the reader's messages gets no receipt either.
+    pub(super) fn mark_read(
+        &mut self,
+        turn: &mut Turn,
+        caller: Caller,
+        mut mark: ReadMark,
+        state: Option<MessageState>,
+    ) -> Attempt {
+        let (kind, to) = (mark.conversation.kind, mark.conversation.target.clone());
+        if let Some(id) = mark.newest.filter(|_| kind == Kind::Private)
+            && self.sessions.caller(caller).is_some_and(|user| !user.is_allowed(kind, &to))
+        {
+            let Some(state) = state else {
+                let (from, now) = (mark.user, turn.now);
+                return Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now });
+            };
+            mark.newest.take_if(|_| state.blocked);
+        }
+        // The client can send any cursor. Nodes that do not exist would only take space.
+        mark.upto.retain_known(self.writer.accepted());
+        mark.at = self.clock.tick(turn.now);
+        // An id from the future would mark all later messages as read.
+        if mark.newest.is_some_and(|id| id.time().since(mark.at) > MAX_ID_AHEAD) {
+            mark.newest = Some(MessageId::last_at(mark.at));
+        }
+        if self.sessions.users.get(&UserId::of(&mark.user)).is_some_and(|user| user.has_read(&mark)) {
+            turn.push(Effect::Reply(caller, Ok(Answer::Done)));
+            return Attempt::Answered;
+        }
+        self.accept(turn, caller, Body::Read(mark), Answer::Done)
     }
 
     /// Recalls a message. It may not have arrived on this node yet.

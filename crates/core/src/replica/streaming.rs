@@ -315,6 +315,12 @@ impl Replica {
             {
                 return Err(Refused::Full { what: "bytes in a message", max: new.max_content });
             }
+            if let Caller::Session(session, _) = caller
+                && whole
+                && known.is_some()
+            {
+                turn.push(Effect::Charge(session, head.content.json().len()));
+            }
             let piece =
                 Piece { id: new.id, seq: new.seq, text: new.text.clone(), head: whole.then_some(head) };
             self.streams.add(turn.steady, &piece, true)?;

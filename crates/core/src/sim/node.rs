@@ -183,6 +183,7 @@ impl Node {
             | Effect::Live(_)
             | Effect::Status(..)
             | Effect::Piece(..)
+            | Effect::Charge(..)
             | Effect::Delivered(..)
             | Effect::Presence(..) => {}
         }
