@@ -188,6 +188,7 @@ impl ClusterApps {
     /// # Errors
     /// If the change is invalid, or cannot be stored.
     pub async fn change(&self, key: &str, change: Change) -> anyhow::Result<()> {
+        ensure!(!self.hub.is_suspended(), "the node cannot write to its store. See: hongyan status");
         ensure!(self.hub.is_ready(), "the node is starting. Try again in a moment");
         let _updating = self.updating.lock().await;
         self.load().await?;

@@ -436,7 +436,8 @@ impl Driver {
             }
             Problem::UnknownOwnItems => tracing::error!(
                 "another node has items of this node that were never written here. Either two processes have the same node name, or \
-                 this machine was restored from a snapshot while it ran. Messages of the last minutes may be missing on some nodes"
+                 this machine or its disk was restored from a snapshot. This node may lack what it wrote after the snapshot. \
+                 See \"Snapshots\" in docs/operations.md"
             ),
             Problem::TooManyUsers(node) => tracing::error!(
                 %node,

@@ -129,6 +129,7 @@ impl Node {
                 window: config.limits.outbox,
                 room_rate: config.groups.room_rate,
                 store: store.shared_id(),
+                store_created: peers.as_ref().map(|_| store.created(&config)).unwrap_or_default(),
                 ..replica::Options::alone(NodeId::of(&config.node))
             },
             links: peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn Links>),

@@ -3,6 +3,7 @@
 use crate::{
     config::{self, Config, apps_file},
     metrics::Metrics,
+    model::Timestamp,
     store::{Indexer, Result, Store, StoreError},
 };
 use hongyan_store::{Embedded, Inspection, Options, Postgres, Usage};
@@ -74,6 +75,14 @@ impl Storage {
             Self::Embedded(_) => None,
             Self::Postgres(store) => Some(store.id()),
         }
+    }
+
+    /// When the directory of an embedded store was created. Zero if the file system does not record this.
+    pub fn created(&self, config: &Config) -> Timestamp {
+        let Self::Embedded(_) = self else { return Timestamp::ZERO };
+        let created = fs::metadata(config.store_directory()).and_then(|directory| directory.created());
+        let since = created.ok().and_then(|time| time.duration_since(std::time::UNIX_EPOCH).ok());
+        Timestamp::from_millis(since.unwrap_or_default().as_millis() as u64)
     }
 
     /// Its name in log messages.

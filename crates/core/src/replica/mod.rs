@@ -110,6 +110,8 @@ pub struct Options {
     pub room_rate: u32,
     /// Identifies the store if other nodes use it, too.
     pub store: Option<u64>,
+    /// When the files of the store were created, or zero. If that is after the node's last epoch began, they are a copy, such as a backup.
+    pub store_created: Timestamp,
     /// A deliberate bug, for the simulator.
     pub fault: Option<Fault>,
 }
@@ -126,6 +128,7 @@ impl Options {
             window: 1 << 20,
             room_rate: 30,
             store: None,
+            store_created: Timestamp::ZERO,
             fault: None,
         }
     }
@@ -203,9 +206,9 @@ impl Replica {
         let mut clock = Clock::default();
         clock.observe(state.latest, state.latest);
         Self {
+            writer: Writer::new(&options, state, now),
             options,
             clock,
-            writer: Writer::new(node, state, now, fault),
             recent: Recent::new(state.seq, state.vector.clone()),
             sessions: Sessions::new(node, window, state.vector.clone(), state.seq, fault),
             lookups: Lookups::default(),

@@ -476,6 +476,26 @@ fn a_node_begins_a_new_epoch_if_another_process_uses_its_name() {
 }
 
 #[test]
+fn a_node_with_many_epochs_begins_another_one_only_if_its_store_is_a_copy() {
+    for (created, is_copy) in
+        [(Timestamp::ZERO, false), (Timestamp(4_000_000), false), (Timestamp(5_000_000), true)]
+    {
+        let (store, mut author) = (MemoryStore::new(Indexer::default()), Author::new(1));
+        let mut items = Vec::new();
+        for _ in 1..=4 {
+            items.push(author.message("ann", Kind::Private, "bo", 1_000, "hi"));
+            author.begin_epoch();
+        }
+        store.append(&Batch { items, complete: true, ..Batch::default() }).unwrap();
+        let options = Options { founders: Some(1), store_created: created, ..Options::alone(NodeId(1)) };
+        let mut east = Node::start(store, options);
+        east.wait(4_000_000);
+        east.write();
+        assert_eq!(east.vector().epochs(NodeId(1)).count(), 4 + usize::from(is_copy));
+    }
+}
+
+#[test]
 fn items_of_an_earlier_epoch_arrive_while_their_author_writes() {
     let (south, mut east, mut west) = (NodeId(3), Node::new(false), Author::new(2));
     // The author has lost this item, and only the third node has it.

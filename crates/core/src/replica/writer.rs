@@ -9,7 +9,7 @@
 //!
 //! Invariant: a number is never given to two items, even if the disk is an old copy (R3).
 
-use super::{Effect, Fault, Problem, Source, Turn, suspension::is_revocation};
+use super::{Effect, Fault, Options, Problem, Source, Turn, suspension::is_revocation};
 use crate::{
     hash::{Map, map},
     log::{Body, Draft, Item, ItemId, Series, Vector},
@@ -120,7 +120,8 @@ impl Queue {
 
 impl Writer {
     /// `now` is the time of the start.
-    pub fn new(node: NodeId, state: &State, now: Timestamp, fault: Option<Fault>) -> Self {
+    pub fn new(options: &Options, state: &State, now: Timestamp) -> Self {
+        let Options { node, fault, store_created, .. } = *options;
         let mut this = Self {
             node,
             fault,
@@ -144,7 +145,9 @@ impl Writer {
             read_at: now,
             progress: if state.complete { Progress::Recorded } else { Progress::Behind },
         };
-        if this.epoch == 0 {
+        // An epoch is the time of its beginning, in seconds.
+        let is_copy = u64::from(this.epoch) < store_created.0 / 1_000_000;
+        if this.epoch == 0 || is_copy {
             this.begin_epoch();
         }
         this
