@@ -113,8 +113,6 @@ pub(super) async fn filtered_piece(
         replaced(&session, text)
     };
     if let Some(text) = checked? {
-        // Readers get the whole text again, so the writer pays for it.
-        session.quota.frames.lock().refill(text.len().saturating_sub(piece.text.len()));
         (piece.text, piece.whole) = (text, true);
     }
     submit(&session, r, Request::Piece(piece)).await

@@ -191,7 +191,11 @@ async fn ask(
 
 /// Applies the words to a content. Returns whether something was replaced.
 pub(super) fn content(session: &Session, class: &str, content: &mut Content) -> Result<bool, ClientError> {
-    apply(session.edge.services.words.check(session.client.user.app(), class, content), content)
+    let verdict = session.edge.services.words.check(session.client.user.app(), class, content);
+    if let Verdict::Replaced(new) = &verdict {
+        charge_growth(session, content.json().len(), new.json().len());
+    }
+    apply(verdict, content)
 }
 
 /// Applies the words to a plain text. Returns whether something was replaced.
@@ -199,7 +203,16 @@ pub(super) fn plain<T: AsRef<str> + From<String>>(
     session: &Session,
     text: &mut T,
 ) -> Result<bool, ClientError> {
-    apply(session.edge.services.words.check_text(session.client.user.app(), text.as_ref()), text)
+    let verdict = session.edge.services.words.check_text(session.client.user.app(), text.as_ref());
+    if let Verdict::Replaced(new) = &verdict {
+        charge_growth(session, text.as_ref().len(), new.len());
+    }
+    apply(verdict, text)
+}
+
+/// A replacement can be much longer than its word. The additional bytes count for the writer's rate limit.
+fn charge_growth(session: &Session, before: usize, after: usize) {
+    session.quota.frames.lock().refill(after.saturating_sub(before));
 }
 
 /// Refuses a key or an id with a blocking word.

@@ -436,9 +436,15 @@ impl Driver {
             }
             Problem::UnknownOwnItems => tracing::error!(
                 "another node has items of this node that were never written here. Either two processes have the same node name, or \
-                 this machine or its disk was restored from a snapshot. This node may lack what it wrote after the snapshot. \
-                 See \"Snapshots\" in docs/operations.md"
+                 this machine was restored from a snapshot while it ran. Messages of the last minutes may be missing on some nodes"
             ),
+            Problem::SkippedOwnItems => {
+                self.observers.has_found_gap.store(true, std::sync::atomic::Ordering::Relaxed);
+                tracing::error!(
+                    "this node has started with an old copy of its store, and lacks what it wrote after the copy was made. \
+                     See \"Snapshots\" in docs/operations.md"
+                );
+            }
             Problem::TooManyUsers(node) => tracing::error!(
                 %node,
                 "a node has reported too many connected users or chatroom members. The others count as offline here"

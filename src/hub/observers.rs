@@ -34,6 +34,7 @@ pub(super) struct Observers {
     pub readers: Readers,
     pub is_suspended: AtomicBool,
     pub may_lack_erasures: AtomicBool,
+    pub has_found_gap: AtomicBool,
     rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
 }
 
@@ -44,6 +45,7 @@ impl Observers {
             readers,
             is_suspended: AtomicBool::new(false),
             may_lack_erasures: AtomicBool::new(false),
+            has_found_gap: AtomicBool::new(false),
             rooms: OnceLock::new(),
         }
     }
@@ -143,6 +145,12 @@ impl Hub {
     #[must_use]
     pub fn is_suspended(&self) -> bool {
         self.inner.observers.is_suspended.load(Ordering::Relaxed)
+    }
+
+    /// Whether [`SkippedOwnItems`](crate::replica::Problem::SkippedOwnItems) was reported since the last call.
+    #[must_use]
+    pub fn take_found_gap(&self) -> bool {
+        self.inner.observers.has_found_gap.swap(false, Ordering::Relaxed)
     }
 
     /// See [`Replica::may_lack_erasures`].

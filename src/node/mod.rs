@@ -21,6 +21,7 @@ mod storage;
 #[cfg(test)]
 mod tests;
 mod tls;
+mod written;
 
 pub use lifecycle::Drain;
 pub(crate) use storage::Storage;
@@ -47,7 +48,7 @@ use crate::{
     supervisor::Supervisor,
 };
 use anyhow::{Context as _, anyhow};
-use futures_util::{FutureExt as _, TryFutureExt as _};
+use futures_util::{FutureExt as _, TryFutureExt as _, future::OptionFuture};
 use http::{HttpServer, Routes};
 use incomplete::Incomplete;
 use lifecycle::Lifecycle;
@@ -58,6 +59,7 @@ use tokio::{
 };
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tracing::{error, info, warn};
+use written::Written;
 
 /// Maximum time for the last writes of the store during the shutdown.
 const STORE_TIMEOUT: Duration = Duration::from_secs(30);
@@ -74,6 +76,7 @@ pub struct Node {
     tls: Option<tls::Tls>,
     metrics: Arc<Metrics>,
     apps: SharedApps,
+    written: Option<Arc<Written>>,
     store: Storage,
     hub: Hub,
     services: Arc<Services>,
@@ -121,6 +124,7 @@ impl Node {
             }
             None => None,
         };
+        let written = Written::load(&config, peers.is_some());
         let options = HubOptions {
             replica: replica::Options {
                 founders: peers.is_some().then(|| founders(&config.mesh)),
@@ -130,6 +134,7 @@ impl Node {
                 room_rate: config.groups.room_rate,
                 store: store.shared_id(),
                 store_created: peers.as_ref().map(|_| store.created(&config)).unwrap_or_default(),
+                written: written.as_ref().map(|written| written.items()).unwrap_or_default(),
                 ..replica::Options::alone(NodeId::of(&config.node))
             },
             links: peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn Links>),
@@ -152,6 +157,7 @@ impl Node {
             tls,
             metrics,
             apps,
+            written,
             store,
             hub,
             services,
@@ -203,6 +209,7 @@ impl Node {
             tls,
             metrics,
             apps,
+            written,
             store,
             hub,
             services,
@@ -223,7 +230,7 @@ impl Node {
         };
         let all_apps = ClusterApps::start(&config, &hub, replace_apps).await?;
         let differences = Differences::new(&all_apps, &services.calls);
-        let incomplete = Incomplete::new(config.store_directory(), &services.calls);
+        let incomplete = Incomplete::new(config.store_directory(), &hub, &services.calls);
         services.words.load().await?;
         services.sign_in.sign_outs.load().await?;
         let options = api::Options::from_config(&config);
@@ -264,6 +271,9 @@ impl Node {
             reload_apps(config, reloaded, apps, stop)
         });
         tasks.spawn("apps", &all_apps, ClusterApps::run);
+        if let Some(written) = &written {
+            tasks.spawn("written", &(written.clone(), hub.clone()), |(written, hub)| written.run(hub));
+        }
         if let Some(tls) = tls {
             tasks.spawn("tls", &(tls, reloaded.subscribe()), |(tls, reloaded)| tls.watch(reloaded));
         }
@@ -332,7 +342,9 @@ impl Node {
                 None
             }
         };
+        let save_written = || OptionFuture::from(written.as_ref().map(|written| written.save(&hub)));
         if let Some(end) = end {
+            save_written().await;
             accepting.cancel();
             lifecycle.fail();
             return Err(match end {
@@ -388,6 +400,7 @@ impl Node {
         }
         background.cancel();
         tasks.shutdown().await;
+        save_written().await;
         match finished {
             Ok(Ok(DriverEnd::Stopped)) => {
                 failed.map_or(Ok(()), |task| Err(anyhow!(task).context("the node has stopped")))

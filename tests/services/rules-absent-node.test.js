@@ -1,7 +1,7 @@
 /** Two nodes that have worked without each other, and meet again. */
 
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync } from 'node:fs';
+import { cpSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -110,4 +110,20 @@ test('a node that has lost data in a repair does not count as a copy until the l
   assert.equal((await node.status()).replicated, false);
   await succeeds(repaired, 'repair', '--accept-loss');
   await eventually(async () => !(await reports(repaired)) && !(await reports(node)) && (await node.status()).replicated);
+});
+
+test('a node whose store is a copy begins a new epoch, although no linked node has more of its items', async (t) => {
+  const { nodes, node } = await start(t, { count: 2 });
+  for (const one of nodes) await one.publish('ann', 'bo', 'before');
+  await eventually(async () => (await node.metric('hongyan_epochs')) === nodes.length);
+  // Epochs have a resolution of one second.
+  await sleep(1_000);
+  await node.stop('SIGTERM');
+  const [store, old] = ['db', 'db-old'].map((name) => join(node.data, name));
+  renameSync(store, old);
+  cpSync(old, store, { recursive: true });
+  if (statSync(store).birthtimeMs === 0) return t.skip('the file system has no creation times');
+  await node.start();
+  await node.publish('ann', 'bo', 'after');
+  await eventually(async () => (await node.metric('hongyan_epochs')) > nodes.length);
 });

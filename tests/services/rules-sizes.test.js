@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync, readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
 import { start, succeeds, vendorClient } from './support/features.js';
+import { open } from './support/frames.js';
 import { eventually } from './support/users.js';
 import { KEY } from './support/webhooks.js';
 import { device, messages, newId, refused, say, to } from './support/wire.js';
@@ -28,24 +29,46 @@ function reparsed(rounds) {
 const keys = (message) => Object.keys(message.expansion ?? {}).length;
 
 describe('a small request', { concurrency: true }, () => {
-  test('that repeats a large stream counts for the bytes of its writer', async (t) => {
-    const { node } = await start(t);
-    const ann = await device(t, node, 'ann');
-    const piece = { t: 'piece', id: newId(), type: 'RC:TxtMsg', text: 'x', whole: true, ...to('bo') };
-    await ann.ok({ ...piece, seq: 1, content: { extra: 'x'.repeat(120_000) } });
-    // 24 MB for each reader.
-    await Promise.allSettled(Array.from({ length: 200 }, (_, n) => ann.ok({ ...piece, seq: n + 2, content: {} })));
-    await refused(ann, { ...piece, seq: 202, content: {} }, 'rate_limited');
-  });
+  const bulks = {
+    content: { content: { extra: 'x'.repeat(120_000) } },
+    receivers: { to: ['bo', ...Array.from({ length: 990 }, (_, n) => `${n}`.padStart(64, 'x'))] },
+    notification: { push: { text: '\u0001'.repeat(4_096), data: '\u0001'.repeat(4_096) } },
+  };
+  for (const [name, bulk] of Object.entries(bulks)) {
+    test(`that repeats a stream with large ${name} counts for the bytes of its writer`, async (t) => {
+      const { node } = await start(t, { settings: () => ({ 'limits.bytes_per_second': 200_000 }) });
+      await node.backend.call('group/create', { userId: ['ann', 'bo'], groupId: 'club', groupName: 'Club' });
+      const ann = await device(t, node, 'ann');
+      const piece = { t: 'piece', id: newId(), type: 'RC:TxtMsg', content: {}, text: 'x', whole: true, ...to('club', 3) };
+      await ann.ok({ ...piece, seq: 1, ...bulk });
+      // One transport message, which the node does not interrupt to slow the writer down.
+      ann.send(Array.from({ length: 200 }, (_, n) => ({ ...piece, r: 1_000 + n, seq: n + 2 })));
+      await eventually(() => ann.frames.some((frame) => frame.r === 1_199));
+      await refused(ann, { ...piece, seq: 202 }, 'rate_limited');
+    });
+  }
 
   test('sends no receipt to somebody who has blocked its sender', async (t) => {
     const { node, node: { backend } } = await start(t);
     const [ann, bo, cy] = await Promise.all(['ann', 'bo', 'cy'].map((name) => device(t, node, name)));
     await bo.ok({ t: 'block', user: 'ann' });
-    for (const one of [ann, cy]) await one.ok({ t: 'read', id: newId(), upto: '', ...to('bo') });
+    for (const one of [ann, cy]) await one.ok({ t: 'read', id: newId(), upto: one.cursor, ...to('bo') });
     await backend.send('di', 'bo', 'last');
     await eventually(() => bo.frames.some((frame) => frame.t === 'msg'));
     assert.deepEqual(bo.frames.filter((frame) => frame.t === 'receipt').map((frame) => frame.target), ['cy']);
+  });
+
+  test('does not fill the window of a returning device with receipts', async (t) => {
+    const { node, node: { backend } } = await start(t);
+    const [ann, { cursor }] = [await device(t, node, 'ann'), await device(t, node, 'bo')];
+    const ids = Array.from({ length: 600 }, (_, n) => newId(Date.now() - 10_000 + n));
+    for (const id of ids) await ann.ok({ t: 'read', id, upto: ann.cursor, ...to('bo') });
+    await backend.send('di', 'bo', 'last');
+    // This client acknowledges nothing.
+    const bo = await open(node.url, { token: await backend.token('bo'), cursor });
+    t.after(bo.close);
+    await bo.next((frame) => frame.t === 'msg');
+    assert.equal(bo.frames.findLast((frame) => frame.t === 'receipt').id, ids.at(-1));
   });
 });
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { realpathSync } from 'node:fs';
+import { readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
@@ -120,4 +120,24 @@ test('a purge that begins at a node without the database removes erased names fr
   await east.backend.call('user/erase', { userId: 'ann' });
   await succeeds(east, 'purge');
   assert.deepEqual(await marksInDump(database), []);
+});
+
+test('a node whose database was restored begins a new epoch, although no linked node has its lost items', { skip: !POSTGRES && 'PostgreSQL is not installed' }, async (t) => {
+  let database;
+  const { nodes, node } = await start(t, { count: 2, settings: async () => ({ 'store.url': (database = await postgres(t)) }) });
+  /** Each epoch of the node makes this file longer. */
+  const written = () => readFileSync(join(node.data, 'written'), 'utf8');
+  const startAll = () => Promise.all(nodes.map((one) => one.start()));
+  await node.publish('ann', 'bo', 'kept');
+  await Promise.all(nodes.map((one) => one.stop()));
+  await run('psql', '-Xc', 'create database copy template postgres', database);
+  await startAll();
+  await node.publish('ann', 'bo', 'lost');
+  await node.stop('SIGTERM');
+  await nodes[1].stop();
+  const before = written();
+  node.group.settings['store.url'] = database.replace(/postgres$/, 'copy');
+  await startAll();
+  await node.publish('ann', 'bo', 'new');
+  await eventually(() => written().length > before.length);
 });

@@ -53,5 +53,5 @@ pub use embedded::Embedded;
 pub use options::Options;
 pub use outside::{check_format, is_open};
 pub use postgres::{Inspection, Postgres, Schema};
-pub use repair::{RepairReport, accept_loss, inspect, is_incomplete, repair};
+pub use repair::{RepairReport, accept_loss, inspect, is_incomplete, mark_incomplete, repair};
 pub use space::{Standbys, Usage};

@@ -42,10 +42,18 @@ pub(crate) fn accepted(directory: &Path) -> Result<Vec<(u64, u64)>> {
     Ok(text.lines().filter_map(line).collect())
 }
 
-/// Whether a repair may have dropped items of the store in `path`. Its version vector still covers them.
+/// Whether the store in `path` may lack items, after a repair or a restore. Its version vector still covers them.
 #[must_use]
 pub fn is_incomplete(path: &Path) -> bool {
     path.join(INCOMPLETE).exists()
+}
+
+/// Creates the marker that [`is_incomplete`] checks.
+///
+/// # Errors
+/// If the directory cannot be written.
+pub fn mark_incomplete(path: &Path) -> Result<()> {
+    manifest::replace(&path.join(INCOMPLETE), &[]).map_err(io_error(path))
 }
 
 /// Removes the marker that [`is_incomplete`] checks, and returns whether it existed. A node may be using the store.
@@ -150,7 +158,7 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
         };
         report.damaged = Some(damaged.clone());
         if first_lost(&check.findings) < u64::MAX {
-            manifest::replace(&path.join(INCOMPLETE), &[]).map_err(io_error(path))?;
+            mark_incomplete(path)?;
         }
         for (i, finding) in check.findings.iter().enumerate() {
             let is_done = matches!(finding.fix, Fix::Keyspace { .. })

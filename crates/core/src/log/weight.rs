@@ -3,6 +3,7 @@
 //! An encoded item can be much smaller. It lacks the amendments of its message, and JSON needs up to six bytes for a character.
 
 use super::{Amend, Amended, Body, Item};
+use crate::model::Message;
 use std::sync::Arc;
 
 /// Bytes that JSON adds to a text.
@@ -27,6 +28,16 @@ impl Amended {
         let reactions = self.reactions.iter().flat_map(|(emoji, users)| users.iter().chain([emoji]));
         let expansion = self.expansion.iter().flat_map(|(key, (value, _))| [key, value]);
         reactions.chain(expansion).map(|text| quoted(text)).sum()
+    }
+}
+
+impl Message {
+    /// The approximate size of its content, notification and receivers in a frame, in bytes.
+    #[must_use]
+    pub fn weight(&self) -> usize {
+        let push = self.push.iter().flat_map(|push| [&*push.text, &*push.data, &*push.options.title]);
+        let texts = push.chain(self.only.iter().map(|id| &**id)).chain([&*self.class]);
+        self.content.json().len() + texts.map(quoted).sum::<usize>()
     }
 }
 

@@ -364,6 +364,7 @@ impl CatchUp {
                     let rest = rows.drain(at..).filter(|(_, group)| *group).map(|(row, _)| row);
                     self.groups.splice(0..0, rest);
                     page.cursor = self.cursor.clone();
+                    merge_receipts(&mut page.entries, &user);
                     return Ok(page);
                 }
                 if items.len() == 0 {
@@ -400,8 +401,30 @@ impl CatchUp {
         self.cursor.merge(&self.known);
         page.cursor = self.cursor.clone();
         page.done = Some(self.end.seq);
+        merge_receipts(&mut page.entries, &user);
         Ok(page)
     }
+}
+
+/// Keeps only the highest read receipt from each other user, which implies the rest. A flood of receipts then does not use up the device's window.
+fn merge_receipts(entries: &mut Vec<Entry>, user: &UserKey) {
+    let receipt = |entry: &Entry| match entry {
+        Entry::Item(item) => match &item.body {
+            Body::Read(mark) if mark.user != *user => {
+                Some((item.concerned().conversation, (mark.newest, item.id)))
+            }
+            _ => None,
+        },
+        Entry::Gap(_) => None,
+    };
+    let mut highest = std::collections::BTreeMap::new();
+    for (conversation, rank) in entries.iter().filter_map(receipt) {
+        let known = highest.entry(conversation).or_insert(rank);
+        *known = rank.max(*known);
+    }
+    entries.retain(|entry| {
+        receipt(entry).is_none_or(|(conversation, rank)| highest.get(&conversation) == Some(&rank))
+    });
 }
 
 /// A message with its amendments, for devices that do not get them as entries. Other items stay as they are.

@@ -104,6 +104,8 @@ pub enum Problem {
     Unreadable(ItemId),
     /// Another node has items of this node that this process should have written, but did not.
     UnknownOwnItems,
+    /// This node has started with an old copy of its store, and has continued a series of which another node has more. It cannot get these items.
+    SkippedOwnItems,
     /// This node has reported more users or chatroom members than another one keeps.
     TooManyUsers(NodeId),
 }
@@ -133,7 +135,7 @@ pub enum Effect {
     Status(SessionId, Arc<Message>),
     /// Send a piece of a streamed message to these sessions. It is not an entry.
     Piece(Vec<SessionId>, Piece),
-    /// A request has sent others this many bytes that it did not contain. They count for the rate limit of the session's user.
+    /// A piece has sent readers a whole stream of this many bytes again. They count for the rate limit of the session's user.
     Charge(SessionId, usize),
     /// A message that the session's user has sent was delivered to the other user of this conversation.
     Delivered(SessionId, Conversation, MessageId),

@@ -112,6 +112,8 @@ pub struct Options {
     pub store: Option<u64>,
     /// When the files of the store were created, or zero. If that is after the node's last epoch began, they are a copy, such as a backup.
     pub store_created: Timestamp,
+    /// Items that this node has written before, by a record outside the store. If the store lacks some, it has returned to an older state.
+    pub written: Vector,
     /// A deliberate bug, for the simulator.
     pub fault: Option<Fault>,
 }
@@ -129,6 +131,7 @@ impl Options {
             room_rate: 30,
             store: None,
             store_created: Timestamp::ZERO,
+            written: Vector::new(),
             fault: None,
         }
     }

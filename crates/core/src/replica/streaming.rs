@@ -319,7 +319,7 @@ impl Replica {
                 && whole
                 && known.is_some()
             {
-                turn.push(Effect::Charge(session, head.content.json().len()));
+                turn.push(Effect::Charge(session, head.weight() + escaped(&new.text)));
             }
             let piece =
                 Piece { id: new.id, seq: new.seq, text: new.text.clone(), head: whole.then_some(head) };

@@ -475,19 +475,46 @@ fn a_node_begins_a_new_epoch_if_another_process_uses_its_name() {
     assert_eq!(epochs[1..], [epochs[0]; 2], "a peer cannot make the vectors grow without limit");
 }
 
+/// A store with four epochs of node 1, and a message of the last one that it lacks.
+fn old_copy() -> (MemoryStore, Vector) {
+    let (store, mut author) = (MemoryStore::new(Indexer::default()), Author::new(1));
+    let mut items = vec![author.message("ann", Kind::Private, "bo", 1_000, "hi")];
+    for _ in 2..=4 {
+        author.begin_epoch();
+        items.push(author.message("ann", Kind::Private, "bo", 1_000, "hi"));
+    }
+    store.append(&Batch { items, complete: true, ..Batch::default() }).unwrap();
+    let mut lost = Vector::new();
+    lost.add(author.message("ann", Kind::Private, "bo", 2_000, "lost").id);
+    (store, lost)
+}
+
+#[test]
+fn a_node_that_has_skipped_lost_items_reports_it() {
+    for is_lost in [false, true] {
+        let (store, lost) = old_copy();
+        let reported = if is_lost { lost } else { store.state().unwrap().vector };
+        let mut east = Node::start(store, Options { founders: Some(1), ..Options::alone(NodeId(1)) });
+        east.wait(4_000_000);
+        east.write();
+        east.link(WEST, reported);
+        let is_report = |effect: &Effect| matches!(effect, Effect::Report(Problem::SkippedOwnItems));
+        assert_eq!(east.effects.iter().any(is_report), is_lost);
+    }
+}
+
 #[test]
 fn a_node_with_many_epochs_begins_another_one_only_if_its_store_is_a_copy() {
-    for (created, is_copy) in
-        [(Timestamp::ZERO, false), (Timestamp(4_000_000), false), (Timestamp(5_000_000), true)]
+    for (created, is_recorded, is_copy) in
+        [(0, false, false), (4, false, false), (5, false, true), (0, true, true)]
     {
-        let (store, mut author) = (MemoryStore::new(Indexer::default()), Author::new(1));
-        let mut items = Vec::new();
-        for _ in 1..=4 {
-            items.push(author.message("ann", Kind::Private, "bo", 1_000, "hi"));
-            author.begin_epoch();
-        }
-        store.append(&Batch { items, complete: true, ..Batch::default() }).unwrap();
-        let options = Options { founders: Some(1), store_created: created, ..Options::alone(NodeId(1)) };
+        let (store, lost) = old_copy();
+        let options = Options {
+            founders: Some(1),
+            store_created: Timestamp(created * 1_000_000),
+            written: if is_recorded { lost } else { store.state().unwrap().vector },
+            ..Options::alone(NodeId(1))
+        };
         let mut east = Node::start(store, options);
         east.wait(4_000_000);
         east.write();

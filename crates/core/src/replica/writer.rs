@@ -41,6 +41,8 @@ pub(super) struct Writer {
     epoch: u32,
     /// Whether this node has accepted items since its start.
     has_written: bool,
+    /// The last item of each series that this process has continued. The numbers from there to [`Self::started`] were never used, unless the disk is an old copy.
+    continued: Vec<ItemId>,
     /// When a peer had items that this process should have written, but did not.
     contradicted: Option<Timestamp>,
     /// What is on disk.
@@ -128,6 +130,7 @@ impl Writer {
             started: now,
             epoch: state.vector.epochs(node).next_back().unwrap_or_default(),
             has_written: false,
+            continued: Vec::new(),
             contradicted: None,
             stored: Arc::new(state.vector.clone()),
             accepted: state.vector.clone(),
@@ -150,6 +153,7 @@ impl Writer {
         if this.epoch == 0 || is_copy {
             this.begin_epoch();
         }
+        this.learn_lost(&mut Turn::new(now), options.written.items());
         this
     }
 
@@ -177,8 +181,11 @@ impl Writer {
         let series = Series { node: self.node, epoch: self.epoch, facts };
         // After a start, continues from the current time: devices may have items that the disk has lost.
         let floor = if self.fault == Some(Fault::ContinueNumbers) { 0 } else { self.started.0 };
-        let number = (self.accepted.get(series) + 1).max(floor);
-        let item = Item::new(ItemId { series, number }, draft).ok()?;
+        let last = ItemId { series, number: self.accepted.get(series) };
+        let item = Item::new(ItemId { series, number: (last.number + 1).max(floor) }, draft).ok()?;
+        if last.number + 1 < floor {
+            self.continued.push(last);
+        }
         self.has_written = true;
         self.accepted.add(item.id);
         self.bytes += item.bytes().len();
@@ -268,13 +275,29 @@ impl Writer {
         }
     }
 
-    /// A peer has these items, or had them. If this node does not know one of them, it begins a new epoch, because its disk has lost
+    /// A peer has these items, or had them. Reports it if this node has lost some of them, and can no longer get them because it has
+    /// continued their series. See also [`Self::learn_lost`].
+    pub fn learn(&mut self, turn: &mut Turn, items: impl Iterator<Item = ItemId>) {
+        let own: Vec<_> = items.filter(|item| item.series.node == self.node).collect();
+        let is_skipped = |last: &ItemId| {
+            own.iter().any(|item| {
+                item.series == last.series && (last.number + 1..self.started.0).contains(&item.number)
+            })
+        };
+        if self.continued.iter().any(is_skipped) {
+            self.continued.clear();
+            turn.push(Effect::Report(Problem::SkippedOwnItems));
+        }
+        self.learn_lost(turn, own.into_iter());
+    }
+
+    /// These items exist, or have existed. If this node does not know one of them, it begins a new epoch, because its disk has lost
     /// the item. Items of its earlier epochs do not matter.
     ///
     /// If this node has already written something in the current epoch, the disk cannot be the reason: two processes use this node's
     /// name, or the machine was restored from a snapshot while it ran. The peer may also be wrong, so this begins at most
     /// one epoch per day.
-    pub fn learn(&mut self, turn: &mut Turn, items: impl Iterator<Item = ItemId>) {
+    fn learn_lost(&mut self, turn: &mut Turn, items: impl Iterator<Item = ItemId>) {
         let is_lost = |item: &ItemId| {
             item.series.node == self.node && item.series.epoch >= self.epoch && !self.accepted.covers(*item)
         };
@@ -355,7 +378,7 @@ impl Writer {
     pub fn appended(&mut self, turn: &mut Turn, new: &Appended) {
         self.refused = false;
         self.read_at = turn.steady;
-        self.learn(turn, new.items.iter().map(|item| item.id));
+        self.learn_lost(turn, new.items.iter().map(|item| item.id));
         self.accepted.merge(&new.state.vector);
         self.stored = Arc::new(new.state.vector.clone());
         if !self.revocations.is_empty() {

@@ -1,0 +1,59 @@
+//! Records in the data directory how far a node has written to its database.
+//!
+//! A database can return to an older state, through a restore or a failover. The record lets the node notice this at its next start, even
+//! if it cannot reach the regions that have the lost items. It then begins a new epoch.
+
+use crate::{config::Config, hub::Hub, log::Vector};
+use parking_lot::Mutex;
+use std::{path::PathBuf, sync::Arc, time::Duration};
+use tracing::debug;
+
+const INTERVAL: Duration = Duration::from_secs(1);
+
+/// The record.
+pub(super) struct Written {
+    path: PathBuf,
+    items: Mutex<Vector>,
+}
+
+impl Written {
+    /// Reads the record. A missing or damaged one is empty. `None` for a node without a database or without a mesh.
+    pub fn load(config: &Config, has_mesh: bool) -> Option<Arc<Self>> {
+        if config.store.url.is_empty() || !has_mesh {
+            return None;
+        }
+        let path = config.data.join("written");
+        let items = std::fs::read_to_string(&path).ok().and_then(|text| text.parse().ok());
+        Some(Arc::new(Self { path, items: Mutex::new(items.unwrap_or_default()) }))
+    }
+
+    /// Covers the recorded items.
+    pub fn items(&self) -> Vector {
+        self.items.lock().clone()
+    }
+
+    /// Adds what the node has written since the last call.
+    pub async fn save(&self, hub: &Hub) {
+        let Ok(mut items) = hub.read(|view| Ok(Vector::clone(&view.end.vector))).await else { return };
+        items.retain(|item| item.series.node == hub.node());
+        items.merge(&self.items());
+        if items == self.items() {
+            return;
+        }
+        match tokio::fs::write(&self.path, items.to_string()).await {
+            Ok(()) => *self.items.lock() = items,
+            // The node works without the record, for example with a read-only data directory.
+            Err(error) => {
+                debug!(%error, path = %self.path.display(), "cannot record what this node has written")
+            }
+        }
+    }
+
+    /// Keeps the record up to date. Never returns.
+    pub async fn run(self: Arc<Self>, hub: Hub) {
+        loop {
+            tokio::time::sleep(INTERVAL).await;
+            self.save(&hub).await;
+        }
+    }
+}
