@@ -17,6 +17,7 @@ use std::{
     io::{self, IsTerminal as _},
     net::{SocketAddr, TcpListener},
     thread,
+    time::Duration,
 };
 use tokio::signal::unix::{Signal, SignalKind, signal};
 use tokio_util::sync::CancellationToken;
@@ -24,6 +25,8 @@ use tracing::{error, info, warn};
 
 /// Files of the store, which keeps up to 900 open, and of links and the admin server.
 const OTHER_FILES: usize = 1_200;
+/// How long the process waits for blocking work before it exits. Work that waits for a failed store never ends.
+const EXIT_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Options of `hongyan serve`.
 #[derive(Debug, Default, Args)]
@@ -72,12 +75,10 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
     }
     let reloader = Reloader::new(sources, loaded.config);
     let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
-    runtime.context("cannot start the runtime")?.block_on(serve(
-        config,
-        &apps,
-        &reloader,
-        arguments.with_parent,
-    ))
+    let runtime = runtime.context("cannot start the runtime")?;
+    let result = runtime.block_on(serve(config, &apps, &reloader, arguments.with_parent));
+    runtime.shutdown_timeout(EXIT_TIMEOUT);
+    result
 }
 
 /// The default admin address, or another port if a program such as Prometheus uses it.
