@@ -3,6 +3,7 @@
 //! [`Node::bind`] opens the store and binds all addresses, so errors of the configuration appear before the first client
 //! connects. [`Node::run`] serves until it is stopped, then drains and shuts down.
 
+mod addresses;
 mod collector;
 mod counters;
 mod database;
@@ -284,6 +285,8 @@ impl Node {
             tasks.spawn_once("mesh", run_mesh(mesh, stop_mesh.clone(), mesh_ended.clone()));
             tasks.spawn_once("links", peers.run(events, hub.clone(), edge.clone()).map(Ok));
             tasks.spawn("reports", &(edge.clone(), background.clone()), |(edge, stop)| edge.report(stop));
+            let data = config.data.clone();
+            tasks.spawn("addresses", &handle, move |mesh| addresses::run(mesh, data.clone()));
             tasks.spawn("app_differences", &differences, Differences::run);
             tasks.spawn("incomplete_stores", &incomplete, Incomplete::run);
             handle

@@ -44,7 +44,7 @@ impl Written {
             Ok(()) => *self.items.lock() = items,
             // The node works without the record, for example with a read-only data directory.
             Err(error) => {
-                debug!(%error, path = %self.path.display(), "cannot record what this node has written")
+                debug!(%error, path = %self.path.display(), "cannot record what this node has written");
             }
         }
     }

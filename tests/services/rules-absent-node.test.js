@@ -1,7 +1,7 @@
 /** Two nodes that have worked without each other, and meet again. */
 
 import assert from 'node:assert/strict';
-import { cpSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
@@ -126,4 +126,14 @@ test('a node whose store is a copy begins a new epoch, although no linked node h
   await node.start();
   await node.publish('ann', 'bo', 'after');
   await eventually(async () => (await node.metric('hongyan_epochs')) > nodes.length);
+});
+
+test('nodes find each other after a restart without their seeds', async (t) => {
+  const { nodes, node } = await start(t, { count: 2 });
+  await eventually(() => nodes.every((one) => existsSync(join(one.data, 'peers.json'))));
+  await Promise.all(nodes.map((one) => one.stop()));
+  node.group.settings['mesh.seeds'] = '';
+  await Promise.all(nodes.map((one) => one.start()));
+  await node.publish('ann', 'bo', 'found');
+  await eventually(async () => (await node.status()).replicated);
 });

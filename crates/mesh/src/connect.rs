@@ -78,7 +78,10 @@ fn failed(shared: &Shared, Attempt { target, address, expected }: &Attempt, (nam
         error => error,
     };
     let peer = expected.as_deref().or(name.as_deref()).unwrap_or(address);
-    shared.connect_failed(peer, address, &error);
+    // A remembered address may belong to another machine by now, which is no problem.
+    if !matches!(target, Target::Remembered(_)) {
+        shared.connect_failed(peer, address, &error);
+    }
     let mut dialer = shared.dialer.lock();
     if let Some(name) = name.as_deref().filter(|_| error == ConnectError::Duplicate) {
         dialer.identified(*target, NodeId::of(name));
@@ -94,7 +97,9 @@ fn failed(shared: &Shared, Attempt { target, address, expected }: &Attempt, (nam
 async fn connect(shared: &Arc<Shared>, attempt: &Attempt) -> Result<Established, Failure> {
     let addresses = match attempt.target {
         Target::Relayed(node) => vec![relay::address_of(node)],
-        Target::Seed(_) | Target::Node(_) => resolve(shared, attempt).await.map_err(|error| (None, error))?,
+        Target::Seed(_) | Target::Node(_) | Target::Remembered(_) => {
+            resolve(shared, attempt).await.map_err(|error| (None, error))?
+        }
     };
     let dial = |(place, to): (u32, SocketAddr)| async move {
         tokio::time::sleep(ADDRESS_DELAY * place).await;

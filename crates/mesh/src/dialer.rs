@@ -3,6 +3,8 @@
 //! There are two kinds of targets: *seeds*, which are configured addresses, and *nodes*, which are known members. The dialer
 //! never gives up on a target without a link, so the sides of a partition find each other however long it lasts.
 //!
+//! Nodes that were known before the start are *remembered*. They are dialed, so that the cluster does not depend on its seeds, but not reported.
+//!
 //! Delays between attempts grow from 100 ms to 2 s, or to 30 s for nodes that were refused or have been down for ten minutes. Of two
 //! nodes, the one with the smaller id dials first. A node without a link is also dialed through other nodes, if there is a route.
 //! Attempts at its address continue, because a direct link replaces a relayed one.
@@ -37,6 +39,10 @@ const LONG_DOWN: Duration = Duration::from_secs(600);
 const STABLE: Duration = Duration::from_secs(10);
 /// Maximum number of known nodes. The one that has been down for the longest time is removed first.
 const MAX_NODES: usize = 2_048;
+/// Maximum number of remembered nodes. One that responds is enough to learn of all others.
+const MAX_REMEMBERED: usize = 64;
+/// How long the seeds have to lead to a remembered node before it is dialed.
+const SEEDS_FIRST: Duration = Duration::from_secs(1);
 
 /// The target of an attempt.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -47,6 +53,8 @@ pub(super) enum Target {
     Node(NodeId),
     /// A known node, through other nodes.
     Relayed(NodeId),
+    /// A node that was known before the start, at its address of that time.
+    Remembered(NodeId),
 }
 
 /// An attempt to connect.
@@ -80,11 +88,20 @@ struct Node {
 }
 
 #[derive(Debug)]
+struct Remembered {
+    name: Arc<str>,
+    address: Arc<str>,
+    since: Instant,
+    backoff: Backoff,
+}
+
+#[derive(Debug)]
 pub(super) struct Dialer {
     me: NodeId,
     seeds: Vec<Seed>,
     book: AddressBook,
     nodes: BTreeMap<NodeId, Node>,
+    remembered: BTreeMap<NodeId, Remembered>,
     random: SmallRng,
 }
 
@@ -95,6 +112,7 @@ impl Dialer {
             seeds: seeds.iter().map(|address| Seed::new(address, now)).collect(),
             book: AddressBook::default(),
             nodes: BTreeMap::new(),
+            remembered: BTreeMap::new(),
             random: SmallRng::seed_from_u64(random),
         }
     }
@@ -115,7 +133,29 @@ impl Dialer {
                 due.push(node.attempt(Target::Node(*id)));
             }
         }
+        for (id, Remembered { name, address, backoff, .. }) in &mut self.remembered {
+            if !direct(*id) && backoff.begin(now) {
+                let target = Target::Remembered(*id);
+                due.push(Attempt { target, address: address.clone(), expected: Some(name.clone()) });
+            }
+        }
         due
+    }
+
+    /// Adds a node that was known before the start. It is dialed after the seeds.
+    pub(super) fn remember(&mut self, now: Instant, name: Arc<str>, address: Arc<str>) {
+        let node = NodeId::of(&name);
+        if node != self.me && !self.nodes.contains_key(&node) {
+            let backoff = Backoff::at(now + SEEDS_FIRST);
+            self.remembered.insert(node, Remembered { name, address, since: now, backoff });
+        }
+    }
+
+    /// The names and addresses that the next run should remember.
+    pub(super) fn known(&self) -> Vec<(Arc<str>, Arc<str>)> {
+        let nodes = self.nodes.values().map(|node| (node.member.name.clone(), node.member.address.clone()));
+        let remembered = self.remembered.values().map(|node| (node.name.clone(), node.address.clone()));
+        nodes.chain(remembered).take(MAX_REMEMBERED).collect()
     }
 
     /// When to call [`Self::due`] again.
@@ -123,7 +163,14 @@ impl Dialer {
         let seeds =
             self.seeds.iter().filter(|seed| !seed.found.is_some_and(&direct)).map(|seed| &seed.backoff);
         let nodes = self.nodes.iter().filter(|(id, _)| !direct(**id)).map(|(_, node)| &node.backoff);
-        seeds.chain(nodes).filter(|backoff| !backoff.in_progress).map(|backoff| backoff.next).min()
+        let remembered =
+            self.remembered.iter().filter(|(id, _)| !direct(**id)).map(|(_, node)| &node.backoff);
+        seeds
+            .chain(nodes)
+            .chain(remembered)
+            .filter(|backoff| !backoff.in_progress)
+            .map(|backoff| backoff.next)
+            .min()
     }
 
     /// Like [`Self::due`], for attempts through other nodes.
@@ -158,6 +205,7 @@ impl Dialer {
             Target::Seed(index) => self.seeds.get_mut(index).map(|seed| &mut seed.backoff),
             Target::Node(node) => self.nodes.get_mut(&node).map(|node| &mut node.backoff),
             Target::Relayed(node) => self.nodes.get_mut(&node).map(|node| &mut node.relayed),
+            Target::Remembered(node) => self.remembered.get_mut(&node).map(|node| &mut node.backoff),
         }
     }
 
@@ -191,6 +239,11 @@ impl Dialer {
                 (if is_slow { MAX_SLOW_DELAY } else { MAX_QUICK_DELAY }, true)
             }
             Target::Relayed(_) => (MAX_QUICK_DELAY, false),
+            Target::Remembered(node) => {
+                let is_recent = |of: &Remembered| now.duration_since(of.since) <= LONG_DOWN;
+                let is_quick = !error.is_refusal() && self.remembered.get(&node).is_some_and(is_recent);
+                (if is_quick { MAX_QUICK_DELAY } else { MAX_SLOW_DELAY }, false)
+            }
         };
         let is_unreachable = matches!(error, ConnectError::Unreachable(_) | ConnectError::Timeout);
         let mut random = SmallRng::seed_from_u64(self.random.random());
@@ -272,6 +325,7 @@ impl Dialer {
         for seed in self.seeds.iter_mut().filter(|seed| seed.node() == Some(member.node)) {
             seed.forgotten = false;
         }
+        self.remembered.remove(&member.node);
         let next = now + head_start(self.me, member.node);
         let node = self.nodes.entry(member.node).or_insert_with(|| Node {
             member: member.clone(),
@@ -302,7 +356,7 @@ impl Dialer {
     pub(super) fn link_ended(&mut self, now: Instant, node: NodeId, by: Option<Target>, uptime: Duration) {
         let head_start = head_start(self.me, node);
         let mut random = SmallRng::seed_from_u64(self.random.random());
-        let seed = by.filter(|by| matches!(by, Target::Seed(_)));
+        let seed = by.filter(|by| matches!(by, Target::Seed(_) | Target::Remembered(_)));
         for target in [Target::Node(node), Target::Relayed(node)].into_iter().chain(seed) {
             let Some(backoff) = self.backoff(target) else { continue };
             let wait = if target == Target::Relayed(node) { RELAY_DELAY } else { Duration::ZERO };
@@ -325,6 +379,7 @@ impl Dialer {
 
     /// A node has left the cluster. If it returns, it connects by itself.
     pub(super) fn remove(&mut self, node: NodeId) {
+        self.remembered.remove(&node);
         let Some(Node { member, .. }) = self.nodes.remove(&node) else { return };
         let is_its = |seed: &&mut Seed| seed.node() == Some(node) || seed.address == member.address;
         for seed in self.seeds.iter_mut().filter(is_its) {

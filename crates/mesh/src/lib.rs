@@ -316,6 +316,20 @@ impl MeshHandle {
         self.shared.dialer.lock().other_seeds()
     }
 
+    /// The names and addresses of other nodes, for [`Self::remember`] after the next start.
+    #[must_use]
+    pub fn known(&self) -> Vec<(Arc<str>, Arc<str>)> {
+        self.shared.dialer.lock().known()
+    }
+
+    /// Dials a node that was known before the start, until it is a member or is forgotten. Invalid names and addresses are ignored.
+    pub fn remember(&self, name: Arc<str>, address: Arc<str>) {
+        if names::is_name(&name) && names::is_endpoint(&address) {
+            self.shared.dialer.lock().remember(Instant::now(), name, address);
+            self.shared.wake.notify_one();
+        }
+    }
+
     /// Refuses new links with nodes that do not support this feature level.
     pub fn require_level(&self, level: u32) {
         self.shared.level.fetch_max(level, Relaxed);

@@ -186,3 +186,21 @@ fn a_forgotten_node_is_not_reported_and_only_its_seed_is_dialed() {
     dialer.add(now, &peer);
     assert_eq!((dialer.targets(|_| false).len(), dialer.forgotten_seeds().len()), (1, 0), "it has returned");
 }
+
+#[test]
+fn a_remembered_node_is_dialed_without_a_report_until_it_is_forgotten() {
+    let (start, peer) = (Instant::now(), member("us-1"));
+    let (mut dialer, target) = (Dialer::new(NodeId(1), &[], start, 7), Target::Remembered(peer.node));
+    dialer.remember(start, peer.name.clone(), peer.address.clone());
+    assert!(dialer.due(start, |_| false).is_empty());
+    for _ in 0..20 {
+        let now = dialer.deadline(|_| false).unwrap();
+        assert_eq!(dialer.due(now, |_| false)[0].target, target);
+        assert!(!dialer.failed(now, target, unreachable(), |_| false));
+        dialer.finished(target);
+    }
+    assert!(dialer.targets(|_| false).is_empty());
+    assert_eq!(dialer.known(), [(peer.name.clone(), peer.address.clone())]);
+    dialer.forget(peer.node);
+    assert_eq!((dialer.known(), dialer.deadline(|_| false)), (Vec::new(), None));
+}
