@@ -23,7 +23,6 @@ pub mod guide;
 pub mod hub;
 pub mod json_strings;
 pub mod logging;
-pub mod mesh;
 pub mod message_logs;
 pub mod metrics;
 pub mod node;
@@ -42,4 +41,5 @@ pub mod words;
 pub use hongyan_core::{
     access, account, discussion, log, model, notification, read, replica, signature, store, token,
 };
+pub use hongyan_mesh as mesh;
 pub use hongyan_support::listen;

@@ -1,64 +1,72 @@
 //! The metrics of a node, in the Prometheus text format 0.0.4.
 //!
-//! Metrics are public fields of [`Metrics`]. They consist of atomics, so updates take no locks. Only label lookups do.
+//! Metrics are public fields of [`Metrics`]. They consist of atomics, so updates take no locks. Only label lookups do. A feature
+//! declares its own, and [adds](Metrics::add) them.
 
 mod peers;
 mod process;
 
 pub use hongyan_support::metrics::{Counter, Family, Gauge, Histogram, PerPeer, Seconds};
 
-use crate::webhooks::Hook;
-use hongyan_support::metrics::Text;
+use hongyan_support::metrics::{Group, LATENCY, Text};
+use parking_lot::Mutex;
 use std::{ops::Deref, sync::Arc, time::SystemTime};
 
-/// Buckets of durations, in microseconds: 100 µs to 5 s.
-const LATENCY: &[u64] = &[
-    100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000,
-    5_000_000,
-];
 /// Buckets of batch sizes.
 const SIZES: &[u64] = &[1, 2, 4, 8, 16, 32, 64, 128, 256, 512, 1_024, 4_096];
 
-macro_rules! metrics {
-    ($($(#[$doc:meta])* $field:ident : $kind:ty = $new:expr, $name:literal, $help:literal;)*) => {
-        /// All metrics of a node.
-        #[derive(Debug)]
-        pub struct Metrics {
-            started: SystemTime,
-            /// Those of the mesh. They can also be used like fields of this struct.
-            pub mesh: Arc<hongyan_mesh::Metrics>,
-            $(#[doc = $help] pub $field: $kind,)*
-        }
-
-        impl Default for Metrics {
-            fn default() -> Self {
-                Self { started: SystemTime::now(), mesh: Arc::default(), $($field: $new,)* }
-            }
-        }
-
-        impl Metrics {
-            /// Renders all metrics as text.
-            #[must_use]
-            pub fn render(&self) -> String {
-                let mut text = Text::default();
-                $(text.metric($name, $help, &self.$field);)*
-                self.mesh.render_to(&mut text);
-                process::render(&mut text, self.started);
-                text.finish()
-            }
-        }
-    };
+/// All metrics of a node.
+#[derive(Debug)]
+pub struct Metrics {
+    started: SystemTime,
+    own: NodeMetrics,
+    /// Those of the mesh.
+    pub mesh: Arc<hongyan_mesh::Metrics>,
+    features: Mutex<Vec<Arc<dyn Group>>>,
 }
 
-impl Deref for Metrics {
-    type Target = hongyan_mesh::Metrics;
-
-    fn deref(&self) -> &Self::Target {
-        &self.mesh
+impl Default for Metrics {
+    fn default() -> Self {
+        let (own, mesh, features) = Default::default();
+        Self { started: SystemTime::now(), own, mesh, features }
     }
 }
 
-metrics! {
+impl Metrics {
+    /// Creates the metrics of a feature, and renders them from now on.
+    #[must_use]
+    pub fn add<G: Group + Default + 'static>(&self) -> Arc<G> {
+        let group = Arc::<G>::default();
+        self.features.lock().push(group.clone());
+        group
+    }
+
+    /// Renders all metrics as text.
+    #[must_use]
+    pub fn render(&self) -> String {
+        let mut text = Text::default();
+        self.own.render_to(&mut text);
+        for feature in &*self.features.lock() {
+            feature.render_to(&mut text);
+        }
+        self.mesh.render_to(&mut text);
+        process::render(&mut text, self.started);
+        text.finish()
+    }
+}
+
+impl Deref for Metrics {
+    type Target = NodeMetrics;
+
+    fn deref(&self) -> &NodeMetrics {
+        &self.own
+    }
+}
+
+hongyan_support::metrics! {
+    /// The metrics of sessions, the server API, the store and the links.
+    pub struct NodeMetrics;
+
     ready: Gauge = Gauge::new(),
         "hongyan_ready", "1 if the node accepts clients and messages, see /readyz.";
     users_online: Gauge = Gauge::new(),
@@ -107,34 +115,8 @@ metrics! {
         "hongyan_api_requests_total", "Requests to the server API, by method.";
     api_errors: Family<Counter> = Family::new("code"),
         "hongyan_api_errors_total", "Requests to the server API that have failed, by error code.";
-    webhook_requests: Family<Counter> = Family::with("webhook", &Hook::ALL.map(Hook::name)),
-        "hongyan_webhook_requests_total", "Requests of webhooks, including repeated ones, by webhook.";
-    webhook_failures: Family<Counter> = Family::with("webhook", &Hook::ALL.map(Hook::name)),
-        "hongyan_webhook_failures_total", "Requests of webhooks that have failed, by webhook.";
-    webhook_dropped: Family<Counter> = Family::with("webhook", &["presence", "rooms"]),
-        "hongyan_webhook_dropped_total", "Events that were dropped because too many were waiting, by webhook.";
-    webhook_lag: Gauge = Gauge::new(),
-        "hongyan_webhook_lag_seconds", "Age of the oldest message whose event waits on this node. 0 if none waits.";
-    webhook_set_aside: Gauge = Gauge::new(),
-        "hongyan_webhook_events_set_aside", "Events in the whole cluster that a receiver keeps refusing, see hongyan webhooks.";
     reader_gaps: Counter = Counter::new(),
         "hongyan_reader_gaps_total", "How often retention has deleted messages whose webhook events or notifications were not sent (retention.unsent).";
-    search_duration: Histogram = Histogram::seconds(LATENCY),
-        "hongyan_search_duration_seconds", "Time that a page of a search for messages takes.";
-    search_unindexed: Gauge = Gauge::new(),
-        "hongyan_search_unindexed_items", "Items of the log that are not in the search index. Up to 1,024 are normal.";
-    search_index_size: Gauge = Gauge::new(),
-        "hongyan_search_index_bytes", "Size of the search index.";
-    push_notifications: Family<Counter> = Family::with("outcome", &["sent", "failed", "gone", "dropped"]),
-        "hongyan_push_notifications_total", "Push notifications, by what has become of them.";
-    push_requests: Family<Counter> = Family::with("service", &["webpush", "apns", "fcm", "gateway"]),
-        "hongyan_push_requests_total", "Requests to push services, by service.";
-    push_failures: Family<Counter> = Family::with("service", &["webpush", "apns", "fcm", "gateway"]),
-        "hongyan_push_failures_total", "Requests to push services that have failed, by service. A dead registration is no failure.";
-    push_waiting: Gauge = Gauge::new(),
-        "hongyan_push_waiting", "Push notifications that wait for their service.";
-    push_lag: Gauge = Gauge::new(),
-        "hongyan_push_lag_seconds", "How late this node is with the push notifications of its messages, beyond push.delay.";
     task_failures: Family<Counter> = Family::new("task"),
         "hongyan_task_failures_total", "Failures of background tasks, by task. The task starts again, or the node stops.";
     hub_queue_length: Gauge = Gauge::new(),
@@ -189,20 +171,6 @@ metrics! {
         "hongyan_link_backlog_items", "Items that the peer lacks among the newest 8,192 of this node.";
     feature_level: Gauge = Gauge::new(),
         "hongyan_feature_level", "The feature level of the cluster.";
-    files_bytes: Gauge = Gauge::new(),
-        "hongyan_files_bytes", "Size of all uploaded files and unfinished uploads of the cluster.";
-    files_without_copy: Gauge = Gauge::new(),
-        "hongyan_files_without_copy", "Files on this disk of which no linked node has a good copy, at the last review.";
-    files_single: Gauge = Gauge::new(),
-        "hongyan_files_single", "Files of the cluster that have one good copy on this node and the linked ones. 0 without other nodes.";
-    files_unavailable: Gauge = Gauge::new(),
-        "hongyan_files_unavailable", "Files of the cluster that have no good copy on this node or a linked one.";
-    files_disputed: Gauge = Gauge::new(),
-        "hongyan_files_disputed", "Files of the cluster that have no checksum, and copies that differ.";
-    files_damaged: Gauge = Gauge::new(),
-        "hongyan_files_damaged", "Damaged copies of files on this disk that have not been replaced.";
-    files_refused: Family<Counter> = Family::with("code", &["disk_full", "unavailable", "node_unreachable", "quota_exceeded"]),
-        "hongyan_files_refused_total", "Uploads and downloads of clients that were refused, by error code.";
     epochs: Gauge = Gauge::new(),
         "hongyan_epochs", "Epochs of all present and former nodes of the cluster.";
     max_epochs: Gauge = Gauge::new(),

@@ -6,6 +6,7 @@
 mod document;
 mod find;
 mod indexer;
+mod metrics;
 mod pace;
 mod request;
 
@@ -37,6 +38,7 @@ const RETRY: Duration = Duration::from_secs(30);
 /// See the module documentation.
 pub struct Search {
     hub: Hub,
+    metrics: Arc<metrics::Metrics>,
     enabled: bool,
     index: Arc<Index>,
     /// The end of the log at the start, until the index is loaded.
@@ -56,6 +58,7 @@ impl Search {
         let pace = pace::Pace::new(hub, &signals);
         Arc::new(Self {
             hub: hub.clone(),
+            metrics: hub.metrics().add(),
             enabled: config.search.enabled,
             unloaded: Mutex::new(Some(hub.end())),
             indexer: Mutex::new(Indexer::new(&index, pace, config.retention.purge)),
@@ -98,7 +101,7 @@ impl Search {
         let started = Instant::now();
         self.load(view)?;
         let found = find::find(view, &self.index, user, request, bytes, self.hub.now());
-        self.hub.metrics().search_duration.observe_time(started.elapsed());
+        self.metrics.search_duration.observe_time(started.elapsed());
         found
     }
 
@@ -155,7 +158,7 @@ impl Search {
     fn step(&self, view: View<'_>) -> anyhow::Result<bool> {
         let trimmed = view.store.state()?.trimmed;
         let measure = || {
-            let (parts, metrics) = (self.index.parts(), self.hub.metrics());
+            let (parts, metrics) = (self.index.parts(), &self.metrics);
             let gaps = Index::gaps(&parts, trimmed, self.hub.end());
             metrics.search_unindexed.set(gaps.iter().map(|(after, upto)| upto - after).sum::<u64>() as usize);
             metrics.search_index_size.set(parts.iter().map(|part| part.size()).sum::<u64>() as usize);

@@ -17,6 +17,7 @@ mod before_send;
 mod endpoint;
 mod erasure;
 mod events;
+mod metrics;
 mod presence;
 mod request;
 mod settings;
@@ -59,6 +60,7 @@ type Key = (Arc<str>, Hook);
 /// The webhooks of all apps.
 pub struct Webhooks {
     hub: Hub,
+    metrics: Arc<metrics::Metrics>,
     apps: SharedApps,
     calls: PeerCalls,
     client: Client,
@@ -79,6 +81,7 @@ impl Webhooks {
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Arc<Self> {
         let this = Arc::new(Self {
             hub: hub.clone(),
+            metrics: hub.metrics().add(),
             apps: apps.clone(),
             calls: calls.clone(),
             client: Client::new(Options { use_proxy: true, ..Options::default() }),
@@ -144,7 +147,7 @@ impl Webhooks {
     /// Queues an event that is not in the log, if the app has the webhook. Does not block.
     fn emit(&self, app: &str, hook: Hook, event: impl FnOnce() -> Event) {
         if self.has(app, hook) && !self.endpoint(app, hook).offer(event()) {
-            self.hub.metrics().webhook_dropped.get(hook.name()).inc();
+            self.metrics.webhook_dropped.get(hook.name()).inc();
         }
     }
 

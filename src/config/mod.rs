@@ -13,6 +13,7 @@ pub mod formats;
 mod former;
 pub mod keys;
 mod load;
+mod mesh;
 mod problem;
 mod push;
 mod search;

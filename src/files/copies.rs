@@ -147,7 +147,7 @@ impl Files {
                 (keeper.summary().unwrap_or_default(), keeper.has_peers())
             };
             let without_copy = if has_peers { summary.only_here } else { 0 };
-            let metrics = self.hub.metrics();
+            let metrics = &self.metrics;
             metrics.files_without_copy.set(without_copy);
             metrics.files_single.set(if has_peers { summary.single } else { 0 });
             metrics.files_unavailable.set(summary.unavailable);

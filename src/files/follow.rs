@@ -24,7 +24,7 @@ impl Files {
         loop {
             let changed = watch.next().await;
             watch.done("read the records of files", self.apply(changed).await);
-            self.hub.metrics().files_bytes.set(self.index.lock().bytes() as usize);
+            self.metrics.files_bytes.set(self.index.lock().bytes() as usize);
         }
     }
 

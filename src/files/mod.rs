@@ -36,6 +36,7 @@ mod follow;
 mod form;
 mod index;
 mod keys;
+mod metrics;
 mod peers;
 mod reader;
 mod record;
@@ -80,6 +81,7 @@ pub struct Files {
     config: FilesConfig,
     node: NodeId,
     hub: Hub,
+    metrics: Arc<metrics::Metrics>,
     apps: SharedApps,
     calls: PeerCalls,
     disk: Arc<Disk>,
@@ -109,6 +111,7 @@ impl Files {
             config: config.files.clone(),
             node: NodeId::of(&config.node),
             hub: hub.clone(),
+            metrics: hub.metrics().add(),
             apps: apps.clone(),
             calls: calls.clone(),
             disk,

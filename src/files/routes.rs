@@ -66,7 +66,7 @@ impl Files {
         let mut response = match outcome {
             Ok(response) => response,
             Err(error) => {
-                self.hub.metrics().files_refused.get(error.code.http().1).inc();
+                self.metrics.files_refused.get(error.code.http().1).inc();
                 source::discard(&request, &mut body).await;
                 refusal(&error)
             }

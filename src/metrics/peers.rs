@@ -13,10 +13,10 @@ impl Metrics {
             metric.set_peers(peers);
         }
         for metric in [
-            &self.link_sent_packets,
-            &self.link_lost_packets,
-            &self.link_sent_bytes,
-            &self.link_received_bytes,
+            &self.mesh.link_sent_packets,
+            &self.mesh.link_lost_packets,
+            &self.mesh.link_sent_bytes,
+            &self.mesh.link_received_bytes,
         ] {
             metric.set_peers(peers);
         }
@@ -32,7 +32,7 @@ mod tests {
     fn the_metrics_of_a_peer_start_at_zero_and_end_with_it() {
         let metrics = Metrics::default();
         metrics.set_peers(&["a", "gone"].into());
-        metrics.link_sent_packets.get("a").add(5);
+        metrics.mesh.link_sent_packets.get("a").add(5);
         metrics.link_rtt.get("a").set(Duration::from_millis(160));
         metrics.set_peers(&["a"].into());
         let text = metrics.render();

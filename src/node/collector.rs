@@ -199,7 +199,7 @@ impl Collector {
         let metrics = self.hub.metrics();
         let certificates = [
             ("tls.certificate", &metrics.tls_certificate_expires),
-            ("mesh.certs", &metrics.mesh_certificate_expires),
+            ("mesh.certs", &metrics.mesh.mesh_certificate_expires),
         ];
         let now = self.hub.now().0 / 1_000_000;
         status.problems.extend(

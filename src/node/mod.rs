@@ -40,7 +40,7 @@ use crate::{
     guide,
     hub::{DriverEnd, Hub, HubOptions, Links},
     listen,
-    mesh::{Events, Mesh, MeshOptions},
+    mesh::{Events, Mesh},
     metrics::Metrics,
     model::NodeId,
     replica,
@@ -117,7 +117,7 @@ impl Node {
         let store = tokio::task::spawn_blocking(move || Storage::open(&settings, &counted)).await??;
         check_clock(store.store()).await?;
         let tracker = TaskTracker::new();
-        let peers = match MeshOptions::from_config(&config, metrics.clone()) {
+        let peers = match config.mesh_options(metrics.mesh.clone()) {
             Some(options) => {
                 let (mesh, events) = Mesh::bind(options)?;
                 let peers = peers::Peers::new(mesh.handle());

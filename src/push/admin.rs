@@ -125,8 +125,8 @@ impl Push {
                 error: health.error.map(|(text, _)| text).unwrap_or_default(),
             }
         });
-        self.hub.metrics().push_lag.set(reader.lag.as_secs() as usize);
-        let waiting = self.hub.metrics().push_waiting.get().unsigned_abs();
+        self.metrics.push_lag.set(reader.lag.as_secs() as usize);
+        let waiting = self.metrics.push_waiting.get().unsigned_abs();
         Some(PushStatus { lag: reader.lag.as_secs_f64(), waiting, services: services.collect() })
     }
 

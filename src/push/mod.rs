@@ -10,6 +10,7 @@ mod admin;
 mod announcements;
 mod author;
 mod holders;
+mod metrics;
 pub mod notification;
 mod outcomes;
 mod owner;
@@ -58,6 +59,7 @@ const FLUSH: Duration = Duration::from_secs(2);
 /// The push notifications of a node.
 pub struct Push {
     hub: Hub,
+    metrics: Arc<metrics::Metrics>,
     apps: SharedApps,
     calls: PeerCalls,
     /// `push.delay`. Also the least time between two notifications of a conversation.
@@ -104,6 +106,7 @@ impl Push {
     ) -> anyhow::Result<Arc<Self>> {
         let push = Arc::new(Self {
             hub: hub.clone(),
+            metrics: hub.metrics().add(),
             apps: apps.clone(),
             calls: calls.clone(),
             delay: config.push.delay,

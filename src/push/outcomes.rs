@@ -149,7 +149,7 @@ impl Push {
     }
 
     pub(super) fn count(&self, outcome: Outcome, count: usize) {
-        self.hub.metrics().push_notifications.get(outcome.word()).add(count as u64);
+        self.metrics.push_notifications.get(outcome.word()).add(count as u64);
     }
 
     pub(super) fn record(
@@ -181,7 +181,7 @@ impl Push {
         failures: u32,
     ) -> Answer {
         let answer = self.providers.send(&self.hub, to, notification, failures).await;
-        let (service, metrics) = (to.value.service, self.hub.metrics());
+        let (service, metrics) = (to.value.service, &self.metrics);
         metrics.push_requests.get(service.word()).inc();
         let mut health = self.outcomes.health.lock();
         let health = &mut health[service as usize];

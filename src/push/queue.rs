@@ -144,7 +144,7 @@ impl Push {
                 }
                 None => {
                     slot.next = Some(new);
-                    self.hub.metrics().push_waiting.inc();
+                    self.metrics.push_waiting.inc();
                 }
             }
         } else if slots.len() >= SLOTS || (is_full() && host.failing.load(Ordering::Relaxed)) {
@@ -152,7 +152,7 @@ impl Push {
         } else {
             let device = self.queue.devices.lock().get(&new.job.to.value.address, REQUESTS[0]);
             slots.insert(id.clone(), Slot { next: Some(new), failing: false });
-            self.hub.metrics().push_waiting.inc();
+            self.metrics.push_waiting.inc();
             self.spawn(self.clone().serve(id, device, host));
         }
     }
@@ -200,7 +200,7 @@ impl Push {
                 slot.failing = retry.is_some();
                 if slot.failing && slot.next.is_none() {
                     slot.next = Some(waiting);
-                    self.hub.metrics().push_waiting.inc();
+                    self.metrics.push_waiting.inc();
                 }
             }
             if !self.pause(Instant::now() + retry.unwrap_or(self.delay)).await && retry.is_some() {
@@ -222,7 +222,7 @@ impl Push {
         let mut slots = self.queue.slots.lock();
         let next = slots.get_mut(id)?.next.take();
         if next.is_some() {
-            self.hub.metrics().push_waiting.dec();
+            self.metrics.push_waiting.dec();
         } else {
             slots.remove(id);
         }

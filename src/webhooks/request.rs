@@ -125,7 +125,7 @@ impl Webhooks {
 
     /// Counts a request.
     pub(super) fn count(&self, hook: Hook, is_ok: bool) {
-        let metrics = self.hub.metrics();
+        let metrics = &self.metrics;
         metrics.webhook_requests.get(hook.name()).inc();
         if !is_ok {
             metrics.webhook_failures.get(hook.name()).inc();

@@ -140,7 +140,7 @@ impl Webhooks {
     }
 
     pub(super) fn update_gauges(&self) {
-        let (metrics, all) = (self.hub.metrics(), self.status());
+        let (metrics, all) = (&self.metrics, self.status());
         metrics.webhook_lag.set(all.iter().map(|status| status.lag as usize).max().unwrap_or_default());
         metrics.webhook_set_aside.set(self.set_aside.lock().values().sum());
     }

@@ -57,7 +57,7 @@ pub use lanes::{FrameReader, Lane, TooLong, fuzz_frames};
 pub use member::Member;
 pub use meter::Traffic;
 pub use metrics::Metrics;
-pub use options::{Configuration, CongestionControl, MeshOptions, WallClock};
+pub use options::{CongestionControl, MeshOptions, WallClock};
 pub use queue::SendError;
 pub use relay::fuzz_relay;
 pub use status::{LaneStatus, PeerState, PeerStatus};

@@ -1,32 +1,12 @@
 //! The metrics that the mesh updates.
 
 use super::{CloseReason, ConnectError, Lane};
-use hongyan_support::metrics::{Counter, Family, Gauge, PerPeer, Text};
+use hongyan_support::metrics::{Counter, Family, Gauge, PerPeer};
 
-macro_rules! metrics {
-    ($($field:ident : $kind:ty = $new:expr, $name:literal, $help:literal;)*) => {
-        /// The metrics of a mesh.
-        #[derive(Debug)]
-        pub struct Metrics {
-            $(#[doc = $help] pub $field: $kind,)*
-        }
+hongyan_support::metrics! {
+    /// The metrics of a mesh.
+    pub struct Metrics;
 
-        impl Default for Metrics {
-            fn default() -> Self {
-                Self { $($field: $new,)* }
-            }
-        }
-
-        impl Metrics {
-            /// Adds all metrics to a text.
-            pub fn render_to(&self, text: &mut Text) {
-                $(text.metric($name, $help, &self.$field);)*
-            }
-        }
-    };
-}
-
-metrics! {
     mesh_certificate_expires: Gauge = Gauge::new(),
         "hongyan_mesh_certificate_expires_timestamp_seconds", "When the certificate for other nodes expires, in seconds since 1970. 0 if mesh.listen is off.";
     mesh_links: Gauge = Gauge::new(),

@@ -120,19 +120,4 @@ impl MeshOptions {
             protocol: PROTOCOL,
         }
     }
-
-    /// Reads the options from the configuration. `None` if `mesh.listen` is not set.
-    #[must_use]
-    pub fn from_config<C: Configuration>(config: &C, metrics: Arc<C::Metrics>) -> Option<Self> {
-        config.mesh_options(&metrics)
-    }
-}
-
-/// The configuration of a program that has a mesh.
-pub trait Configuration {
-    /// All metrics of the program.
-    type Metrics;
-
-    /// The options of its mesh. `None` if it has none.
-    fn mesh_options(&self, metrics: &Self::Metrics) -> Option<MeshOptions>;
 }

@@ -164,6 +164,45 @@ impl<T: Default> Family<T> {
     }
 }
 
+/// Buckets of durations, in microseconds: 100 µs to 5 s.
+pub const LATENCY: &[u64] = &[
+    100, 250, 500, 1_000, 2_500, 5_000, 10_000, 25_000, 50_000, 100_000, 250_000, 500_000, 1_000_000,
+    5_000_000,
+];
+
+/// The metrics of one part of a node. [`metrics!`](crate::metrics!) declares them.
+pub trait Group: Send + Sync + std::fmt::Debug {
+    /// Adds all of them to a text.
+    fn render_to(&self, text: &mut Text);
+}
+
+/// Declares a [`Group`]: a struct with a field for each metric, its initial value, its name and its help text.
+#[macro_export]
+macro_rules! metrics {
+    (
+        $(#[$attribute:meta])* $visibility:vis struct $group:ident;
+        $($field:ident : $kind:ty = $new:expr, $name:literal, $help:literal;)*
+    ) => {
+        $(#[$attribute])*
+        #[derive(Debug)]
+        $visibility struct $group {
+            $(#[doc = $help] pub $field: $kind,)*
+        }
+
+        impl Default for $group {
+            fn default() -> Self {
+                Self { $($field: $new,)* }
+            }
+        }
+
+        impl $crate::metrics::Group for $group {
+            fn render_to(&self, text: &mut $crate::metrics::Text) {
+                $(text.metric($name, $help, &self.$field);)*
+            }
+        }
+    };
+}
+
 /// A metric that can be written as text.
 pub trait Render {
     /// The type in the `# TYPE` line.

@@ -1,7 +1,7 @@
 //! The files that operators copy, and the commands of the runbook.
 
 use super::program::command;
-use hongyan::metrics::Metrics;
+use crate::common::TestNode;
 use std::{collections::BTreeSet, fs, path::Path, process::Command};
 
 fn read(path: &str) -> String {
@@ -24,9 +24,9 @@ fn run(program: &str, arguments: &[&str]) -> Option<(bool, String)> {
     ))
 }
 
-#[test]
-fn rules_dashboard_and_runbook_use_existing_metrics() {
-    let text = Metrics::default().render();
+#[tokio::test]
+async fn rules_dashboard_and_runbook_use_existing_metrics() {
+    let text = TestNode::with_config(|_| {}).await.hub.metrics().render();
     let types = text.lines().filter_map(|line| line.strip_prefix("# TYPE ")?.split(' ').next());
     let known: BTreeSet<_> = types.collect();
     let mut used = 0;

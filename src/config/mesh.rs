@@ -1,13 +1,13 @@
-//! Links to the other nodes of the cluster, and the list of its members. See [`hongyan_mesh`].
+//! The options of the links to other nodes.
 
-pub use hongyan_mesh::*;
+use super::Config;
+use hongyan_mesh::{MeshOptions, Metrics};
+use std::sync::Arc;
 
-use crate::{config::Config, metrics};
-
-impl Configuration for Config {
-    type Metrics = metrics::Metrics;
-
-    fn mesh_options(&self, metrics: &Self::Metrics) -> Option<MeshOptions> {
+impl Config {
+    /// The options of the node's mesh. `None` if `mesh.listen` is not set.
+    #[must_use]
+    pub fn mesh_options(&self, metrics: Arc<Metrics>) -> Option<MeshOptions> {
         let mesh = &self.mesh;
         let advertise = Some(mesh.advertise.clone()).filter(|address| !address.is_empty());
         Some(MeshOptions {
@@ -16,7 +16,7 @@ impl Configuration for Config {
             seeds: mesh.seeds.clone(),
             url: mesh.public_url.clone(),
             congestion_control: mesh.congestion_control,
-            metrics: metrics.mesh.clone(),
+            metrics,
             ..MeshOptions::new(&self.node, mesh.listen?, &mesh.certs)
         })
     }
