@@ -7,6 +7,7 @@ mod stored;
 mod versions;
 
 use crate::{
+    config,
     model::{BadId, Timestamp, check_id},
     signin::settings::{Editable, Oidc},
     token::{self, Claims, TokenError},
@@ -56,6 +57,18 @@ pub struct App {
     pub oidc: Oidc,
     /// What its users may change.
     pub profile: Editable,
+}
+
+impl From<&config::App> for App {
+    fn from(app: &config::App) -> Self {
+        Self {
+            disabled: app.disabled,
+            webhooks: app.webhooks.clone(),
+            oidc: app.oidc.clone(),
+            profile: app.profile,
+            ..Self::new(&app.key, &app.secret)
+        }
+    }
 }
 
 impl App {

@@ -13,12 +13,14 @@ mod runner;
 use crate::{
     config::Config,
     hub::{Hub, NotRegistered},
+    interfaces::broadcasts::{Audience, Broadcast, Broadcaster},
     log::{RecallMarks, Table},
-    model::{Content, Flags, MessageId, NodeId, Push, PushOptions, Timestamp, UserKey},
+    model::{Flags, MessageId, NodeId, Push, PushOptions, Timestamp, UserKey},
     read::records::Record,
     replica::Refused,
     store::StoreError,
 };
+use async_trait::async_trait;
 use executor::Takeover;
 use serde::{Deserialize, Serialize};
 use serde_json::value::RawValue;
@@ -28,39 +30,6 @@ use std::{sync::Arc, time::Duration};
 const REPEAT_WINDOW: u64 = 60_000_000;
 /// The response while the node refuses messages.
 const BUSY: Refused = Refused::Busy(Duration::from_millis(500));
-
-/// A system message to many users.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Broadcast {
-    /// The sender.
-    pub from: UserKey,
-    /// The class of the message.
-    pub class: Arc<str>,
-    /// Its content.
-    pub content: Content,
-    /// Its properties.
-    pub flags: Flags,
-    /// Its push notification.
-    pub push: Option<Box<Push>>,
-    /// Who gets it.
-    pub audience: Audience,
-}
-
-/// Which of the registered users get a broadcast.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Audience {
-    /// All of them.
-    All,
-    /// Those with certain tags.
-    Tagged {
-        /// The table in which each user's record without a name is the list of tags.
-        table: u8,
-        /// A user needs all of these.
-        all: Vec<String>,
-        /// A user needs one of these, unless there are none.
-        any: Vec<String>,
-    },
-}
 
 #[derive(Clone, Debug, Serialize, Deserialize)]
 struct Job {
@@ -104,6 +73,13 @@ pub struct Broadcasts {
     node: NodeId,
     /// Whether no other node uses the data. All jobs are then those of this node, even if it had another name.
     is_alone: bool,
+}
+
+#[async_trait]
+impl Broadcaster for Broadcasts {
+    async fn start(&self, broadcast: Broadcast, id: MessageId) -> Result<(), NotRegistered> {
+        Self::start(self, broadcast, id).await
+    }
 }
 
 impl Broadcasts {

@@ -1,9 +1,9 @@
 //! Erases users, and removes their items from the store in the background. `crates/core/src/log/erasure.rs` says what an erasure covers.
 
 use crate::{
-    files::Files,
     follow,
     hub::{Hub, NotRegistered},
+    interfaces::files::FileStore,
     log::{Amend, FactKey, FactValue, GroupKey, GroupSetting, Table},
     model::{Conversation, MessageId, Timestamp, UserId, UserKey},
     read::{self, View, names, records},
@@ -26,7 +26,7 @@ const RETRY: Duration = Duration::from_secs(30);
 /// See the module documentation.
 pub struct Erasure {
     hub: Hub,
-    files: Arc<Files>,
+    files: Arc<dyn FileStore>,
     /// Held during a sweep.
     sweeping: Mutex<()>,
 }
@@ -49,8 +49,8 @@ fn personal_facts(view: View<'_>, user: &UserKey) -> StoreResult<Vec<FactKey>> {
 impl Erasure {
     /// Nothing is swept until [`Self::run`].
     #[must_use]
-    pub fn new(hub: &Hub, files: &Arc<Files>) -> Arc<Self> {
-        Arc::new(Self { hub: hub.clone(), files: files.clone(), sweeping: Mutex::new(()) })
+    pub fn new(hub: &Hub, files: Arc<dyn FileStore>) -> Arc<Self> {
+        Arc::new(Self { hub: hub.clone(), files, sweeping: Mutex::new(()) })
     }
 
     /// Erases users. When it returns, this node shows nothing that they have written. It can be repeated after an error.

@@ -1,11 +1,11 @@
 //! Exports the data of a user, page by page: the account, the uploaded files, then all that the user has written or received in private.
 
 use crate::{
-    files::FileId,
+    hub::Hub,
+    interfaces::files::{FileId, FileStore},
     log::{Amend, Body, Item, Table},
     model::{Content, Conversation, UserKey},
     read::{self, Shown, View, records},
-    services::Services,
     store::{Result as StoreResult, Seq, StoreError},
 };
 use serde_json::{Map, Value, json};
@@ -68,24 +68,24 @@ pub enum NotExported {
 /// # Errors
 /// If the store cannot be read, or `place` comes from another node.
 pub async fn page(
-    services: &Services,
+    hub: &Hub,
+    files: &dyn FileStore,
     user: &UserKey,
     place: Place,
     base: &str,
 ) -> Result<(Vec<Value>, Option<Place>), NotExported> {
-    let (hub, key, store) = (&services.hub, user.clone(), u64::from(services.hub.node().0));
+    let (key, store) = (user.clone(), u64::from(hub.node().0));
     match place {
         Place::Account => {
             Ok((vec![hub.read(move |view| account(view, &key)).await?], Some(Place::Files(None))))
         }
         Place::Files(after) => {
-            let page = services
-                .files
+            let page = files
                 .of_user(user, after, FILES)
                 .await
                 .map_err(|error| StoreError::Failed(error.to_string()))?;
             let files = page.files.iter().map(|file| {
-                let url = services.files.link(file.id, base);
+                let url = files.link(file.id, base);
                 json!({"type": "file", "name": file.name, "size": file.size, "mediaType": file.media_type, "time": file.at, "url": url})
             });
             Ok((

@@ -21,6 +21,7 @@ pub mod files;
 pub mod follow;
 pub mod guide;
 pub mod hub;
+pub mod interfaces;
 pub mod json_strings;
 pub mod logging;
 pub mod message_logs;
@@ -30,13 +31,15 @@ pub mod public;
 pub mod push;
 pub mod recalls;
 pub mod search;
-pub mod services;
+mod services;
 pub mod signin;
 pub mod streams;
 pub mod supervisor;
 pub mod webhooks;
 pub mod why;
 pub mod words;
+
+pub use services::server_api;
 
 pub use hongyan_core::{
     access, account, discussion, log, model, notification, read, replica, signature, store, token,

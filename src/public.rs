@@ -13,13 +13,13 @@ pub use forwarded::parse_network;
 use crate::config::Config;
 use axum::{
     extract::FromRequestParts,
-    http::{Extensions, HeaderMap, Uri, header, request::Parts},
+    http::{Extensions, HeaderMap, HeaderValue, Uri, header, request::Parts},
 };
 use ipnet::IpNet;
 use std::{
     convert::Infallible,
     net::{IpAddr, Ipv4Addr, SocketAddr},
-    sync::Once,
+    sync::{Arc, Once},
 };
 
 /// The first segments of the node's own paths. If a sub-path begins with one of them, the proxy has to remove it.
@@ -43,6 +43,9 @@ const OWN_SEGMENTS: &[&str] = &[
     "v2",
     "v3",
 ];
+
+/// Decides whether pages of an origin may use this node, given their request.
+pub type AllowsOrigin = Arc<dyn Fn(&HeaderValue, &Parts) -> bool + Send + Sync>;
 
 /// Who has sent a request, and to which URL. Handlers can use it as an extractor.
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -8,10 +8,9 @@ mod find;
 mod indexer;
 mod metrics;
 mod pace;
-mod request;
 
+use crate::interfaces::search::{Cursor, Found, SearchRequest, Searcher};
 pub use document::fold;
-pub use request::{Cursor, Found, MAX_TEXT, MAX_TYPES, SearchRequest};
 
 use crate::{
     config::Config,
@@ -48,6 +47,30 @@ pub struct Search {
     signals: Arc<pace::Signals>,
 }
 
+impl Searcher for Search {
+    fn is_enabled(&self) -> bool {
+        self.enabled
+    }
+
+    fn is_blank(&self, text: &str) -> bool {
+        fold(text).trim().is_empty()
+    }
+
+    fn find(
+        &self,
+        view: View<'_>,
+        user: &UserKey,
+        request: &SearchRequest,
+        bytes: usize,
+    ) -> StoreResult<Option<Found>> {
+        let started = Instant::now();
+        self.load(view)?;
+        let found = find::find(view, &self.index, user, request, bytes, self.hub.now());
+        self.metrics.search_duration.observe_time(started.elapsed());
+        found
+    }
+}
+
 impl Search {
     /// Reads and writes nothing until [`Self::run`] or the first search.
     #[must_use]
@@ -67,12 +90,6 @@ impl Search {
         })
     }
 
-    /// See `search.enabled`.
-    #[must_use]
-    pub const fn is_enabled(&self) -> bool {
-        self.enabled
-    }
-
     /// Loads the parts that belong to this log, and deletes the others.
     fn load(&self, view: View<'_>) -> StoreResult<()> {
         let mut unloaded = self.unloaded.lock();
@@ -85,24 +102,6 @@ impl Search {
         }
         *unloaded = None;
         Ok(())
-    }
-
-    /// A page of results, of about `bytes` bytes at most. `None` if the user cannot read the conversation of the request.
-    ///
-    /// # Errors
-    /// If the store cannot be read.
-    pub fn find(
-        &self,
-        view: View<'_>,
-        user: &UserKey,
-        request: &SearchRequest,
-        bytes: usize,
-    ) -> StoreResult<Option<Found>> {
-        let started = Instant::now();
-        self.load(view)?;
-        let found = find::find(view, &self.index, user, request, bytes, self.hub.now());
-        self.metrics.search_duration.observe_time(started.elapsed());
-        found
     }
 
     /// Removes from the files of the index what the store no longer has.

@@ -1,15 +1,16 @@
-//! The features beside chat, which edge, server API and admin server share.
+//! Connects the features to each other, to the edge and to the server API.
+
+#[cfg(test)]
+mod tests;
 
 use crate::{
-    api::registrations::Registrations,
+    api::{self, ApiState, reference::Reference, routes::Calls, subjects},
     apps::SharedApps,
-    broadcasts::Broadcasts,
     calls::PeerCalls,
     config::Config,
-    erasure::Erasure,
+    edge::Features,
     files::Files,
     hub::Hub,
-    message_logs::MessageLogs,
     push::Push,
     search::Search,
     signin::SignIn,
@@ -22,6 +23,20 @@ use axum::Router;
 use futures_util::FutureExt as _;
 use std::sync::Arc;
 
+/// The server API with its reference, without the rest of a node and without background work. For tests of calls.
+///
+/// # Errors
+/// If a file or a setting cannot be used.
+pub fn server_api(
+    config: &Config,
+    hub: &Hub,
+    apps: &SharedApps,
+    options: api::Options,
+) -> anyhow::Result<Router> {
+    let (api, documents) = Services::new(config, hub, apps, PeerCalls::default())?.server_api(options);
+    Ok(documents.fallback_service(api))
+}
+
 /// The services of a node.
 pub struct Services {
     /// Requests and reads.
@@ -32,12 +47,10 @@ pub struct Services {
     pub calls: PeerCalls,
     /// Uploaded files.
     pub files: Arc<Files>,
-    /// The users of apps, for lists.
-    pub registrations: Arc<Registrations>,
-    /// Erases users.
-    pub erasure: Arc<Erasure>,
+    /// The state of the calls for users, groups, chatrooms and messages.
+    pub api: Arc<api::context::Services>,
     /// The latest refusals of users, for operators.
-    pub refusals: Refusals,
+    pub refusals: Arc<Refusals>,
     /// Events for the back ends of apps.
     pub webhooks: Arc<Webhooks>,
     /// Push notifications.
@@ -48,10 +61,6 @@ pub struct Services {
     pub sign_in: Arc<SignIn>,
     /// Sensitive words.
     pub words: Arc<Words>,
-    /// Messages to all users.
-    pub broadcasts: Arc<Broadcasts>,
-    /// Hourly logs of messages.
-    pub message_logs: Arc<MessageLogs>,
     /// The latest failures of background tasks, for operators.
     pub failures: Failures,
 }
@@ -63,29 +72,24 @@ impl Services {
     /// If a file or a setting cannot be used.
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: PeerCalls) -> anyhow::Result<Arc<Self>> {
         let files = Files::new(config, hub, apps, &calls)?;
-        let (erasure, refusals) = (Erasure::new(hub, &files), Refusals::default());
         let webhooks = Webhooks::new(config, hub, apps, &calls);
         let push = Push::new(config, hub, apps, &calls)?;
         let sign_in = SignIn::new(config, hub, apps, &calls);
         let words = Words::new(hub, config.api.max_words, config.limits.content);
-        let broadcasts = Broadcasts::new(config, hub);
-        let message_logs = MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60);
+        let api = api::context::Services::new(config, hub, apps, files.clone());
         crate::recalls::answer(hub, &calls);
         Ok(Arc::new(Self {
             hub: hub.clone(),
             apps: apps.clone(),
             calls,
             files,
-            registrations: Arc::default(),
-            erasure,
-            refusals,
+            api,
+            refusals: Arc::default(),
             webhooks,
             push,
             search: Search::new(config, hub),
             sign_in,
             words,
-            broadcasts,
-            message_logs,
             failures: Failures::default(),
         }))
     }
@@ -93,22 +97,53 @@ impl Services {
     /// Starts their background work. It is aborted after the state machine has stopped.
     pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor) {
         tasks.spawn("files", &self.files, Files::run);
-        tasks.spawn("registrations", &self.registrations, Registrations::run);
-        tasks.spawn("erasure", &self.erasure, Erasure::run);
+        self.api.tasks(tasks);
         tasks.spawn("webhooks", &self.webhooks, Webhooks::run);
         tasks.spawn("push", &self.push, Push::run);
         tasks.spawn_once("push_senders", self.push.clone().keep_senders().map(Ok));
         tasks.spawn("search", &self.search, Search::run);
         tasks.spawn("words", &self.words, Words::run);
-        tasks.spawn("broadcasts", &self.broadcasts, Broadcasts::run);
         tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
             crate::recalls::run(hub, calls)
         });
     }
 
-    /// Their routes on the address for clients.
-    pub fn routes(self: &Arc<Self>) -> Router {
-        Router::new().merge(self.message_logs.routes())
+    /// What sessions use of them.
+    pub fn features(&self) -> Features {
+        Features {
+            files: self.files.clone(),
+            push: self.push.clone(),
+            search: self.search.clone(),
+            sign_in: self.sign_in.clone(),
+            webhooks: self.webhooks.clone(),
+            words: self.words.clone(),
+        }
+    }
+
+    /// All calls of the server API, in the order of its reference.
+    fn reference(&self) -> Reference {
+        let subjects = [
+            subjects::of_users(&self.api),
+            vec![self.words.api()],
+            subjects::of_conversations(&self.api),
+            vec![self.files.api(), self.push.api(self.api.broadcasts.clone())],
+            subjects::of_messages(&self.api),
+        ];
+        let calls = Arc::new(Calls::new(subjects.concat()));
+        Reference { calls, ignored: api::ignored::IGNORED, notices: api::room_notices::DOC }
+    }
+
+    /// The server API, which responds to every path, and the routes of its reference and its downloads.
+    pub fn server_api(&self, options: api::Options) -> (Router, Router) {
+        let reference = self.reference();
+        let api = api::router(ApiState {
+            hub: self.hub.clone(),
+            apps: self.apps.clone(),
+            calls: reference.calls.clone(),
+            refusals: self.refusals.clone(),
+            options,
+        });
+        (api, api::reference::routes(reference).merge(self.api.message_logs.routes()))
     }
 
     /// Their routes on the admin address. Requests other than `GET` are refused if they come from a browser.

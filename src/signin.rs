@@ -27,6 +27,7 @@ use crate::{
     calls::PeerCalls,
     config::Config,
     hub::Hub,
+    interfaces::sign_in::{MAX_NAME, SignIns},
     log::FactKey,
     model::{NodeId, Timestamp, UserKey},
     token::{self, Claims},
@@ -36,8 +37,6 @@ use sha2::{Digest as _, Sha256};
 use std::sync::Arc;
 
 const DAY_US: u64 = 86_400_000_000;
-/// Longest name of a user, in bytes.
-pub const MAX_NAME: usize = 128;
 
 /// See the module documentation.
 pub struct SignIn {
@@ -66,6 +65,16 @@ struct Known {
 fn hash(parts: &[&[u8]]) -> u128 {
     let digest = Sha256::digest(parts.concat());
     u128::from_be_bytes(std::array::from_fn(|i| digest[i]))
+}
+
+impl SignIns for SignIn {
+    fn providers(&self) -> Vec<serde_json::Value> {
+        Self::providers(self)
+    }
+
+    fn is_signed_out(&self, user: &UserKey, issued: Timestamp) -> bool {
+        self.sign_outs.contains(user, issued)
+    }
 }
 
 impl SignIn {

@@ -17,6 +17,7 @@ mod before_send;
 mod endpoint;
 mod erasure;
 mod events;
+mod interface;
 mod metrics;
 mod presence;
 mod request;
@@ -24,8 +25,6 @@ mod settings;
 mod status;
 
 pub use aside::{Listed, Outcome};
-pub use before_send::Rejected;
-pub use request::is_reserved;
 pub use settings::{Hook, OnFailure, Settings};
 pub use status::{EndpointStatus, Listing};
 

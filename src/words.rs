@@ -12,6 +12,7 @@ pub use normal::normalise;
 
 use crate::{
     hub::{Changed, Hub, NotRegistered},
+    interfaces::words::{Verdict, WordFilter},
     log::{FactKey, Table},
     model::{Content, UserKey},
     read::records,
@@ -27,17 +28,6 @@ use std::{
 
 /// After this time without changes, the recent words of a list are added to its main index.
 const QUIET: Duration = Duration::from_secs(1);
-
-/// The result of a check.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Verdict<T = Content> {
-    /// There is no sensitive word.
-    Pass,
-    /// Words were replaced. This is the result.
-    Replaced(T),
-    /// A word blocks the message.
-    Blocked,
-}
 
 /// Why words were not changed.
 #[derive(Debug, thiserror::Error)]
@@ -62,6 +52,22 @@ pub struct Words {
     changing: tokio::sync::Mutex<()>,
 }
 
+impl WordFilter for Words {
+    fn check(&self, app: &str, class: &str, content: &Content) -> Verdict {
+        let lists = self.lists.read();
+        let Some(list) = lists.get(app) else { return Verdict::Pass };
+        content::check(class, content, self.max_content, |text| list.check(text, self.max_content))
+    }
+
+    fn has(&self, app: &str) -> bool {
+        self.lists.read().contains_key(app)
+    }
+
+    fn check_text(&self, app: &str, text: &str) -> Verdict<String> {
+        self.lists.read().get(app).map_or(Verdict::Pass, |list| list.check(text, self.max_content))
+    }
+}
+
 impl Words {
     /// No words until [`Self::load`].
     ///
@@ -77,26 +83,6 @@ impl Words {
             updating: tokio::sync::Mutex::default(),
             changing: tokio::sync::Mutex::default(),
         })
-    }
-
-    /// Checks the texts that clients display of a message.
-    #[must_use]
-    pub fn check(&self, app: &str, class: &str, content: &Content) -> Verdict {
-        let lists = self.lists.read();
-        let Some(list) = lists.get(app) else { return Verdict::Pass };
-        content::check(class, content, self.max_content, |text| list.check(text, self.max_content))
-    }
-
-    /// Whether an app has sensitive words.
-    #[must_use]
-    pub fn has(&self, app: &str) -> bool {
-        self.lists.read().contains_key(app)
-    }
-
-    /// Checks a plain text.
-    #[must_use]
-    pub fn check_text(&self, app: &str, text: &str) -> Verdict<String> {
-        self.lists.read().get(app).map_or(Verdict::Pass, |list| list.check(text, self.max_content))
     }
 
     /// The words of an app, in the order of their normalised forms.

@@ -1,7 +1,8 @@
 //! Lists, deactivates and deletes users.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     parameter::{Number, Parameter, Schema},
     params::Params,
@@ -97,8 +98,8 @@ call! {
     response: r#"{"operateId":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for Deactivate {
-    async fn run(self, context: Context) -> Outcome {
+impl Deactivate {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let users = self.ids.users(&context).await?;
         let response = context.set_deactivated(&users, true).await?;
         context.delete_users(&users).await?;
@@ -115,8 +116,8 @@ call! {
     response: r#"{"operateId":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for Reactivate {
-    async fn run(self, context: Context) -> Outcome {
+impl Reactivate {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let users = self.ids.users(&context).await?;
         context.set_deactivated(&users, false).await
     }
@@ -133,8 +134,8 @@ call! {
     response: r#"{"total":1,"users":["ann"]}"#
 }
 
-impl Run for Deactivated {
-    async fn run(self, context: Context) -> Outcome {
+impl Deactivated {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let all = context.hub.records::<bool>(Table::DEACTIVATED, &UserKey::of_app(&context.app.key)).await?;
         let page = super::settings::page(&all, self.page.or(Some(Number(1))), self.size);
         let users: Vec<&str> = page.iter().map(|record| &*record.name).collect();
@@ -151,8 +152,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Delete {
-    async fn run(self, context: Context) -> Outcome {
+impl Delete {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let users = self.ids.users(&context).await?;
         context.delete_users(&users).await
     }
@@ -171,8 +172,8 @@ call! {
     response: r#"{"total":1,"users":[{"userId":"ann","userName":"Ann","userPortrait":"","regTime":"2026-01-31 08:00:00"}]}"#
 }
 
-impl Run for Registered {
-    async fn run(self, context: Context) -> Outcome {
+impl Registered {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let size = self.size.map_or(20, |size| size.0 as usize);
         let skip = self.page.map_or(0, |page| page.0 as usize - 1).saturating_mul(size);
         let (registrations, newest_first) =

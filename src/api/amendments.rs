@@ -1,7 +1,8 @@
 //! Edits and expansions of messages, and clearing a user's history.
 
 use super::{
-    call::{Context, Outcome, Run, call, parameters},
+    call::{Outcome, call, parameters},
+    context::Context,
     error::ApiError,
     message_parameters::{Class, ConversationType, MessageContent, MessageUid},
     parameter::{Number, Parameter, Schema},
@@ -102,8 +103,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for EditPrivate {
-    async fn run(self, context: Context) -> Outcome {
+impl EditPrivate {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.edit.run(&context, Kind::Private, &self.to).await
     }
 }
@@ -119,8 +120,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for EditGroup {
-    async fn run(self, context: Context) -> Outcome {
+impl EditGroup {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.edit.run(&context, Kind::Group, &self.to).await
     }
 }
@@ -188,8 +189,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetExpansion {
-    async fn run(self, context: Context) -> Outcome {
+impl SetExpansion {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.message.run(&context, self.keys.0).await
     }
 }
@@ -205,8 +206,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveExpansion {
-    async fn run(self, context: Context) -> Outcome {
+impl RemoveExpansion {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.message.run(&context, self.keys.0).await
     }
 }
@@ -229,8 +230,8 @@ call! {
     response: r#"{"extraContent":{"state":{"v":"paid","ts":1764000000000}}}"#
 }
 
-impl Run for Expansion {
-    async fn run(self, context: Context) -> Outcome {
+impl Expansion {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         const PAGE: usize = 300;
         let (app, id) = (context.app.key.clone(), self.id.0.unwrap_or_default());
         let conversation = match (self.user, self.kind.and_then(|kind| kind.0), self.to) {
@@ -264,8 +265,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Clear {
-    async fn run(self, context: Context) -> Outcome {
+impl Clear {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let kind =
             self.kind.0.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3, 4 or 6"))?;
         // Later than the ids that this node has given to messages, which can be ahead of the clock.

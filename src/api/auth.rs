@@ -18,6 +18,15 @@ use subtle::ConstantTimeEq as _;
 const PLAIN: [&str; 4] = ["app-key", "nonce", "timestamp", "signature"];
 const PREFIXED: [&str; 4] = ["rc-app-key", "rc-nonce", "rc-timestamp", "rc-signature"];
 
+/// The nonces of webhooks begin with this.
+pub const WEBHOOK_NONCE: &str = "hook-";
+
+/// Whether a signature over this nonce and timestamp may come from a webhook. The server API refuses it, because it appears in the access
+/// logs of receivers. The signature covers the joined text, so any split of it counts.
+fn is_reserved(nonce: &str, timestamp: &str) -> bool {
+    nonce.bytes().chain(timestamp.bytes()).take(WEBHOOK_NONCE.len()).eq(WEBHOOK_NONCE.bytes())
+}
+
 /// Returns the app that has signed a request.
 ///
 /// * `skew`: largest difference between the timestamp and `now`. `None`: no limit.
@@ -41,7 +50,7 @@ pub fn admit<'a>(
     });
     let (key, nonce, timestamp, given) = (key?, nonce?, timestamp?, given?);
     let app = apps.get(key).ok_or_else(|| ApiError::new(Code::UnknownApp, "the app key is unknown."))?;
-    if crate::webhooks::is_reserved(nonce, timestamp) {
+    if is_reserved(nonce, timestamp) {
         return Err(ApiError::new(Code::Signature, "the nonce is reserved for the requests of webhooks."));
     }
     let matches = hex(given).is_some_and(|given| {

@@ -1,7 +1,8 @@
 //! Bans exclude a user from the service. Blocks let a user refuse private messages of another one.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     parameter::{Number, Parameter, Schema, Users},
     params::Params,
@@ -31,8 +32,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Ban {
-    async fn run(self, context: Context) -> Outcome {
+impl Ban {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let until = context.until(self.minutes.0);
         context
             .set(self.users.0.into_iter().map(|user| (FactKey::Banned(user), until.clone())).collect())
@@ -49,8 +50,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Unban {
-    async fn run(self, context: Context) -> Outcome {
+impl Unban {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set(self.users.0.into_iter().map(|user| (FactKey::Banned(user), None)).collect()).await
     }
 }
@@ -66,8 +67,8 @@ call! {
     response: r#"{"total":1,"users":[{"userId":"ann","blockEndTime":"2026-01-31 08:00:00"}]}"#
 }
 
-impl Run for Bans {
-    async fn run(self, context: Context) -> Outcome {
+impl Bans {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (app, now) = (context.app.key.clone(), context.hub.now());
         let all = context.hub.read(move |view| read::banned(view, &app, now)).await?;
         Ok(self.select(&all, context.options.utc_offset))
@@ -96,8 +97,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Block {
-    async fn run(self, context: Context) -> Outcome {
+impl Block {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let value = Some(FactValue::Time(context.hub.now()));
         context.set(blocks(&self.user, &self.others.0, value)).await
     }
@@ -114,8 +115,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Unblock {
-    async fn run(self, context: Context) -> Outcome {
+impl Unblock {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set(blocks(&self.user, &self.others.0, None)).await
     }
 }
@@ -160,8 +161,8 @@ impl Parameter for PageToken {
     }
 }
 
-impl Run for Blocks {
-    async fn run(self, context: Context) -> Outcome {
+impl Blocks {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let user = self.user.clone();
         Ok(self.select(&context.hub.read(move |view| read::blocks(view, &user)).await?))
     }

@@ -3,9 +3,8 @@
 use super::{
     call::{Context, Outcome, parameters},
     error::ApiError,
-    message_parameters::{Class, MessageContent, RepeatKey},
+    message_parameters::{Class, MessageContent, PushTitle, RepeatKey},
     parameter::Text,
-    push_parameters::PushTitle,
     repeats::{self, Earlier},
     reply::Fields,
 };

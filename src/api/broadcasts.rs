@@ -2,7 +2,8 @@
 
 use super::{
     batch::{Batch, Message, Status},
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::{ApiError, Code},
     message_parameters::MessageUid,
     parameter::{Parameter as _, Text},
@@ -11,8 +12,8 @@ use super::{
     reply::Fields,
 };
 use crate::{
-    broadcasts::{Audience, Broadcast},
     hub::NotRegistered,
+    interfaces::broadcasts::{Audience, Broadcast},
     log::RecallMarks,
     model::{Kind, MessageId, UserKey},
     read,
@@ -44,8 +45,8 @@ call! {
     response: r#"{"id":"01KBK3YZP8W2Q5T7M9RXA4C6EH","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}"#
 }
 
-impl Run for ToAll {
-    async fn run(self, context: Context) -> Outcome {
+impl ToAll {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let batch = self.message.batch(Kind::System, self.from, Vec::new());
         if &*batch.class == "RC:RcCmd" {
             return Recall::of_command(&batch)?.run(context).await;
@@ -110,8 +111,8 @@ impl Recall {
     }
 }
 
-impl Run for Recall {
-    async fn run(self, context: Context) -> Outcome {
+impl Recall {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let Some(id) = self.id.0 else { return Ok(Fields::none()) };
         let extra = self.extra.map_or_else(|| "".into(), |extra| extra.0);
         let marks = RecallMarks { admin: self.admin.unwrap_or(false), delete: self.delete.unwrap_or(false) };
@@ -131,8 +132,8 @@ call! {
     response: r#"{"id":"01KBK3YZP8W2Q5T7M9RXA4C6EH","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}"#
 }
 
-impl Run for ToOnline {
-    async fn run(self, context: Context) -> Outcome {
+impl ToOnline {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let id = context.hub.new_id();
         let message = self.message.batch(Kind::System, self.from.clone(), Vec::new());
         if let Some(key) = &message.key

@@ -1,21 +1,21 @@
 //! Declarations of calls.
 //!
 //! [`call!`] declares a call: its path, its parameters with their checks, an example of its response, and the documentation of all
-//! of them. It generates a struct; [`Run`] executes the call. `routes` lists all calls. The reference page and the OpenAPI
+//! of them. It generates a struct; [`Call::new`] connects it to the function that carries it out. The reference page and the OpenAPI
 //! document (`reference`) are generated from the same declarations.
 
-use super::{
-    Options, error::ApiError, joins::Joins, parameter::Schema, params::Params, repeats::Repeats,
-    reply::Fields,
-};
+use super::{Options, error::ApiError, parameter::Schema, params::Params, repeats::Repeats, reply::Fields};
 use crate::{
     apps::App,
     hub::{Hub, NotRegistered},
     log::{FactKey, FactValue},
     model::UserKey,
     replica::{Answer, Refused, Request},
+    why::Refusals,
 };
+use axum::{body::Body, http::request::Parts};
 use futures_util::future::BoxFuture;
+use parking_lot::Mutex;
 use std::{sync::Arc, time::Duration};
 
 /// Declares a call.
@@ -105,7 +105,7 @@ macro_rules! describe_field {
 pub(super) use {call, describe_field, parameters, read_field};
 
 /// The parameters of a call, or a part of them.
-pub(super) trait Parameters: Sized {
+pub trait Parameters: Sized {
     /// Reads and checks them. `app` is the app that calls.
     fn read(params: &Params<'_>, app: &str) -> Result<Self, ApiError>;
 
@@ -114,7 +114,7 @@ pub(super) trait Parameters: Sized {
 }
 
 /// What [`call!`] declares.
-pub(super) trait Declared: Parameters {
+pub trait Declared: Parameters {
     /// Its paths, without the leading slash and the extension. The first one is documented.
     const PATHS: &'static [&'static str];
     /// What it does.
@@ -123,67 +123,101 @@ pub(super) trait Declared: Parameters {
     const RESPONSE: &'static str;
 }
 
-/// Carries out a call.
-pub(super) trait Run: Declared + Send + 'static {
-    /// Returns the fields of the response.
-    fn run(self, context: Context) -> impl Future<Output = Outcome> + Send;
-}
-
 /// The result of a call.
-pub(super) type Outcome = Result<Fields, ApiError>;
+pub type Outcome = Result<Fields, ApiError>;
 
 /// The documentation of a parameter.
 #[derive(Clone, Debug)]
-pub(super) struct ParameterDoc {
+pub struct ParameterDoc {
+    /// Its name in requests.
     pub name: &'static str,
+    /// What it means.
     pub doc: &'static str,
+    /// Whether each call needs it.
     pub required: bool,
+    /// Its values.
     pub schema: Schema,
 }
 
 /// A call of the server API.
-#[derive(Clone, Copy)]
-pub(super) struct Call {
+#[derive(Clone)]
+pub struct Call {
+    /// See [`Declared::PATHS`].
     pub paths: &'static [&'static str],
+    /// See [`Declared::DOC`].
     pub doc: &'static str,
+    /// See [`Declared::RESPONSE`].
     pub response: &'static str,
-    pub parameters: fn(&mut Vec<ParameterDoc>),
-    pub start: Start,
+    /// Whether it also accepts `GET`.
+    pub(super) accepts_get: bool,
+    /// Whether it reads the body itself.
+    pub(super) takes_body: bool,
+    parameters: fn(&mut Vec<ParameterDoc>),
+    pub(super) start: Arc<Start>,
 }
 
+/// Reads the parameters. The returned future carries out the call.
+type Start = dyn Fn(Context, &Params<'_>) -> Result<BoxFuture<'static, Outcome>, ApiError> + Send + Sync;
+
 impl Call {
+    /// The declared call that `run` carries out.
+    pub fn new<C, F>(run: impl Fn(C, Context) -> F + Send + Sync + 'static) -> Self
+    where
+        C: Declared + 'static,
+        F: Future<Output = Outcome> + Send + 'static,
+    {
+        Self {
+            paths: C::PATHS,
+            doc: C::DOC,
+            response: C::RESPONSE,
+            accepts_get: false,
+            takes_body: false,
+            parameters: C::describe,
+            start: Arc::new(move |context, params| {
+                let call = C::read(params, &context.app.key)?;
+                Ok(Box::pin(run(call, context)))
+            }),
+        }
+    }
+
+    /// The same for a function that also needs the state of a feature.
+    pub fn with<C, S, F>(state: &S, run: impl Fn(C, Context, S) -> F + Send + Sync + 'static) -> Self
+    where
+        C: Declared + 'static,
+        S: Clone + Send + Sync + 'static,
+        F: Future<Output = Outcome> + Send + 'static,
+    {
+        let state = state.clone();
+        Self::new(move |call, context| run(call, context, state.clone()))
+    }
+
+    /// Accepts `GET` in addition to `POST`.
+    #[must_use]
+    pub fn accepting_get(self) -> Self {
+        Self { accepts_get: true, ..self }
+    }
+
+    /// Leaves the body to the call, see [`Context::take_body`]. The parameters are then in the query.
+    #[must_use]
+    pub fn taking_body(self) -> Self {
+        Self { takes_body: true, ..self }
+    }
+
     /// The documentation of its parameters.
-    pub(super) fn describe(&self) -> Vec<ParameterDoc> {
+    #[must_use]
+    pub fn describe(&self) -> Vec<ParameterDoc> {
         let mut all = Vec::new();
         (self.parameters)(&mut all);
         all
     }
 }
 
-/// Reads the parameters. The returned future carries out the call.
-pub(super) type Start = fn(Context, &Params<'_>) -> Result<BoxFuture<'static, Outcome>, ApiError>;
-
-/// The entry of a call in the list of all calls.
-pub(super) const fn entry<C: Run>() -> Call {
-    Call {
-        paths: C::PATHS,
-        doc: C::DOC,
-        response: C::RESPONSE,
-        parameters: C::describe,
-        start: |context, params| {
-            let call = C::read(params, &context.app.key)?;
-            Ok(Box::pin(call.run(context)))
-        },
-    }
-}
-
 /// What a running call can use.
 #[derive(Clone)]
-pub(super) struct Context {
+pub struct Context {
     /// Requests and reads.
     pub(super) hub: Hub,
-    /// Push, files and others.
-    pub(super) services: Arc<crate::services::Services>,
+    pub(super) refusals: Arc<Refusals>,
     /// Settings.
     pub(super) options: Arc<Options>,
     /// The URL at which the caller reaches this node.
@@ -192,13 +226,19 @@ pub(super) struct Context {
     pub(super) app: App,
     /// Recent calls with `msgRandom`.
     pub(super) repeats: Arc<Repeats>,
-    /// Running calls that add members to groups.
-    pub(super) joins: Arc<Joins>,
-    /// The file of an upload, and the address for links.
-    pub(super) attached: super::files::Attached,
+    pub(super) unread: Option<Arc<(Parts, Mutex<Body>)>>,
 }
 
 impl Context {
+    /// The request and its unread body.
+    ///
+    /// # Errors
+    /// If the call was not added with [`Call::taking_body`].
+    pub fn take_body(&self) -> Result<(&Parts, Body), ApiError> {
+        let (request, body) = &**self.unread.as_ref().ok_or_else(ApiError::internal)?;
+        Ok((request, std::mem::take(&mut *body.lock())))
+    }
+
     /// Sends a request on behalf of `user`.
     pub(super) async fn call(&self, user: UserKey, request: Request) -> Result<Answer, ApiError> {
         let answer = self.call_all(vec![(user, request)]).await.pop();
@@ -227,7 +267,7 @@ impl Context {
             .zip(&answers)
             .filter_map(|(request, answer)| Some((request, answer.as_ref().err()?)))
         {
-            self.services.refusals.add(user, self.hub.now(), &format!("server API: {why}"));
+            self.refusals.add(user, self.hub.now(), &format!("server API: {why}"));
         }
         answers
     }

@@ -4,7 +4,8 @@
 //! a deleted tag do not appear in a new one with the same id, even if another node has added them meanwhile.
 
 use super::{
-    call::{Context, Outcome, Run, call, parameters},
+    call::{Outcome, call, parameters},
+    context::Context,
     conversations::ListedKind,
     error::ApiError,
     objects::{Object, Objects, Several},
@@ -31,10 +32,6 @@ use std::{
 
 const MAX_TAGS: usize = 200;
 const MAX_TAGGED: usize = 10_000;
-
-/// The calls that RongCloud's SDKs make with `GET`.
-pub(super) const BY_GET: [&str; 3] =
-    ["user/conversation/tag/get", "tag/conversation/get", "conversation/attribute/get"];
 
 #[derive(Serialize, Deserialize)]
 struct Tag {
@@ -106,8 +103,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetTags {
-    async fn run(self, context: Context) -> Outcome {
+impl SetTags {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let known = context.hub.records::<Tag>(Table::CONVERSATION_TAGS, &self.user).await?;
         let mut created: BTreeMap<_, _> =
             known.into_iter().map(|tag| (tag.name, tag.value.created)).collect();
@@ -139,8 +136,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for DeleteTags {
-    async fn run(self, context: Context) -> Outcome {
+impl DeleteTags {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         for TagId(tag) in self.tags.0 {
             context.hub.set_record::<Tag>(Table::CONVERSATION_TAGS, &self.user, &tag, None).await?;
             let user = self.user.clone();
@@ -161,8 +158,8 @@ call! {
     response: r#"{"data":{"userId":"ann","tags":[{"tagId":"work","tagName":"Work","createTime":1764000000000}]}}"#
 }
 
-impl Run for Tags {
-    async fn run(self, context: Context) -> Outcome {
+impl Tags {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let mut tags = context.hub.records::<Tag>(Table::CONVERSATION_TAGS, &self.user).await?;
         tags.sort_by_key(|tag| tag.value.created);
         let tags: Vec<_> = tags.iter().map(describe).collect();
@@ -210,8 +207,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Add {
-    async fn run(self, context: Context) -> Outcome {
+impl Add {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let Some((of, known)) = self.of.conversations(&context).await? else {
             return Err(ApiError::parameter(
                 "tagId",
@@ -248,8 +245,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Remove {
-    async fn run(self, context: Context) -> Outcome {
+impl Remove {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let UsersTag { user, tag } = self.of;
         let records = self.conversations.0.iter().map(|of| (user.clone(), entry(&tag.0, of), None)).collect();
         context.hub.set_records::<Tagged>(Table::TAGGED_CONVERSATIONS, records).await?;
@@ -266,8 +263,8 @@ call! {
     response: r#"{"data":{"tagId":"work","conversations":[{"targetId":"bo","conversationType":1}]}}"#
 }
 
-impl Run for Conversations {
-    async fn run(self, context: Context) -> Outcome {
+impl Conversations {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (_, mut entries) = self.of.conversations(&context).await?.unwrap_or_default();
         entries.sort_by_key(|entry| entry.at);
         let list = entries.into_iter().map(|entry| entry.value.conversation);
@@ -291,8 +288,8 @@ call! {
     response: r#"{"data":{"targetId":"bo","conversationType":1,"tags":[{"tagId":"work","tagName":"Work","createTime":1764000000000}],"top":{"top":true,"topTime":1764000000000},"mute":{"mute":5}}}"#
 }
 
-impl Run for Attributes {
-    async fn run(self, context: Context) -> Outcome {
+impl Attributes {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         Ok(Fields::none().with("data", context.hub.read(move |view| self.settings(view)).await?))
     }
 }

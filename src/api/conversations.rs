@@ -1,7 +1,8 @@
 //! Settings of users' conversations: notifications, and their place in the list.
 
 use super::{
-    call::{Context, Outcome, Run, call, parameters},
+    call::{Outcome, call, parameters},
+    context::Context,
     error::ApiError,
     parameter::{Parameter, Schema, Text},
     params::Params,
@@ -87,8 +88,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetNotifications {
-    async fn run(self, context: Context) -> Outcome {
+impl SetNotifications {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let level = match (self.level, self.muted) {
             (None, None) => return Err(ApiError::missing("isMuted")),
             // The Java SDK mutes with `isMuted=1&unpushLevel=0`.
@@ -117,8 +118,8 @@ call! {
     response: r#"{"isMuted":1,"unpushLevel":5}"#
 }
 
-impl Run for Notifications {
-    async fn run(self, context: Context) -> Outcome {
+impl Notifications {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let level = self.conversation.levels(&context).await?.own;
         Ok(Fields::none().with("isMuted", u8::from(level.is_muted())).with("unpushLevel", i64::from(level)))
     }
@@ -139,8 +140,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Pin {
-    async fn run(self, context: Context) -> Outcome {
+impl Pin {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let target = self.target.id().into();
         let key = FactKey::Conversation(ConversationSetting::Pinned, self.user, self.kind.0, target);
         context.set(vec![(key, self.pinned.then(|| context.since_now()).flatten())]).await
@@ -166,8 +167,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetRemark {
-    async fn run(self, context: Context) -> Outcome {
+impl SetRemark {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set(vec![(remark(self.group, &self.user), Some(FactValue::Text(self.remark.0)))]).await
     }
 }
@@ -183,8 +184,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveRemark {
-    async fn run(self, context: Context) -> Outcome {
+impl RemoveRemark {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set(vec![(remark(self.group, &self.user), None)]).await
     }
 }
@@ -200,8 +201,8 @@ call! {
     response: r#"{"remark":"My club"}"#
 }
 
-impl Run for Remark {
-    async fn run(self, context: Context) -> Outcome {
+impl Remark {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let group = GroupKey::new(Kind::Group, self.group);
         let found = context
             .hub

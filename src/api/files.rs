@@ -1,48 +1,25 @@
 //! Files: upload, list and delete. RongCloud has no such calls.
 
 use super::{
-    call::{Call, Context, Declared as _, Outcome, Run, call},
-    error::{ApiError, Code},
+    call::{Call, Context, Outcome, call},
+    error::ApiError,
     parameter::{Number, Text},
     reply::Fields,
+    routes::Subject,
 };
 use crate::{
-    files::{FileError, FileId, FileInfo, Files, back_end},
+    files::{FileId, FileInfo, Files, back_end},
     model::UserKey,
-    public::Caller,
 };
-use axum::{body::Body, http::request::Parts};
-use parking_lot::Mutex;
 use serde_json::json;
 use std::sync::Arc;
 
-/// The request of a call, for those that use more of it than its parameters.
-#[derive(Clone)]
-pub(super) struct Attached {
-    /// The address at which the back end reaches this node.
-    pub base: Arc<str>,
-    /// The request of [`Upload`], with its unread body.
-    upload: Option<Arc<(Parts, Mutex<Body>)>>,
-}
-
-impl Attached {
-    /// Takes the body if it is a file. The parameters are then in the query.
-    pub(super) fn take(call: &Call, request: &Parts, body: &mut Body) -> Self {
-        let is_upload = call.paths == Upload::PATHS;
-        let upload = is_upload.then(|| Arc::new((request.clone(), Mutex::new(std::mem::take(body)))));
-        Self { base: Caller::of(&request.extensions).base.as_str().into(), upload }
-    }
-}
-
-impl From<FileError> for ApiError {
-    fn from(error: FileError) -> Self {
-        let code = match error.code.http().0 {
-            500.. => Code::Internal,
-            429 => Code::RateLimited,
-            413 => Code::TooLong,
-            _ => Code::Parameter,
-        };
-        Self::new(code, format!("{error}."))
+impl Files {
+    /// Its calls of the server API.
+    #[must_use]
+    pub fn api(self: &Arc<Self>) -> Subject {
+        let upload = Call::with(self, Upload::run).taking_body();
+        ("Files", vec![upload, Call::with(self, List::run), Call::with(self, Delete::run)])
     }
 }
 
@@ -51,7 +28,7 @@ fn owner(user: Option<UserKey>, context: &Context) -> UserKey {
 }
 
 fn link(files: &Files, file: &FileInfo, context: &Context) -> String {
-    files.link(file.id, &context.attached.base)
+    files.link(file.id, context.base.as_str())
 }
 
 call! {
@@ -68,11 +45,9 @@ call! {
     response: r#"{"url":"https://im.example.com/v1/files/5f0c…","name":"report.pdf","size":48213,"type":"application/pdf"}"#
 }
 
-impl Run for Upload {
-    async fn run(self, context: Context) -> Outcome {
-        let files = &context.services.files;
-        let (request, body) = &**context.attached.upload.as_ref().ok_or_else(ApiError::internal)?;
-        let body = std::mem::take(&mut *body.lock());
+impl Upload {
+    async fn run(self, context: Context, files: Arc<Files>) -> Outcome {
+        let (request, body) = context.take_body()?;
         let mut owner = owner(self.user, &context);
         let mut received = files.receive(&owner, request, body).await?;
         if let Some(id) = received.fields.get("userId").filter(|id| !id.is_empty()) {
@@ -82,7 +57,7 @@ impl Run for Upload {
             received.fields.remove("name").filter(|name| !name.is_empty()).or(received.file_name.take());
         let name = self.name.map(|name| name.0.to_string()).or(in_form).unwrap_or_default();
         let file = files.store_received(owner, &name, received).await?;
-        let fields = Fields::none().with("url", link(files, &file, &context));
+        let fields = Fields::none().with("url", link(&files, &file, &context));
         Ok(fields.with("name", file.name).with("size", file.size).with("type", file.media_type))
     }
 }
@@ -101,15 +76,14 @@ call! {
     response: r#"{"files":[{"url":"https://im.example.com/v1/files/5f0c…","name":"a.png","size":48213,"type":"image/png","time":1769817600000}],"next":"5f0c…"}"#
 }
 
-impl Run for List {
-    async fn run(self, context: Context) -> Outcome {
-        let files = &context.services.files;
+impl List {
+    async fn run(self, context: Context, files: Arc<Files>) -> Outcome {
         let after = self.after.map(|after| after.0.parse::<FileId>()).transpose();
         let after = after.map_err(|_| ApiError::parameter("after", "must be next of the previous page"))?;
         let limit = self.size.map_or(100, |size| size.0 as usize);
         let page = files.of_user(&owner(self.user, &context), after, limit).await?;
         let describe = |file: &FileInfo| {
-            let url = link(files, file, &context);
+            let url = link(&files, file, &context);
             json!({ "url": url, "name": file.name, "size": file.size, "type": file.media_type, "time": file.at })
         };
         let fields = Fields::none().with("files", page.files.iter().map(describe).collect::<Vec<_>>());
@@ -129,11 +103,11 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Delete {
-    async fn run(self, context: Context) -> Outcome {
+impl Delete {
+    async fn run(self, context: Context, files: Arc<Files>) -> Outcome {
         let id = FileId::in_link(&self.url.0)
             .ok_or_else(|| ApiError::parameter("url", "is not the link to a file"))?;
-        context.services.files.delete(id, |owner| owner.app() == &*context.app.key).await?;
+        files.delete(id, |owner| owner.app() == &*context.app.key).await?;
         Ok(Fields::none())
     }
 }

@@ -1,7 +1,8 @@
 //! Mutes of groups and of their members.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     groups::group_key,
     parameter::{Number, Users},
     reply::Fields,
@@ -27,8 +28,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for MuteMembers {
-    async fn run(self, context: Context) -> Outcome {
+impl MuteMembers {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.mute(self.group, self.users.0, context.until(self.minutes.0)).await
     }
 }
@@ -44,8 +45,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for UnmuteMembers {
-    async fn run(self, context: Context) -> Outcome {
+impl UnmuteMembers {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.mute(self.group, self.users.0, None).await
     }
 }
@@ -60,8 +61,8 @@ call! {
     response: r#"{"users":[{"userId":"bo","startTime":"2026-01-31 08:00:00","time":"2026-01-31 09:00:00"}]}"#
 }
 
-impl Run for MutedMembers {
-    async fn run(self, context: Context) -> Outcome {
+impl MutedMembers {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (app, now) = (context.app.key.clone(), context.hub.now());
         let muted = match self.group {
             Some(group) => context.members_with(MemberSetting::Muted, group_key(group)).await?,
@@ -80,8 +81,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for MuteGroups {
-    async fn run(self, context: Context) -> Outcome {
+impl MuteGroups {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_groups(GroupSetting::Muted, Kind::Group, self.groups.0, context.since_now()).await
     }
 }
@@ -95,8 +96,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for UnmuteGroups {
-    async fn run(self, context: Context) -> Outcome {
+impl UnmuteGroups {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_groups(GroupSetting::Muted, Kind::Group, self.groups.0, None).await
     }
 }
@@ -114,8 +115,8 @@ call! {
     response: r#"{"total":1,"groupinfo":[{"groupId":"club","stat":1}]}"#
 }
 
-impl Run for MutedGroups {
-    async fn run(self, context: Context) -> Outcome {
+impl MutedGroups {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let state = |group: &UserKey, muted: bool| json!({"groupId": group.id(), "stat": u8::from(muted)});
         let Some(groups) = self.groups else {
             let muted = context.groups_with(GroupSetting::Muted, Kind::Group).await?;
@@ -145,8 +146,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Exempt {
-    async fn run(self, context: Context) -> Outcome {
+impl Exempt {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let since = context.since_now();
         context.set_members(MemberSetting::MuteExempt, &group_key(self.group), &self.users.0, since).await
     }
@@ -163,8 +164,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for EndExemption {
-    async fn run(self, context: Context) -> Outcome {
+impl EndExemption {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_members(MemberSetting::MuteExempt, &group_key(self.group), &self.users.0, None).await
     }
 }
@@ -178,8 +179,8 @@ call! {
     response: r#"{"userIds":["ann"]}"#
 }
 
-impl Run for ExemptMembers {
-    async fn run(self, context: Context) -> Outcome {
+impl ExemptMembers {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let exempt = context.members_with(MemberSetting::MuteExempt, group_key(self.group)).await?;
         Ok(Fields::none().with("userIds", ids(&exempt)))
     }

@@ -1,7 +1,8 @@
 //! `group/sync`: changes many memberships of one user, in few reads and writes.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     groups::{GroupNames, group_key, setting},
     reply::Fields,
 };
@@ -32,8 +33,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Sync {
-    async fn run(self, context: Context) -> Outcome {
+impl Sync {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (user, max) = (self.user.clone(), context.options.max_members);
         let wanted = self.groups.map_or_else(Vec::new, |groups| groups.0);
         let plan = context.hub.read(move |view| Plan::read(view, &user, wanted, max)).await?;

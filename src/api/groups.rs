@@ -4,7 +4,8 @@
 
 use super::{
     batch::Message,
-    call::{Context, Outcome, ParameterDoc, Parameters, Run, call},
+    call::{Outcome, ParameterDoc, Parameters, call},
+    context::Context,
     error::ApiError,
     parameter::{Number, Only, Parameter, Schema, Text, Users},
     params::Params,
@@ -74,8 +75,8 @@ call! {
     response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","memberCount":2}"#
 }
 
-impl Run for Create {
-    async fn run(self, context: Context) -> Outcome {
+impl Create {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let members = context.join(&self.group, &self.users.0, Some(self.name.0), self.max).await?;
         Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
     }
@@ -100,8 +101,8 @@ call! {
     response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","memberCount":2}"#
 }
 
-impl Run for Join {
-    async fn run(self, context: Context) -> Outcome {
+impl Join {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let members =
             context.join(&self.group, &self.users.0, self.name.map(|name| name.0), self.max).await?;
         Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
@@ -121,8 +122,8 @@ call! {
     response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for Quit {
-    async fn run(self, context: Context) -> Outcome {
+impl Quit {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let sent = self.announcement.send(&context, &self.group).await?;
         let group = group_key(self.group);
         context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
@@ -143,8 +144,8 @@ call! {
     response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for Dismiss {
-    async fn run(self, context: Context) -> Outcome {
+impl Dismiss {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let sent = self.announcement.send(&context, &self.group).await?;
         let group = group_key(self.group);
         context.retry(|| context.hub.dismiss(&group)).await?;
@@ -165,8 +166,8 @@ call! {
     response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for Rename {
-    async fn run(self, context: Context) -> Outcome {
+impl Rename {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let name = Some(FactValue::Text(self.name.0));
         context.set(vec![(setting(GroupSetting::Name, self.group.clone()), name)]).await?;
         self.announcement.send(&context, &self.group).await
@@ -205,8 +206,8 @@ call! {
     response: r#"{"users":[{"id":"ann"},{"id":"bo"}]}"#
 }
 
-impl Run for Members {
-    async fn run(self, context: Context) -> Outcome {
+impl Members {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let key = group_key(self.group);
         let (members, _) = context.hub.read(move |view| read::members(view, &key, "", usize::MAX)).await?;
         let users: Vec<Value> = members.iter().map(|(id, _)| json!({"id": &**id})).collect();
@@ -223,8 +224,8 @@ call! {
     response: r#"{"groups":[{"id":"club","name":"Book club"}]}"#
 }
 
-impl Run for GroupsOf {
-    async fn run(self, context: Context) -> Outcome {
+impl GroupsOf {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let groups = context.hub.read(move |view| read::groups(view, &self.user)).await?;
         let groups = groups.iter().filter(|(group, _)| group.kind == Kind::Group);
         let groups: Vec<Value> =
@@ -244,8 +245,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetHistory {
-    async fn run(self, context: Context) -> Outcome {
+impl SetHistory {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let value = self.open.then(|| context.since_now()).flatten();
         let (setting, group) = match self.group.0 {
             Some(group) => (GroupSetting::OpenHistory, group),

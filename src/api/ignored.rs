@@ -1,13 +1,6 @@
 //! Parameters of RongCloud's API that are accepted, but have no effect. The reference lists them.
 
-/// Parameters that are ignored for the same reason.
-pub(super) struct Ignored {
-    pub names: &'static [&'static str],
-    /// The calls to which RongCloud's SDKs send some of them.
-    pub paths: &'static [&'static str],
-    /// What happens instead.
-    pub why: &'static str,
-}
+use super::reference::Ignored;
 
 const PRIVATE: &str = "message/private/publish";
 const GROUP: &str = "message/group/publish";
@@ -20,7 +13,8 @@ const RECALL: &str = "message/recall";
 const GROUP_CHANGES: &[&str] =
     &["group/create", "group/join", "group/quit", "group/dismiss", "group/refresh"];
 
-pub(super) const IGNORED: &[Ignored] = &[
+/// All of them.
+pub const IGNORED: &[Ignored] = &[
     Ignored {
         names: &["count", "contentAvailable"],
         paths: &[PRIVATE, GROUP, SYSTEM, "message/discussion/publish"],
@@ -87,22 +81,3 @@ pub(super) const IGNORED: &[Ignored] = &[
     },
     Ignored { names: &["verifyBlacklist"], paths: &[GROUP_STATUS], why: "Blocks do not apply to groups." },
 ];
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-    use crate::api::routes;
-
-    #[test]
-    fn ignored_parameters_belong_to_calls_that_do_not_use_them() {
-        for ignored in IGNORED {
-            for path in ignored.paths {
-                let (_, call) = routes::find(&format!("/{path}.json")).1.expect(path);
-                for parameter in call.describe().iter().filter(|parameter| parameter.doc.trim() != "Ignored.")
-                {
-                    assert!(!ignored.names.contains(&parameter.name), "{path} uses {}", parameter.name);
-                }
-            }
-        }
-    }
-}

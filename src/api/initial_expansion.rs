@@ -3,7 +3,8 @@
 use super::{
     amendments::ExpansionKeys,
     batch::Batch,
-    call::{Context, Outcome, parameters},
+    call::{Outcome, parameters},
+    context::Context,
     error::ApiError,
     parameter::{Parameter, Schema},
     params::Params,

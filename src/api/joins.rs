@@ -2,7 +2,7 @@
 //!
 //! Calls run concurrently while the group has room for all of them. Otherwise, they run one at a time.
 
-use super::{call::Context, error::ApiError};
+use super::{context::Context, error::ApiError};
 use crate::{hub::NotRegistered, log::GroupKey, model::UserKey, read, replica::Refused};
 use parking_lot::Mutex;
 use std::{collections::HashMap, sync::Arc};
@@ -45,12 +45,12 @@ impl Context {
         let lower = requested.filter(|max| *max < self.options.max_members);
         let max = lower.unwrap_or(self.options.max_members);
         let (joining, lock) = {
-            let mut groups = self.joins.0.lock();
+            let mut groups = self.services.joins.0.lock();
             let entry = groups.entry(group.clone()).or_default();
             entry.0 += users.len();
             entry.clone()
         };
-        let _reserved = Reserved { joins: &self.joins, group, users: users.len() };
+        let _reserved = Reserved { joins: &self.services.joins, group, users: users.len() };
         let shared = lock.read().await;
         let _exclusive;
         // A call that is alone needs no count, because later ones include its users in theirs.

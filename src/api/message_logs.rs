@@ -1,7 +1,8 @@
 //! Hourly logs of all messages.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     parameter::{Parameter, Schema},
     params::Params,
@@ -67,8 +68,8 @@ call! {
     response: r#"{"url":"https://chat.example.com/v1/logs/AAZJ…/2026013108.zip","date":"2026013108"}"#
 }
 
-impl Run for Link {
-    async fn run(self, context: Context) -> Outcome {
+impl Link {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let start = self.hour.start(context.options.utc_offset);
         let path = context.services.message_logs.link(&context.hub, &context.app, start).await?;
         let url = path.map(|path| context.base.join(&path)).unwrap_or_default();
@@ -85,8 +86,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Delete {
-    async fn run(self, context: Context) -> Outcome {
+impl Delete {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let start = self.hour.start(context.options.utc_offset);
         context.services.message_logs.delete(&context.app.key, start).await?;
         Ok(Fields::none())

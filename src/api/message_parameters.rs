@@ -6,8 +6,31 @@ use super::{
     params::Params,
 };
 use crate::model::{Content, ContentError, Kind, MAX_ID, MessageId, UserKey};
+use hongyan_support::text::shorten;
 use serde::de::IgnoredAny;
 use std::sync::Arc;
+
+/// Longest title of a push notification, in characters.
+const MAX_TITLE: usize = 256;
+
+/// The title in `pushExt`. A text that is not a JSON object has none.
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct PushTitle(pub String);
+
+impl Parameter for PushTitle {
+    fn schema() -> Schema {
+        Schema::Content
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let Some(text) = params.document(name)? else { return Ok(None) };
+        if text.len() > params.max_content() {
+            return Err(ApiError::too_long(name, text.len(), params.max_content()));
+        }
+        let json = crate::model::json::parse(&*text).unwrap_or_default();
+        Ok(json["title"].as_str().map(|title| Self(shorten(title, MAX_TITLE))))
+    }
+}
 
 /// The sender of a system message. One of RongCloud's PHP SDKs calls it `senderId` if there are several receivers.
 #[derive(Clone, Debug, PartialEq)]

@@ -1,7 +1,8 @@
 //! The history of a conversation, as one of its users sees it.
 
 use super::{
-    call::{Context, Outcome, Run, call, parameters},
+    call::{Outcome, call, parameters},
+    context::Context,
     error::ApiError,
     message_parameters::MessageUid,
     parameter::Number,
@@ -142,8 +143,8 @@ call! {
     response: r#"{"data":[{"targetId":"bo","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
 }
 
-impl Run for Private {
-    async fn run(self, context: Context) -> Outcome {
+impl Private {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.period.query(&context, Kind::Private).await
     }
 }
@@ -157,8 +158,8 @@ call! {
     response: r#"{"data":[{"targetId":"club","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
 }
 
-impl Run for Group {
-    async fn run(self, context: Context) -> Outcome {
+impl Group {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.period.query(&context, Kind::Group).await
     }
 }
@@ -172,8 +173,8 @@ call! {
     response: r#"{"data":[{"targetId":"live-1","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
 }
 
-impl Run for Room {
-    async fn run(self, context: Context) -> Outcome {
+impl Room {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.period.query(&context, Kind::Chatroom).await
     }
 }

@@ -4,7 +4,8 @@
 
 use super::{
     batch::{Batch, Message, Status},
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     initial_expansion::InitialExpansion,
     message_parameters::SystemSender,
@@ -39,8 +40,8 @@ call! {
     response: r#"{"messageUIDs":[{"userId":"bo","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendPrivate {
-    async fn run(self, context: Context) -> Outcome {
+impl SendPrivate {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let expansion = self.expansion.clone();
         expansion.send(self.batch(), &context).await
     }
@@ -71,8 +72,8 @@ call! {
     response: r#"{"messageUIDs":[{"groupId":"club","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendGroup {
-    async fn run(self, context: Context) -> Outcome {
+impl SendGroup {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let batch = direct(self.message.batch(Kind::Group, self.from, self.to.0), self.receivers)?;
         self.expansion.send(batch, &context).await
     }
@@ -114,8 +115,8 @@ call! {
     response: r#"{"messageUIDs":[{"groupId":"d-01KBK3YZP8W2Q5T7M9RXA4C6EH","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendDiscussion {
-    async fn run(self, context: Context) -> Outcome {
+impl SendDiscussion {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         direct(self.message.batch(Kind::Discussion, self.from, self.to.0), self.receivers)?
             .send(&context)
             .await
@@ -137,8 +138,8 @@ call! {
     response: r#"{"messageUIDs":[{"chatroomId":"live-1","groupId":"live-1","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendRoom {
-    async fn run(self, context: Context) -> Outcome {
+impl SendRoom {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         check_undirected(&self.receivers)?;
         self.message.batch(Kind::Chatroom, self.from, self.to.0).send(&context).await
     }
@@ -155,8 +156,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SendRooms {
-    async fn run(self, context: Context) -> Outcome {
+impl SendRooms {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let rooms = context.groups_with(GroupSetting::Created, Kind::Chatroom).await?;
         for rooms in rooms.chunks(MAX_RECEIVERS) {
             let rooms = rooms.iter().map(|room| room.key.clone()).collect();
@@ -181,8 +182,8 @@ call! {
     response: r#"{"messageUIDs":[{"userId":"bo","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendPrivateStatus {
-    async fn run(self, context: Context) -> Outcome {
+impl SendPrivateStatus {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let check_allowed = self.check_allowed.unwrap_or(false);
         Batch { check_allowed, ..self.message.batch(Kind::Private, self.from, self.to.0) }
             .send(&context)
@@ -205,8 +206,8 @@ call! {
     response: r#"{"messageUIDs":[{"groupId":"club","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendGroupStatus {
-    async fn run(self, context: Context) -> Outcome {
+impl SendGroupStatus {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         direct(self.message.batch(Kind::Group, self.from, self.to.0), self.receivers)?.send(&context).await
     }
 }
@@ -224,8 +225,8 @@ call! {
     response: r#"{"messageUIDs":[{"userId":"bo","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendSystem {
-    async fn run(self, context: Context) -> Outcome {
+impl SendSystem {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.batch().send(&context).await
     }
 }

@@ -14,16 +14,17 @@ mod bans;
 mod batch;
 pub mod body;
 mod broadcasts;
-mod call;
+pub mod call;
 mod charset;
+pub mod context;
 mod conversation_tags;
 mod conversations;
 pub mod error;
-mod files;
+pub mod files;
 mod group_mutes;
 mod group_sync;
 mod groups;
-mod ignored;
+pub mod ignored;
 mod initial_expansion;
 mod joined_ids;
 mod joins;
@@ -36,7 +37,7 @@ mod objects;
 mod parameter;
 pub mod params;
 mod private_rules;
-mod push;
+pub mod push;
 mod push_parameters;
 mod push_settings;
 mod rate;
@@ -47,17 +48,18 @@ mod repeats;
 pub mod reply;
 mod room_attributes;
 mod room_moderation;
-mod room_notices;
+pub mod room_notices;
 mod room_options;
 mod rooms;
-mod routes;
+pub mod routes;
 mod settings;
 mod streams;
+pub mod subjects;
 mod templates;
 pub mod time;
 mod user_data;
 mod users;
-mod words;
+pub mod words;
 
 use crate::{
     apps::{App, SharedApps},
@@ -65,7 +67,7 @@ use crate::{
     hub::{Hub, ReadQuota},
     model::Timestamp,
     replica::Refused,
-    services::Services,
+    why::Refusals,
 };
 use axum::{
     Router,
@@ -84,11 +86,11 @@ use call::{Call, Context};
 use error::{ApiError, Code};
 use futures_util::future::BoxFuture;
 use http_body_util::BodyExt as _;
-use joins::Joins;
 use parking_lot::Mutex;
 use rate::Rates;
 use repeats::Repeats;
 use reply::Fields;
+use routes::Calls;
 use std::{
     collections::HashMap,
     num::NonZeroU32,
@@ -171,8 +173,10 @@ pub struct ApiState {
     pub hub: Hub,
     /// The apps that can use the API.
     pub apps: SharedApps,
-    /// Push, files and others.
-    pub services: Arc<Services>,
+    /// The calls.
+    pub calls: Arc<Calls>,
+    /// Takes the refusals of requests, for operators.
+    pub refusals: Arc<Refusals>,
     /// Settings.
     pub options: Options,
 }
@@ -187,26 +191,26 @@ pub fn router(state: ApiState) -> Router {
     };
     let api = Arc::new(Api {
         hub: state.hub,
-        services: state.services,
+        calls: state.calls,
+        refusals: state.refusals,
         gate,
         repeats: Arc::default(),
-        joins: Arc::default(),
     });
     Router::new().fallback(handle).with_state(api)
 }
 
 struct Api {
     hub: Hub,
-    services: Arc<Services>,
+    calls: Arc<Calls>,
+    refusals: Arc<Refusals>,
     gate: Gate,
     repeats: Arc<Repeats>,
-    joins: Arc<Joins>,
 }
 
 async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
     let started = Instant::now();
     let (parts, body) = request.into_parts();
-    let (format, found) = routes::find(parts.uri.path());
+    let (format, found) = api.calls.find(parts.uri.path());
     let outcome = api.respond(&parts, body, found.map(|(_, call)| call)).await;
     let metrics = api.hub.metrics();
     if let Some((path, _)) = found {
@@ -220,13 +224,10 @@ async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
 }
 
 impl Api {
-    async fn respond(&self, parts: &Parts, mut body: Body, call: Option<Call>) -> Result<Fields, ApiError> {
+    async fn respond(&self, parts: &Parts, mut body: Body, call: Option<&Call>) -> Result<Fields, ApiError> {
         let options = &self.gate.options;
         let admitted = call
-            .filter(|call| {
-                parts.method == Method::POST
-                    || parts.method == Method::GET && conversation_tags::BY_GET.contains(&call.paths[0])
-            })
+            .filter(|call| parts.method == Method::POST || parts.method == Method::GET && call.accepts_get)
             .ok_or_else(|| ApiError::new(Code::NotFound, "there is no such call. See /docs."))
             .and_then(|call| Ok((call, self.gate.admit(&parts.headers, self.hub.now())?)));
         let (call, app) = match admitted {
@@ -239,18 +240,18 @@ impl Api {
                 return Err(if is_unsure { Refused::Busy(Duration::from_secs(1)).into() } else { error });
             }
         };
-        let attached = files::Attached::take(&call, parts, &mut body);
+        let unread =
+            call.takes_body.then(|| Arc::new((parts.clone(), Mutex::new(std::mem::take(&mut body)))));
         let bytes = collect(body, options.max_body(), options.body_timeout).await?;
         let hub = self.hub.with_quota(self.gate.read_quota(&app));
         let context = Context {
             hub,
-            services: self.services.clone(),
+            refusals: self.refusals.clone(),
             base: crate::public::Caller::of(&parts.extensions).base,
             options: options.clone(),
             app,
             repeats: self.repeats.clone(),
-            joins: self.joins.clone(),
-            attached,
+            unread,
         };
         let call = prepare(call, context, parts, &bytes)?;
         drop(bytes);
@@ -291,7 +292,7 @@ impl Gate {
 
 /// Reads and checks the parameters.
 fn prepare(
-    call: Call,
+    call: &Call,
     context: Context,
     parts: &Parts,
     bytes: &[u8],
@@ -309,7 +310,7 @@ fn prepare(
         }
         _ => error,
     })?;
-    let joined = joined_ids::find(&call, &params)?;
+    let joined = joined_ids::find(call, &params)?;
     Ok(Box::pin(async move {
         joined_ids::check(&context, joined).await?;
         run.await

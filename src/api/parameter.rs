@@ -23,7 +23,7 @@ pub(super) trait Parameter: Sized {
 
 /// The values of a parameter, for the documentation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Schema {
+pub enum Schema {
     /// Text of at most this many bytes.
     Text(usize),
     /// Text of at most this many characters.

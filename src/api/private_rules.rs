@@ -2,7 +2,8 @@
 
 use super::{
     bans::{PageToken, page_of_users},
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     parameter::{Number, Parameter, Schema, Users},
     params::Params,
@@ -31,8 +32,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Allow {
-    async fn run(self, context: Context) -> Outcome {
+impl Allow {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let mut records = entries(&self.user, &self.others.0, Some(true));
         if context.hub.record::<bool>(Table::WHITE_LISTS, &self.user, "").await?.is_none() {
             records.push((self.user, "".into(), Some(true)));
@@ -61,8 +62,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Disallow {
-    async fn run(self, context: Context) -> Outcome {
+impl Disallow {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.hub.set_records(Table::WHITE_LISTS, entries(&self.user, &self.others.0, None)).await?;
         Ok(Fields::none())
     }
@@ -81,8 +82,8 @@ call! {
     response: r#"{"users":["bo","cy"],"next":"2.cy"}"#
 }
 
-impl Run for Allowed {
-    async fn run(self, context: Context) -> Outcome {
+impl Allowed {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let mut all = context.hub.records::<bool>(Table::WHITE_LISTS, &self.user).await?;
         all.sort_by_key(|record| std::cmp::Reverse(record.at));
         let all: Vec<_> = all.into_iter().map(|record| record.name).filter(|id| !id.is_empty()).collect();
@@ -101,8 +102,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetWhiteLists {
-    async fn run(self, context: Context) -> Outcome {
+impl SetWhiteLists {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let records = self.users.0.into_iter().map(|user| (user, "".into(), Some(self.on)));
         context.hub.set_records(Table::WHITE_LISTS, records.collect()).await?;
         Ok(Fields::none())
@@ -118,8 +119,8 @@ call! {
     response: r#"{"users":[{"userId":"ann","whiteSetting":"1"}]}"#
 }
 
-impl Run for WhiteLists {
-    async fn run(self, context: Context) -> Outcome {
+impl WhiteLists {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let users = context.hub.read(move |view| {
             let mut users: Vec<Value> = Vec::new();
             for user in &self.users.0 {
@@ -164,8 +165,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Mute {
-    async fn run(self, context: Context) -> Outcome {
+impl Mute {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         // Nodes without records would store the mute and ignore it.
         let nobody = UserKey::of_cluster();
         let level = FactKey::Record(Table::WHITE_LISTS, nobody.clone(), "".into()).level();
@@ -188,8 +189,8 @@ call! {
     response: r#"{"total":1,"users":["ann"]}"#
 }
 
-impl Run for Muted {
-    async fn run(self, context: Context) -> Outcome {
+impl Muted {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (app, now) = (context.app.key.clone(), context.hub.now());
         let all = context.hub.read(move |view| read::muted_in_all(view, &app, Kind::Private, now)).await?;
         let (offset, size) = (self.offset.map_or(0, |offset| offset.0), self.size.map_or(100, |size| size.0));

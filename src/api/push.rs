@@ -2,24 +2,50 @@
 
 use super::{
     batch::{Batch, Message},
-    call::{Context, Outcome, Run, call},
+    call::{Call, Context, Outcome, call},
     error::ApiError,
     message_parameters::{Class, MessageContent},
     parameter::{Parameter as _, Users},
     params::{self, Params},
     push_parameters::{MAX_USERS, Object, Selected, Tags},
+    push_settings as settings,
     reply::Fields,
+    routes::Subject,
 };
 use crate::{
-    broadcasts::{self, Broadcast},
+    interfaces::broadcasts::{self, Broadcast, Broadcaster},
     log::Table,
     model::{Kind, Push, PushOptions, UserKey},
-    push::{Announcement, Audience, Platforms},
+    push::{Announcement, Audience, Platforms, Push as Notifications},
     read::records,
 };
 use percent_encoding::percent_decode_str;
 use serde_json::{Map, Value};
 use std::sync::Arc;
+
+impl Notifications {
+    /// Its calls of the server API. `broadcaster` sends the message that can accompany a notification.
+    #[must_use]
+    pub fn api(self: &Arc<Self>, broadcaster: Arc<dyn Broadcaster>) -> Subject {
+        let calls = vec![
+            Call::with(&(self.clone(), broadcaster), Announce::run),
+            Call::with(self, AnnounceToUsers::run),
+            Call::with(self, AnnounceByTags::run),
+            Call::new(SetTags::run),
+            Call::new(SetTagsOfMany::run),
+            Call::new(TagsOf::run),
+            Call::new(settings::SetQuietHours::run),
+            Call::new(settings::RemoveQuietHours::run),
+            Call::new(settings::QuietHoursOf::run),
+            Call::new(settings::SetRemarks::run),
+            Call::new(settings::RemoveRemark::run),
+            Call::new(settings::RemarksOf::run),
+            Call::new(settings::SetKindLevel::run),
+            Call::new(settings::KindLevel::run),
+        ];
+        ("Push notifications", calls)
+    }
+}
 
 call! {
     /// Sends a push notification to all users, to users with certain tags, or to a list of users. With `message`, they get a system
@@ -43,13 +69,17 @@ call! {
     response: r#"{"id":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for Announce {
-    async fn run(self, context: Context) -> Outcome {
+impl Announce {
+    async fn run(
+        self,
+        context: Context,
+        (push, broadcaster): (Arc<Notifications>, Arc<dyn Broadcaster>),
+    ) -> Outcome {
         let (audience, package) = self.audience.audience(&context.app.key)?;
         let alerts = self.notification.as_ref().map(Object::alerts).transpose()?;
         let Some(message) = self.message else {
             let alerts = alerts.ok_or_else(|| ApiError::missing("notification"))?;
-            return announce(&context, audience, package, alerts, Some(self.platform)).await;
+            return announce(&context, &push, audience, package, alerts, Some(self.platform)).await;
         };
         let from = self.from.ok_or_else(|| ApiError::missing("fromuserid"))?;
         let mut batch =
@@ -83,11 +113,7 @@ impl Run for Announce {
                     broadcasts::Audience::Tagged { table: Table::USER_TAGS.number(), all, any }
                 };
                 let Batch { from, class, content, flags, push, .. } = batch;
-                context
-                    .services
-                    .broadcasts
-                    .start(Broadcast { from, class, content, flags, push, audience }, id)
-                    .await?;
+                broadcaster.start(Broadcast { from, class, content, flags, push, audience }, id).await?;
             }
         }
         Ok(Fields::none().with("id", id.to_string()))
@@ -113,6 +139,7 @@ fn system_message(message: &Object, max_content: usize) -> Result<Message, ApiEr
 
 async fn announce(
     context: &Context,
+    push: &Arc<Notifications>,
     audience: Audience,
     package: String,
     alerts: Platforms,
@@ -126,11 +153,7 @@ async fn announce(
         _ => alerts,
     };
     let id = context.hub.new_id();
-    context
-        .services
-        .push
-        .announce(context.app.key.clone(), audience, Announcement { id, platforms, package })
-        .await?;
+    push.announce(context.app.key.clone(), audience, Announcement { id, platforms, package }).await?;
     Ok(Fields::none().with("id", id.to_string()))
 }
 
@@ -148,10 +171,10 @@ call! {
     response: r#"{"id":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for AnnounceByTags {
-    async fn run(self, context: Context) -> Outcome {
+impl AnnounceByTags {
+    async fn run(self, context: Context, push: Arc<Notifications>) -> Outcome {
         let (audience, package) = self.audience.audience(&context.app.key)?;
-        announce(&context, audience, package, self.notification.alerts()?, Some(self.platform)).await
+        announce(&context, &push, audience, package, self.notification.alerts()?, Some(self.platform)).await
     }
 }
 
@@ -166,10 +189,10 @@ call! {
     response: r#"{"id":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for AnnounceToUsers {
-    async fn run(self, context: Context) -> Outcome {
+impl AnnounceToUsers {
+    async fn run(self, context: Context, push: Arc<Notifications>) -> Outcome {
         let alerts = self.notification.alerts()?;
-        announce(&context, Audience::Users(self.users.0), String::new(), alerts, None).await
+        announce(&context, &push, Audience::Users(self.users.0), String::new(), alerts, None).await
     }
 }
 
@@ -191,7 +214,7 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetTags {
+impl SetTags {
     async fn run(self, context: Context) -> Outcome {
         set_tags(&context, vec![self.user], self.tags).await
     }
@@ -208,7 +231,7 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetTagsOfMany {
+impl SetTagsOfMany {
     async fn run(self, context: Context) -> Outcome {
         set_tags(&context, self.users.0, self.tags).await
     }
@@ -223,7 +246,7 @@ call! {
     response: r#"{"result":{"ann":["beijing","vip"],"bo":[]}}"#
 }
 
-impl Run for TagsOf {
+impl TagsOf {
     async fn run(self, context: Context) -> Outcome {
         let found = context.hub.read(move |view| {
             let mut result = Map::new();

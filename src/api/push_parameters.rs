@@ -7,7 +7,7 @@ use super::{
 };
 use crate::{
     model::UserKey,
-    push::{Alert, Audience, Platforms, TagFilter, TagItem, notification::shorten},
+    push::{Alert, Audience, Platforms, TagFilter, TagItem},
 };
 use serde_json::Value;
 
@@ -201,25 +201,6 @@ fn text(value: &Value) -> String {
         Value::Null => String::new(),
         Value::String(text) => text.clone(),
         other => other.to_string(),
-    }
-}
-
-/// The title in `pushExt`. A text that is not a JSON object has none.
-#[derive(Clone, Debug, PartialEq)]
-pub(super) struct PushTitle(pub String);
-
-impl Parameter for PushTitle {
-    fn schema() -> Schema {
-        Schema::Content
-    }
-
-    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        let Some(text) = params.document(name)? else { return Ok(None) };
-        if text.len() > params.max_content() {
-            return Err(ApiError::too_long(name, text.len(), params.max_content()));
-        }
-        let json = crate::model::json::parse(&*text).unwrap_or_default();
-        Ok(json["title"].as_str().map(|title| Self(shorten(title, MAX_FIELD))))
     }
 }
 

@@ -1,7 +1,7 @@
 //! Users' settings for push notifications: quiet hours, names for other users, and levels for kinds of conversations.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Context, Outcome, call},
     error::ApiError,
     parameter::{Number, Parameter, Schema, Text},
     params::Params,
@@ -58,8 +58,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetQuietHours {
-    async fn run(self, context: Context) -> Outcome {
+impl SetQuietHours {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let level = self.level.filter(|level| *level != Level::Unset).unwrap_or(Level::Mentions);
         let hours = QuietHours { start: self.start.0, minutes: self.minutes.0 as u32, level };
         context.hub.set_record(Table::QUIET_HOURS, &self.user, "", Some(&hours)).await?;
@@ -76,8 +76,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveQuietHours {
-    async fn run(self, context: Context) -> Outcome {
+impl RemoveQuietHours {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.hub.set_record(Table::QUIET_HOURS, &self.user, "", None::<&QuietHours>).await?;
         Ok(Fields::none())
     }
@@ -92,8 +92,8 @@ call! {
     response: r#"{"data":{"startTime":"22:30:00","period":480,"unPushLevel":1}}"#
 }
 
-impl Run for QuietHoursOf {
-    async fn run(self, context: Context) -> Outcome {
+impl QuietHoursOf {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let data = match context.hub.record::<QuietHours>(Table::QUIET_HOURS, &self.user, "").await? {
             None => json!({}),
             Some(QuietHours { start, minutes, level }) => {
@@ -153,8 +153,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetRemarks {
-    async fn run(self, context: Context) -> Outcome {
+impl SetRemarks {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let Self { user, remarks } = self;
         let records = remarks
             .0
@@ -177,8 +177,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveRemark {
-    async fn run(self, context: Context) -> Outcome {
+impl RemoveRemark {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.hub.set_record(Table::REMARKS, &self.user, self.target.id(), None::<&str>).await?;
         Ok(Fields::none())
     }
@@ -197,8 +197,8 @@ call! {
     response: r#"{"total":1,"users":[{"id":"bo","remark":"Dad"}]}"#
 }
 
-impl Run for RemarksOf {
-    async fn run(self, context: Context) -> Outcome {
+impl RemarksOf {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let size = self.size.map(|size| size.0 as usize).filter(|size| *size > 0).unwrap_or(50);
         let skipped = self.page.map_or(0, |page| page.0.saturating_sub(1) as usize) * size;
         let all = context.hub.records::<String>(Table::REMARKS, &self.user).await?;
@@ -243,8 +243,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetKindLevel {
-    async fn run(self, context: Context) -> Outcome {
+impl SetKindLevel {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set(vec![notification::set_kind(&self.user, self.kind.0, self.level)]).await
     }
 }
@@ -260,8 +260,8 @@ call! {
     response: r#"{"isMuted":5,"unpushLevel":5}"#
 }
 
-impl Run for KindLevel {
-    async fn run(self, context: Context) -> Outcome {
+impl KindLevel {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let level = context.hub.read(move |view| notification::of_kind(view, &self.user, self.kind.0));
         let level = i64::from(level.await?);
         Ok(Fields::none().with("isMuted", level).with("unpushLevel", level))

@@ -1,7 +1,8 @@
 //! Recalls of messages.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     message_parameters::{ConversationType, MessageUid},
     parameter::{Number, Text},
@@ -38,8 +39,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Recall {
-    async fn run(self, context: Context) -> Outcome {
+impl Recall {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (Some(kind), Some(id)) = (self.kind.0, self.id.0) else { return Ok(Fields::none()) };
         let conversation = match kind {
             // System messages are stored in the conversation of the receiver, whose target is the sender.

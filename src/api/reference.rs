@@ -5,14 +5,16 @@
 use super::{
     call::{Call, ParameterDoc},
     error::Code,
-    ignored::IGNORED,
     parameter::Schema,
-    room_notices,
-    routes::CALLS,
+    routes::Calls,
 };
 use axum::{Router, http::header, routing::get};
+use bytes::Bytes;
 use serde_json::{Map, Value, json};
-use std::{fmt::Write as _, sync::LazyLock};
+use std::{
+    fmt::Write as _,
+    sync::{Arc, OnceLock},
+};
 
 /// The headers that authenticate a call.
 const HEADERS: [(&str, &str); 4] = [
@@ -36,12 +38,31 @@ curl -H "App-Key: $HY_KEY" -H "Nonce: $nonce" -H "Timestamp: $time" -H "Signatur
 const POLICY: &str = "default-src 'none'; style-src 'self'; img-src 'self'; base-uri 'none'; form-action 'none'; \
     frame-ancestors 'none'";
 
-/// The routes.
-pub fn routes() -> Router {
-    static PAGE: LazyLock<String> = LazyLock::new(|| page("./"));
-    static PAGE_WITH_SLASH: LazyLock<String> = LazyLock::new(|| page("../"));
-    static OPEN_API: LazyLock<String> = LazyLock::new(|| open_api().to_string());
-    let respond = |media: &'static str, body: &'static LazyLock<String>| {
+/// Parameters that are ignored for the same reason.
+pub struct Ignored {
+    /// The names of the parameters.
+    pub names: &'static [&'static str],
+    /// The calls to which RongCloud's SDKs send some of them.
+    pub paths: &'static [&'static str],
+    /// What happens instead.
+    pub why: &'static str,
+}
+
+/// What the reference describes.
+pub struct Reference {
+    /// The calls.
+    pub calls: Arc<Calls>,
+    /// The parameters without an effect.
+    pub ignored: &'static [Ignored],
+    /// The section on notices in chatrooms.
+    pub notices: &'static str,
+}
+
+/// The routes. Each document is generated when it is first requested.
+pub fn routes(reference: Reference) -> Router {
+    let reference = Arc::new(reference);
+    let respond = |media: &'static str, generate: fn(&Reference) -> String| {
+        let (reference, body) = (reference.clone(), Arc::new(OnceLock::<Bytes>::new()));
         let headers = [
             (header::CONTENT_TYPE, media),
             (header::CACHE_CONTROL, "no-cache"),
@@ -49,16 +70,20 @@ pub fn routes() -> Router {
             (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
             (header::REFERRER_POLICY, "no-referrer"),
         ];
-        get(move || async move { (headers, body.as_str()) })
+        get(move || async move { (headers, body.get_or_init(|| generate(&reference).into()).clone()) })
     };
     Router::new()
-        .route("/docs", respond("text/html; charset=utf-8", &PAGE))
-        .route("/docs/", respond("text/html; charset=utf-8", &PAGE_WITH_SLASH))
-        .route("/docs/openapi.json", respond("application/json", &OPEN_API))
+        .route("/docs", respond("text/html; charset=utf-8", |reference| page(reference, "./")))
+        .route("/docs/", respond("text/html; charset=utf-8", |reference| page(reference, "../")))
+        .route(
+            "/docs/openapi.json",
+            respond("application/json", |reference| open_api(&reference.calls).to_string()),
+        )
 }
 
 /// The reference page. `root` leads to the node's root, which a proxy can serve below a path.
-fn page(root: &str) -> String {
+#[must_use]
+pub fn page(reference: &Reference, root: &str) -> String {
     let mut out = format!(
         "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\"><title>Hongyan server API</title>\
          <meta name=\"viewport\" content=\"width=device-width,initial-scale=1\">\
@@ -67,9 +92,9 @@ fn page(root: &str) -> String {
          <a href=\"#errors\">Errors</a><a href=\"#ignored\">Ignored parameters</a>\
          <a href=\"#notices\">Notices in chatrooms</a>",
     );
-    for (subject, calls) in CALLS {
+    for (subject, calls) in reference.calls.subjects() {
         write(&mut out, format_args!("<p>{subject}</p>"));
-        for call in *calls {
+        for call in calls {
             let path = call.paths[0];
             write(&mut out, format_args!("<a href=\"#{path}\">{path}</a>"));
         }
@@ -109,10 +134,10 @@ fn page(root: &str) -> String {
         write(&mut out, format_args!("<tr><td>{number}<td>{status}<td>{}", inline(code.meaning())));
     }
     out.push_str("</table>");
-    ignored(&mut out);
+    ignored(&mut out, reference.ignored);
     out.push_str("<h2 id=\"notices\">Notices in chatrooms</h2>");
-    paragraphs(&mut out, room_notices::DOC);
-    for (subject, calls) in CALLS {
+    paragraphs(&mut out, reference.notices);
+    for (subject, calls) in reference.calls.subjects() {
         write(&mut out, format_args!("<h2>{subject}</h2>"));
         calls.iter().for_each(|call| section(&mut out, call));
     }
@@ -121,11 +146,11 @@ fn page(root: &str) -> String {
 }
 
 /// The section on ignored parameters.
-fn ignored(out: &mut String) {
+fn ignored(out: &mut String, all: &[Ignored]) {
     out.push_str("<h2 id=\"ignored\">Ignored parameters</h2>");
     paragraphs(out, "RongCloud's SDKs can send these parameters. They are accepted, but have no effect.");
     out.push_str("<table class=\"ignored\"><tr><th>parameters<th>calls<th>reason");
-    for ignored in IGNORED {
+    for ignored in all {
         let paths: Vec<_> =
             ignored.paths.iter().map(|path| format!("<a href=\"#{path}\">{path}</a>")).collect();
         let (names, why) = (inline(&quoted(ignored.names)), inline(ignored.why));
@@ -227,10 +252,10 @@ fn escape(text: &str) -> String {
 }
 
 /// The OpenAPI document.
-fn open_api() -> Value {
+fn open_api(calls: &Calls) -> Value {
     let mut paths = Map::new();
-    for (subject, calls) in CALLS {
-        for call in *calls {
+    for (subject, calls) in calls.subjects() {
+        for call in calls {
             for path in call.paths {
                 paths.insert(format!("/{path}.json"), json!({ "post": operation(subject, path, call) }));
             }
@@ -334,35 +359,6 @@ fn schema_of(value: &Value) -> Value {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn every_call_and_parameter_is_documented() {
-        let page = page("./");
-        for call in CALLS.iter().flat_map(|(_, calls)| *calls) {
-            let path = call.paths[0];
-            assert!(plain(call.doc).ends_with('.'), "{path} has no documentation");
-            assert!(serde_json::from_str::<Value>(&response(call)).is_ok(), "{path}: response");
-            assert!(page.contains(&format!("id=\"{path}\"")), "{path} is not on the page");
-            for parameter in call.describe() {
-                assert!(
-                    plain(parameter.doc).ends_with('.'),
-                    "{path}: {} has no documentation",
-                    parameter.name
-                );
-            }
-        }
-    }
-
-    #[test]
-    fn the_page_loads_nothing_from_other_hosts() {
-        let page = page("./");
-        for attribute in ["src=\"", "href=\""] {
-            for (_, rest) in page.match_indices(attribute).map(|(at, _)| page.split_at(at + attribute.len()))
-            {
-                assert!(rest.starts_with("./") || rest.starts_with('#'), "{}", &rest[..20]);
-            }
-        }
-    }
 
     #[test]
     fn texts_are_escaped() {

@@ -2,7 +2,8 @@
 
 use super::{
     batch::Message,
-    call::{Context, Outcome, Run, call, parameters},
+    call::{Outcome, call, parameters},
+    context::Context,
     error::ApiError,
     message_parameters::{Class, MessageContent},
     parameter::{Parameter, Schema, Text},
@@ -134,8 +135,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetAttribute {
-    async fn run(self, context: Context) -> Outcome {
+impl SetAttribute {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (room, message) = (room(self.room), self.notification.message()?);
         let attributes = Attributes(vec![(self.key.0, self.value.0)]);
         context.set_attributes(&room, &self.user, attributes, self.auto_delete.unwrap_or(false)).await?;
@@ -158,8 +159,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetAttributes {
-    async fn run(self, context: Context) -> Outcome {
+impl SetAttributes {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let auto_delete = self.auto_delete.unwrap_or(false);
         context.set_attributes(&room(self.room), &self.user, self.attributes, auto_delete).await
     }
@@ -180,8 +181,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveAttribute {
-    async fn run(self, context: Context) -> Outcome {
+impl RemoveAttribute {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (room, message) = (room(self.room), self.notification.message()?);
         context.set(vec![(FactKey::Attribute(room.clone(), self.key.0), None)]).await?;
         announce(&context, message, self.user, room).await
@@ -199,8 +200,8 @@ call! {
     response: r#"{"keys":[{"key":"mic","value":"ann","userId":"ann","autoDelete":"1","lastSetTime":"2026-01-31 08:00:00"}]}"#
 }
 
-impl Run for AttributesOf {
-    async fn run(self, context: Context) -> Outcome {
+impl AttributesOf {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let found = context.hub.read(move |view| read::attributes(view, &room(self.room))).await?;
         let is_wanted =
             |key: &str| self.keys.as_ref().is_none_or(|keys| keys.0.iter().any(|of| *of.0 == *key));

@@ -1,7 +1,8 @@
 //! Chatrooms: mutes and bans.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     parameter::{Number, Users},
     reply::Fields,
     room_notices::{Change, Notice},
@@ -32,8 +33,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Mute {
-    async fn run(self, context: Context) -> Outcome {
+impl Mute {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         context
             .set_members(MemberSetting::Muted, &room, &self.users.0, context.until(self.minutes.0))
@@ -55,8 +56,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Unmute {
-    async fn run(self, context: Context) -> Outcome {
+impl Unmute {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         context.set_members(MemberSetting::Muted, &room, &self.users.0, None).await?;
         self.notice.send(&context, Change::Unmuted, Some(&room.key), &self.users.0).await
@@ -72,8 +73,8 @@ call! {
     response: r#"{"users":[{"userId":"bo","startTime":"2026-01-31 08:00:00","time":"2026-01-31 09:00:00"}]}"#
 }
 
-impl Run for Muted {
-    async fn run(self, context: Context) -> Outcome {
+impl Muted {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.until_list(&context.members_with(MemberSetting::Muted, room(self.room)).await?)
     }
 }
@@ -93,8 +94,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Ban {
-    async fn run(self, context: Context) -> Outcome {
+impl Ban {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         context
             .set_members(MemberSetting::Banned, &room, &self.users.0, context.until(self.minutes.0))
@@ -116,8 +117,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Unban {
-    async fn run(self, context: Context) -> Outcome {
+impl Unban {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         context.set_members(MemberSetting::Banned, &room, &self.users.0, None).await?;
         self.notice.send(&context, Change::Unbanned, Some(&room.key), &self.users.0).await
@@ -133,8 +134,8 @@ call! {
     response: r#"{"users":[{"userId":"bo","startTime":"2026-01-31 08:00:00","time":"2026-01-31 09:00:00"}]}"#
 }
 
-impl Run for Banned {
-    async fn run(self, context: Context) -> Outcome {
+impl Banned {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.until_list(&context.members_with(MemberSetting::Banned, room(self.room)).await?)
     }
 }
@@ -152,8 +153,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for MuteEverywhere {
-    async fn run(self, context: Context) -> Outcome {
+impl MuteEverywhere {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.mute_in_all(Kind::Chatroom, self.users.0.clone(), context.until(self.minutes.0)).await?;
         self.notice.send(&context, Change::MutedEverywhere(self.minutes.0), None, &self.users.0).await
     }
@@ -170,8 +171,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for UnmuteEverywhere {
-    async fn run(self, context: Context) -> Outcome {
+impl UnmuteEverywhere {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.mute_in_all(Kind::Chatroom, self.users.0.clone(), None).await?;
         self.notice.send(&context, Change::UnmutedEverywhere, None, &self.users.0).await
     }
@@ -183,8 +184,8 @@ call! {
     response: r#"{"users":[{"userId":"bo","startTime":"2026-01-31 08:00:00","time":"2026-01-31 09:00:00"}]}"#
 }
 
-impl Run for MutedEverywhere {
-    async fn run(self, context: Context) -> Outcome {
+impl MutedEverywhere {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (app, now) = (context.app.key.clone(), context.hub.now());
         let muted = context.hub.read(move |view| read::muted_in_all(view, &app, Kind::Chatroom, now));
         context.until_list(&muted.await?)
@@ -202,8 +203,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for MuteRoom {
-    async fn run(self, context: Context) -> Outcome {
+impl MuteRoom {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context
             .set_groups(GroupSetting::Muted, Kind::Chatroom, self.room.0.clone(), context.since_now())
             .await?;
@@ -225,8 +226,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for UnmuteRoom {
-    async fn run(self, context: Context) -> Outcome {
+impl UnmuteRoom {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_groups(GroupSetting::Muted, Kind::Chatroom, self.room.0.clone(), None).await?;
         for room in &self.room.0 {
             self.notice.send(&context, Change::RoomUnmuted, Some(room), &[]).await?;
@@ -244,8 +245,8 @@ call! {
     response: r#"{"status":0}"#
 }
 
-impl Run for IsMuted {
-    async fn run(self, context: Context) -> Outcome {
+impl IsMuted {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         let muted =
             context.hub.read(move |view| read::group_setting(view, &room, GroupSetting::Muted)).await?;
@@ -264,8 +265,8 @@ call! {
     response: r#"{"total":1,"chatroomIds":["live-1"]}"#
 }
 
-impl Run for MutedRooms {
-    async fn run(self, context: Context) -> Outcome {
+impl MutedRooms {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let muted = context.groups_with(GroupSetting::Muted, Kind::Chatroom).await?;
         let ids: Vec<&str> = page(&muted, self.page, self.size).iter().map(|room| room.key.id()).collect();
         Ok(Fields::none().with("total", muted.len()).with("chatroomIds", ids))
@@ -285,8 +286,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Exempt {
-    async fn run(self, context: Context) -> Outcome {
+impl Exempt {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         context.set_members(MemberSetting::MuteExempt, &room, &self.users.0, context.since_now()).await?;
         self.notice.send(&context, Change::Exempted, Some(&room.key), &self.users.0).await
@@ -306,8 +307,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for EndExemption {
-    async fn run(self, context: Context) -> Outcome {
+impl EndExemption {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         context.set_members(MemberSetting::MuteExempt, &room, &self.users.0, None).await?;
         self.notice.send(&context, Change::ExemptionEnded, Some(&room.key), &self.users.0).await
@@ -323,8 +324,8 @@ call! {
     response: r#"{"userIds":["ann"]}"#
 }
 
-impl Run for ExemptUsers {
-    async fn run(self, context: Context) -> Outcome {
+impl ExemptUsers {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let exempt = context.members_with(MemberSetting::MuteExempt, room(self.room)).await?;
         Ok(Fields::none().with("userIds", ids(&exempt)))
     }

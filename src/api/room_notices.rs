@@ -4,7 +4,8 @@
 
 use super::{
     batch::Batch,
-    call::{Context, Outcome, parameters},
+    call::{Outcome, parameters},
+    context::Context,
     error::ApiError,
     parameter::Text,
     reply::Fields,
@@ -13,7 +14,7 @@ use crate::model::{Content, Kind, UserKey};
 use serde_json::json;
 
 /// What the reference page says about notices.
-pub(super) const DOC: &str = "With `needNotify`, connected users get a status message from `__system__`: \
+pub const DOC: &str = "With `needNotify`, connected users get a status message from `__system__`: \
     `RC:ChrmBlockMsg` for bans, `RC:ChrmBanMsg` for mutes. The members of the room get it there. Users who are banned, unbanned, \
     or muted or unmuted in all rooms get it as a system message.\n\n\
     The content has `chatroomId`, `userList`, `operateTime` and `durationTime` in milliseconds, `extra`, and `operateType`. For bans, \

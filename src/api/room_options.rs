@@ -1,7 +1,8 @@
 //! Chatrooms: who stays in them, whether they close, and the treatment of messages.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::{ApiError, Code},
     parameter::{Parameter, Schema, Users},
     params::Params,
@@ -26,8 +27,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Keep {
-    async fn run(self, context: Context) -> Outcome {
+impl Keep {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let since = context.since_now();
         context.set_members(MemberSetting::Stays, &room(self.room), &self.users.0, since).await
     }
@@ -44,8 +45,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for EndKeep {
-    async fn run(self, context: Context) -> Outcome {
+impl EndKeep {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_members(MemberSetting::Stays, &room(self.room), &self.users.0, None).await
     }
 }
@@ -59,8 +60,8 @@ call! {
     response: r#"{"users":["ann"]}"#
 }
 
-impl Run for Kept {
-    async fn run(self, context: Context) -> Outcome {
+impl Kept {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let kept = context.members_with(MemberSetting::Stays, room(self.room)).await?;
         Ok(Fields::none().with("users", ids(&kept)))
     }
@@ -75,8 +76,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Stop {
-    async fn run(self, context: Context) -> Outcome {
+impl Stop {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_groups(GroupSetting::Stopped, Kind::Chatroom, vec![self.room], context.since_now()).await
     }
 }
@@ -90,8 +91,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Resume {
-    async fn run(self, context: Context) -> Outcome {
+impl Resume {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_groups(GroupSetting::Stopped, Kind::Chatroom, vec![self.room], None).await
     }
 }
@@ -105,8 +106,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for KeepOpen {
-    async fn run(self, context: Context) -> Outcome {
+impl KeepOpen {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context
             .set_groups(GroupSetting::KeptAlive, Kind::Chatroom, vec![self.room], context.since_now())
             .await
@@ -122,8 +123,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for EndKeepOpen {
-    async fn run(self, context: Context) -> Outcome {
+impl EndKeepOpen {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let key = room(self.room.clone());
         let kept =
             context.hub.read(move |view| read::group_setting(view, &key, GroupSetting::KeptAlive)).await?;
@@ -140,8 +141,8 @@ call! {
     response: r#"{"chatroomIds":["live-1"]}"#
 }
 
-impl Run for KeptOpen {
-    async fn run(self, context: Context) -> Outcome {
+impl KeptOpen {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let kept = context.groups_with(GroupSetting::KeptAlive, Kind::Chatroom).await?;
         Ok(Fields::none().with("chatroomIds", kept.iter().map(|room| room.key.id()).collect::<Vec<_>>()))
     }
@@ -192,8 +193,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for AddLow {
-    async fn run(self, context: Context) -> Outcome {
+impl AddLow {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_classes(Priority::Low, self.classes, true).await
     }
 }
@@ -207,8 +208,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveLow {
-    async fn run(self, context: Context) -> Outcome {
+impl RemoveLow {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_classes(Priority::Low, self.classes, false).await
     }
 }
@@ -219,8 +220,8 @@ call! {
     response: r#"{"objectNames":["app:like"]}"#
 }
 
-impl Run for Low {
-    async fn run(self, context: Context) -> Outcome {
+impl Low {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.classes(Priority::Low, "objectNames").await
     }
 }
@@ -234,8 +235,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for AddHigh {
-    async fn run(self, context: Context) -> Outcome {
+impl AddHigh {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_classes(Priority::High, self.classes, true).await
     }
 }
@@ -249,8 +250,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveHigh {
-    async fn run(self, context: Context) -> Outcome {
+impl RemoveHigh {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.set_classes(Priority::High, self.classes, false).await
     }
 }
@@ -261,8 +262,8 @@ call! {
     response: r#"{"whitlistMsgType":["app:gift"]}"#
 }
 
-impl Run for High {
-    async fn run(self, context: Context) -> Outcome {
+impl High {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.classes(Priority::High, "whitlistMsgType").await
     }
 }

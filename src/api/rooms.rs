@@ -4,7 +4,8 @@
 //! that.
 
 use super::{
-    call::{Context, Outcome, Run, call, parameters},
+    call::{Outcome, call, parameters},
+    context::Context,
     error::ApiError,
     groups::GroupNames,
     parameter::{Number, Users},
@@ -39,8 +40,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Create {
-    async fn run(self, context: Context) -> Outcome {
+impl Create {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         if self.rooms.0.len() > 100 {
             return Err(ApiError::parameter("chatroom", "has more than 100 rooms"));
         }
@@ -94,8 +95,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for CreateWithSettings {
-    async fn run(self, context: Context) -> Outcome {
+impl CreateWithSettings {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         match (self.owner, self.attributes) {
             (Some(owner), Some(attributes)) => {
@@ -129,8 +130,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for SetClosing {
-    async fn run(self, context: Context) -> Outcome {
+impl SetClosing {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.closing.set(&context, &room(self.room)).await
     }
 }
@@ -144,8 +145,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Close {
-    async fn run(self, context: Context) -> Outcome {
+impl Close {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let rooms: Vec<GroupKey> = self.rooms.0.into_iter().map(room).collect();
         let hub = &context.hub;
         try_join_all(rooms.iter().map(|room| context.retry(move || hub.dismiss(room)))).await?;
@@ -162,8 +163,8 @@ call! {
     response: r#"{"chatRooms":[{"chrmId":"live-1","name":"Live","time":"2026-01-31 08:00:00"}]}"#
 }
 
-impl Run for Rooms {
-    async fn run(self, context: Context) -> Outcome {
+impl Rooms {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let found = context.hub.read(move |view| {
             let mut found = Vec::new();
             for key in self.rooms.0 {
@@ -196,8 +197,8 @@ call! {
     response: r#"{"chatroomId":"live-1","createTime":1764000000000,"memberCount":2,"destroyType":0,"destroyTime":60,"ban":false,"isBan":0}"#
 }
 
-impl Run for Room {
-    async fn run(self, context: Context) -> Outcome {
+impl Room {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let key = room(self.room);
         let (total, _) = context.room_members(&key, 0, false).await?;
         let of = key.clone();
@@ -242,8 +243,8 @@ call! {
     response: r#"{"total":1,"users":[{"id":"ann","time":"2026-01-31 08:00:00"}]}"#
 }
 
-impl Run for Members {
-    async fn run(self, context: Context) -> Outcome {
+impl Members {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let newest = self.order.is_some_and(|order| order.0 == 2);
         let limit = self.count.map_or(500, |count| count.0) as usize;
         let (total, members) = context.room_members(&room(self.room), limit, newest).await?;
@@ -265,8 +266,8 @@ call! {
     response: r#"{"result":[{"userId":"ann","isInChrm":1},{"userId":"bo","isInChrm":0}]}"#
 }
 
-impl Run for AreMembers {
-    async fn run(self, context: Context) -> Outcome {
+impl AreMembers {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         Ok(context.in_room(self.room, &self.users.0).await?.1)
     }
 }
@@ -282,8 +283,8 @@ call! {
     response: r#"{"result":[{"userId":"ann","isInChrm":1}],"isInChrm":true}"#
 }
 
-impl Run for IsMember {
-    async fn run(self, context: Context) -> Outcome {
+impl IsMember {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let (all, fields) = context.in_room(self.room, &self.users.0).await?;
         Ok(fields.with("isInChrm", all))
     }
@@ -300,8 +301,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Join {
-    async fn run(self, context: Context) -> Outcome {
+impl Join {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let room = room(self.room);
         let (key, users, now) = (room.clone(), self.users.0.clone(), context.hub.now());
         let banned = context.hub.read(move |view| {

@@ -1,11 +1,7 @@
 //! What the calls for groups and chatrooms have in common: settings of groups and of their members.
 
 use super::{
-    call::{Context, Outcome},
-    error::ApiError,
-    parameter::Number,
-    reply::Fields,
-    time::datetime,
+    call::Outcome, context::Context, error::ApiError, parameter::Number, reply::Fields, time::datetime,
 };
 use crate::{
     log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},

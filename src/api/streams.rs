@@ -2,7 +2,8 @@
 
 use super::{
     batch::Message,
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     message_parameters::{ConversationType, MessageUid},
     parameter::{Number, Text},
@@ -73,8 +74,8 @@ call! {
     response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
 }
 
-impl Run for Open {
-    async fn run(self, context: Context) -> Outcome {
+impl Open {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let kind = self.kind.0.filter(|kind| *kind != Kind::Chatroom);
         let kind = kind.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3 or 6"))?;
         let batch = self.message.batch(kind, self.from, vec![self.to]);
@@ -120,8 +121,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Append {
-    async fn run(self, context: Context) -> Outcome {
+impl Append {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let text = self.text.map(|text| text.0).unwrap_or_default();
         context.piece(&self.from, stream_id(&self.id)?, None, self.seq.0, text).await?;
         Ok(Fields::none())
@@ -141,8 +142,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Finish {
-    async fn run(self, context: Context) -> Outcome {
+impl Finish {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let id = stream_id(&self.id)?;
         let complete = || async {
             let stream = streams::find(&context.hub, &self.from, id).await?;

@@ -2,7 +2,8 @@
 
 use super::{
     batch::{Batch, Message},
-    call::{Context, Outcome, Run, call, parameters},
+    call::{Outcome, call, parameters},
+    context::Context,
     error::{ApiError, Code},
     initial_expansion::InitialExpansion,
     message_parameters::{Class, MessageContent, RepeatKey},
@@ -288,8 +289,8 @@ call! {
     response: r#"{"messageUIDs":[{"userId":"bo","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendPrivate {
-    async fn run(self, context: Context) -> Outcome {
+impl SendPrivate {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.template
             .send(&context, Kind::Private, self.check_allowed.unwrap_or(false), &self.expansion)
             .await
@@ -305,8 +306,8 @@ call! {
     response: r#"{"messageUIDs":[{"userId":"bo","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
 }
 
-impl Run for SendSystem {
-    async fn run(self, context: Context) -> Outcome {
+impl SendSystem {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         self.template.send(&context, Kind::System, false, &InitialExpansion::default()).await
     }
 }

@@ -1,7 +1,8 @@
 //! Export and erasure of a user.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::ApiError,
     parameter::Text,
     reply::Fields,
@@ -23,17 +24,18 @@ call! {
     response: r#"{"items":[{"type":"account","userId":"ann","name":"Ann"}],"pageToken":"f-"}"#
 }
 
-impl Run for Export {
-    async fn run(self, context: Context) -> Outcome {
+impl Export {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let place = self.token.map_or(Some(Place::Account), |token| Place::parse(&token.0));
         let place =
             place.ok_or_else(|| ApiError::parameter("pageToken", "is not that of an earlier page"))?;
-        let (items, next) = export::page(&context.services, &self.user, place, &context.attached.base)
-            .await
-            .map_err(|error| match error {
-                NotExported::OtherNode => ApiError::parameter("pageToken", error),
-                NotExported::Store(error) => error.into(),
-            })?;
+        let (items, next) =
+            export::page(&context.hub, &*context.services.files, &self.user, place, context.base.as_str())
+                .await
+                .map_err(|error| match error {
+                    NotExported::OtherNode => ApiError::parameter("pageToken", error),
+                    NotExported::Store(error) => error.into(),
+                })?;
         let fields = Fields::none().with("items", items);
         Ok(next.into_iter().fold(fields, |fields, next| fields.with("pageToken", next.token())))
     }
@@ -49,8 +51,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Erase {
-    async fn run(self, context: Context) -> Outcome {
+impl Erase {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.retry(|| context.services.erasure.erase(std::slice::from_ref(&self.user))).await?;
         Ok(Fields::none())
     }

@@ -1,7 +1,8 @@
 //! Users: tokens, profiles, presence.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Outcome, call},
+    context::Context,
     error::{ApiError, Code},
     parameter::{Number, Text, Users},
     reply::Fields,
@@ -34,8 +35,8 @@ call! {
     response: r#"{"userId":"ann","token":"dG9rZW4…"}"#
 }
 
-impl Run for GetToken {
-    async fn run(self, context: Context) -> Outcome {
+impl GetToken {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         context.check_active(&self.user).await?;
         let portrait = self.portrait.map(|portrait| portrait.0);
         context.hub.register(&self.user, Some(self.name.0), portrait).await?;
@@ -63,8 +64,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Update {
-    async fn run(self, context: Context) -> Outcome {
+impl Update {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let user = || self.user.clone();
         let name = self.name.map(|name| (FactKey::Name(user()), Some(FactValue::Text(name.0))));
         let portrait =
@@ -83,8 +84,8 @@ call! {
     response: r#"{"userName":"Ann","userPortrait":"https://example.com/ann.png","createTime":"2026-01-31 08:00:00"}"#
 }
 
-impl Run for Info {
-    async fn run(self, context: Context) -> Outcome {
+impl Info {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let profile = context.hub.read(move |view| read::profile(view, &self.user)).await?;
         info(&profile, context.options.utc_offset)
     }
@@ -108,8 +109,8 @@ call! {
     response: r#"{"status":"1"}"#
 }
 
-impl Run for IsOnline {
-    async fn run(self, context: Context) -> Outcome {
+impl IsOnline {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let request = Request::Online(vec![self.user.clone()]);
         status(&context.call(self.user, request).await?)
     }
@@ -136,8 +137,8 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RevokeTokens {
-    async fn run(self, context: Context) -> Outcome {
+impl RevokeTokens {
+    pub(super) async fn run(self, context: Context) -> Outcome {
         let before = Timestamp::from_millis(self.before.0).min(context.hub.now());
         // An earlier time would make revoked tokens valid again.
         let facts = context.hub.read(move |view| {

@@ -1,14 +1,15 @@
 //! Sensitive words.
 
 use super::{
-    call::{Context, Outcome, Run, call},
+    call::{Call, Context, Outcome, call},
     error::{ApiError, Code},
     objects::{Object, Objects, Several},
     parameter::{Number, Parameter, Schema, Text},
     params::Params,
     reply::Fields,
+    routes::Subject,
 };
-use crate::words::{NotChanged, Word, normalise};
+use crate::words::{NotChanged, Word, Words, normalise};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -18,6 +19,21 @@ const MAX_WORD: usize = 32;
 const MAX_WORDS: usize = 50;
 
 type Replacement = Text<MAX_WORD>;
+
+impl Words {
+    /// Its calls of the server API.
+    #[must_use]
+    pub fn api(self: &Arc<Self>) -> Subject {
+        let calls = vec![
+            Call::with(self, Add::run),
+            Call::with(self, AddAll::run),
+            Call::with(self, Remove::run),
+            Call::with(self, RemoveAll::run),
+            Call::with(self, List::run),
+        ];
+        ("Sensitive words", calls)
+    }
+}
 
 /// A word that can be added.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,17 +83,17 @@ impl Object for Word {
     }
 }
 
-async fn add(context: &Context, words: Vec<Word>) -> Outcome {
-    match context.services.words.add(&context.app.key, words).await {
+async fn add(context: &Context, all: &Words, words: Vec<Word>) -> Outcome {
+    match all.add(&context.app.key, words).await {
         Ok(remaining) => Ok(Fields::none().with("remainQuota", remaining)),
         Err(NotChanged::Store(error)) => Err(error.into()),
         Err(error @ NotChanged::TooMany(_)) => Err(ApiError::new(Code::TooManyWords, format!("{error}."))),
     }
 }
 
-async fn remove(context: &Context, words: Vec<OldWord>) -> Outcome {
+async fn remove(context: &Context, all: &Words, words: Vec<OldWord>) -> Outcome {
     let words: Vec<_> = words.into_iter().map(|word| word.0).collect();
-    context.services.words.remove(&context.app.key, &words).await?;
+    all.remove(&context.app.key, &words).await?;
     Ok(Fields::none())
 }
 
@@ -95,10 +111,14 @@ call! {
     response: r#"{"remainQuota":99999}"#
 }
 
-impl Run for Add {
-    async fn run(self, context: Context) -> Outcome {
-        add(&context, vec![Word { word: self.word.0, replacement: self.replacement.map(|text| text.0) }])
-            .await
+impl Add {
+    async fn run(self, context: Context, words: Arc<Words>) -> Outcome {
+        add(
+            &context,
+            &words,
+            vec![Word { word: self.word.0, replacement: self.replacement.map(|text| text.0) }],
+        )
+        .await
     }
 }
 
@@ -111,9 +131,9 @@ call! {
     response: r#"{"remainQuota":99950}"#
 }
 
-impl Run for AddAll {
-    async fn run(self, context: Context) -> Outcome {
-        add(&context, self.words.0).await
+impl AddAll {
+    async fn run(self, context: Context, words: Arc<Words>) -> Outcome {
+        add(&context, &words, self.words.0).await
     }
 }
 
@@ -126,9 +146,9 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for Remove {
-    async fn run(self, context: Context) -> Outcome {
-        remove(&context, vec![self.word]).await
+impl Remove {
+    async fn run(self, context: Context, words: Arc<Words>) -> Outcome {
+        remove(&context, &words, vec![self.word]).await
     }
 }
 
@@ -141,9 +161,9 @@ call! {
     response: r#"{}"#
 }
 
-impl Run for RemoveAll {
-    async fn run(self, context: Context) -> Outcome {
-        remove(&context, self.words.0).await
+impl RemoveAll {
+    async fn run(self, context: Context, words: Arc<Words>) -> Outcome {
+        remove(&context, &words, self.words.0).await
     }
 }
 
@@ -156,8 +176,8 @@ call! {
     response: r#"{"words":[{"type":"0","word":"darn","replaceWord":"****"}]}"#
 }
 
-impl Run for List {
-    async fn run(self, context: Context) -> Outcome {
+impl List {
+    async fn run(self, context: Context, words: Arc<Words>) -> Outcome {
         let wanted = self.kind.map_or(1, |kind| kind.0);
         let describe = move |word: Word| {
             let kind = u64::from(word.replacement.is_none());
@@ -166,7 +186,7 @@ impl Run for List {
                 .contains(&wanted)
                 .then(|| json!({"type": kind.to_string(), "word": word.word, "replaceWord": replacement}))
         };
-        let (words, app) = (context.services.words.clone(), context.app.key.clone());
+        let app = context.app.key.clone();
         // A long list would occupy a thread that serves clients.
         let list = context
             .hub

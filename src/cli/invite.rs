@@ -1,13 +1,7 @@
 //! `hongyan invite`: register a user, and print a link that signs this user in once. Also the part of `hongyan check` about sign-in.
 
 use super::{UsageError, app, http, output, token};
-use crate::{
-    config::Config,
-    hub,
-    model::UserKey,
-    public::BaseUrl,
-    signin::{self, invitations},
-};
+use crate::{config::Config, hub, model::UserKey, public::BaseUrl, signin::invitations};
 use anyhow::{bail, ensure};
 use clap::Args;
 
@@ -40,12 +34,14 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         bail!(UsageError("--expires must be between 1s and 90d".into()));
     }
     let is_name = |name: &String| {
-        !name.trim().is_empty() && name.len() <= signin::MAX_NAME && !name.chars().any(char::is_control)
+        !name.trim().is_empty()
+            && name.len() <= crate::interfaces::sign_in::MAX_NAME
+            && !name.chars().any(char::is_control)
     };
     if !name.as_ref().is_none_or(is_name) {
         bail!(UsageError(format!(
             "--name must be 1 to {} bytes without control characters",
-            signin::MAX_NAME
+            crate::interfaces::sign_in::MAX_NAME
         )));
     }
     let invalid = || UsageError("--url must be a URL such as https://example.com/chat".into());

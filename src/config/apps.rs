@@ -37,18 +37,6 @@ impl fmt::Debug for App {
     }
 }
 
-impl From<&App> for crate::apps::App {
-    fn from(app: &App) -> Self {
-        Self {
-            disabled: app.disabled,
-            webhooks: app.webhooks.clone(),
-            oidc: app.oidc.clone(),
-            profile: app.profile,
-            ..Self::new(&app.key, &app.secret)
-        }
-    }
-}
-
 impl App {
     /// All invalid fields and the reasons. The reasons never contain the secret.
     #[must_use]

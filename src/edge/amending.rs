@@ -13,7 +13,6 @@ use crate::{
     model::{Content, Conversation, Flags, MessageId},
     replica::{self, Caller, Input, NewPiece, Outgoing, Refused, Request},
     streams,
-    webhooks::Hook,
 };
 use std::sync::Arc;
 
@@ -72,7 +71,7 @@ pub(super) async fn edit(
     if target.sender() == user.id() {
         texts::content(&session, &edited.class, &mut edited.content)?;
         let checked =
-            session.edge.services.webhooks.before_send(&user, session.client.address, &mut edited).await;
+            session.edge.features.webhooks.before_send(&user, session.client.address, &mut edited).await;
         checked.map_err(|why| checks::refusal(&why))?;
     }
     submit(&session, r, Request::Amend { conversation, id, change: Amend::Edit(edited.content) }).await
@@ -130,7 +129,7 @@ pub(super) fn piece(
     text: Arc<str>,
     whole: bool,
 ) -> Result<Box<NewPiece>, ClientError> {
-    if session.edge.services.webhooks.has(session.client.user.app(), Hook::BeforeSend) {
+    if session.edge.features.webhooks.checks_messages(session.client.user.app()) {
         return Err(ClientError::new(
             Code::NotSupported,
             "the application checks each message, so readers get only the finished one",

@@ -7,11 +7,11 @@ use super::{
     session::Session,
 };
 use crate::{
+    interfaces::webhooks::Rejected,
     log::Item,
     model::{ConversationId, Flags, MessageId},
     read,
     replica::{Caller, Input, Outgoing, Request},
-    webhooks::{Hook, Rejected},
 };
 use parking_lot::Mutex;
 use std::sync::{
@@ -49,7 +49,7 @@ pub(super) fn hold(session: &Arc<Session>, inputs: Vec<Input>) -> Vec<Input> {
     let is_message = |input: &Input| matches!(input, Input::Request(_, _, Request::Send(_)));
     let is_waiting = || session.held.get().is_some_and(|held| held.count.load(Ordering::Acquire) > 0);
     let is_checked = inputs.iter().any(is_message)
-        && session.edge.services.webhooks.has(session.client.user.app(), Hook::BeforeSend);
+        && session.edge.features.webhooks.checks_messages(session.client.user.app());
     if !is_checked && !is_waiting() {
         return inputs;
     }
@@ -110,7 +110,7 @@ async fn check(session: &Session, r: u64, message: &mut Outgoing) -> Result<(), 
     if session.ended().is_some() {
         return Err(Rejected::Busy);
     }
-    let (user, webhooks) = (&session.client.user, &session.edge.services.webhooks);
+    let (user, webhooks) = (&session.client.user, &session.edge.features.webhooks);
     let original = message.content.clone();
     let checked = webhooks.before_send(user, session.client.address, message).await;
     if checked.is_ok() && message.content != original {

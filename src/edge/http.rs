@@ -1,6 +1,6 @@
 //! HTTP routes, and which pages may use them.
 
-use super::{Edge, assets, codec::json, local_login, nodes, rong, websocket};
+use super::{Edge, codec::json, local_login, nodes, websocket};
 use crate::{
     connections::Connection,
     public::{BaseUrl, Caller},
@@ -9,7 +9,7 @@ use axum::{
     Extension, Router,
     extract::{DefaultBodyLimit, FromRequestParts, Request, State, WebSocketUpgrade},
     http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header, request::Parts},
-    middleware::{Next, from_fn_with_state},
+    middleware::Next,
     response::{IntoResponse, Response},
     routing::{any, get, post},
 };
@@ -43,16 +43,13 @@ pub(super) fn router(edge: &Arc<Edge>) -> Router {
         .route("/v1/nodes", get(all_nodes))
         .route("/v1/relays", get(all_relays))
         .route("/v1/ping", get(ping))
-        .layer(DefaultBodyLimit::max(edge.config.limits.frame))
-        .layer(from_fn_with_state(edge.clone(), cors));
+        .layer(DefaultBodyLimit::max(edge.config.limits.frame));
     let own = Router::new()
         .route("/v1/mode", get(local_login::mode))
         .route("/v1/dev/login", post(local_login::login))
         .route("/v1/dev/users", get(local_login::users))
         .layer(DefaultBodyLimit::max(4_096));
-    let sign_in = edge.services.sign_in.routes().layer(from_fn_with_state(edge.clone(), cors));
-    let routes = clients.merge(own).merge(rong::routes(edge)).fallback(get(assets::serve));
-    sign_in.merge(routes.with_state::<()>(edge.clone()))
+    edge.with_cors(clients).merge(own).with_state(edge.clone())
 }
 
 async fn upgrade(

@@ -107,7 +107,7 @@ pub(super) async fn run(edge: Arc<Edge>) {
         }
         edge.polls.close_ended();
         edge.quotas.forget_unused();
-        super::rong::save_cursors(&edge);
+        edge.adapter.tick(&edge);
     }
 }
 

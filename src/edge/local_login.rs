@@ -41,7 +41,7 @@ pub async fn mode(
     ClientAddress(address): ClientAddress,
     headers: HeaderMap,
 ) -> Response {
-    let providers = edge.services.sign_in.providers();
+    let providers = edge.features.sign_in.providers();
     if check(&edge, address, &headers).is_err() {
         let proxy = edge.config.dev_login_on() && is_forwarded(&headers);
         return Json(json!({ "dev_login": false, "proxy": proxy, "providers": providers })).into_response();

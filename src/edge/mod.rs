@@ -15,8 +15,9 @@
 //!
 //! If a client violates the protocol, its session ends. Others are not affected. All queues are bounded.
 
+mod adapter;
 mod amending;
-mod assets;
+pub mod assets;
 mod checks;
 pub mod codec;
 mod drain;
@@ -40,10 +41,12 @@ mod requests;
 pub mod rong;
 pub mod rooms;
 mod search;
+mod seen;
 pub mod session;
 mod texts;
 mod websocket;
 
+pub use adapter::{Adapter, Tap};
 pub use codec::json::polling::is_poll;
 pub use http::PeerAddress;
 
@@ -51,8 +54,12 @@ use crate::{
     apps::{Apps, SharedApps},
     config::Config,
     hub::Hub,
+    interfaces::{
+        files::FileStore, push::Notifier, search::Searcher, sign_in::SignIns, webhooks::BackEnds,
+        words::WordFilter,
+    },
     model::NodeId,
-    services::Services,
+    why::Refusals,
 };
 use errors::Code;
 use registry::SessionRegistry;
@@ -66,11 +73,44 @@ use std::{
 };
 use tokio_util::task::TaskTracker;
 
+/// The features that sessions use.
+pub struct Features {
+    /// For pictures of users, and uploads of the vendor's clients.
+    pub files: Arc<dyn FileStore>,
+    /// Push notifications.
+    pub push: Arc<dyn Notifier>,
+    /// The search for messages.
+    pub search: Arc<dyn Searcher>,
+    /// Invitations and OpenID Connect.
+    pub sign_in: Arc<dyn SignIns>,
+    /// Checks of texts by back ends, and their events of sessions.
+    pub webhooks: Arc<dyn BackEnds>,
+    /// Sensitive words.
+    pub words: Arc<dyn WordFilter>,
+}
+
+/// The parts of a node on which an edge is built.
+pub struct Parts {
+    /// Requests and reads.
+    pub hub: Hub,
+    /// The apps.
+    pub apps: SharedApps,
+    /// Takes the refusals of requests, for operators.
+    pub refusals: Arc<Refusals>,
+    /// The features.
+    pub features: Features,
+    /// Serves the clients of another protocol.
+    pub adapter: Arc<dyn Adapter>,
+    /// `None` if there are no other nodes.
+    pub links: Option<Arc<dyn peers::PeerLinks>>,
+}
+
 /// The state that all sessions of a node share.
 pub struct Edge {
     hub: Hub,
     apps: SharedApps,
-    services: Arc<Services>,
+    refusals: Arc<Refusals>,
+    features: Features,
     config: Config,
     tracker: TaskTracker,
     registry: SessionRegistry,
@@ -81,7 +121,7 @@ pub struct Edge {
     polls: polling::PollSessions,
     /// Held while the invitations of a user are checked and counted, by a hash of the user.
     inviting: Vec<tokio::sync::Mutex<()>>,
-    rong: rong::Shared,
+    adapter: Arc<dyn Adapter>,
     started: Instant,
     draining: AtomicBool,
     /// WebSockets whose session has ended, but which are still sending the close reason. A drain waits for them.
@@ -89,19 +129,16 @@ pub struct Edge {
 }
 
 impl Edge {
-    /// An edge without sessions. Its tasks run in `tracker`. Without `links`, there are no other nodes.
+    /// An edge without sessions. Its tasks run in `tracker`.
     #[must_use]
-    pub fn new(
-        services: Arc<Services>,
-        config: Config,
-        tracker: TaskTracker,
-        links: Option<Arc<dyn peers::PeerLinks>>,
-    ) -> Arc<Self> {
+    pub fn new(parts: Parts, config: Config, tracker: TaskTracker) -> Arc<Self> {
+        let Parts { hub, apps, refusals, features, adapter, links } = parts;
         let registry = SessionRegistry::new(&config.limits);
         Arc::new(Self {
-            hub: services.hub.clone(),
-            apps: services.apps.clone(),
-            services,
+            hub,
+            apps,
+            refusals,
+            features,
             config,
             tracker,
             registry,
@@ -110,7 +147,7 @@ impl Edge {
             peers: peers::Peers::new(links),
             polls: polling::PollSessions::default(),
             inviting: (0..=u8::MAX).map(|_| tokio::sync::Mutex::default()).collect(),
-            rong: rong::Shared::default(),
+            adapter,
             started: Instant::now(),
             draining: AtomicBool::new(false),
             closing: AtomicUsize::new(0),
@@ -124,7 +161,7 @@ impl Edge {
 
     /// Decides which pages may use this node.
     #[must_use]
-    pub fn origin_rule(self: &Arc<Self>) -> crate::files::AllowsOrigin {
+    pub fn origin_rule(self: &Arc<Self>) -> crate::public::AllowsOrigin {
         let edge = self.clone();
         Arc::new(move |origin: &axum::http::HeaderValue, request: &axum::http::request::Parts| {
             http::allows(
@@ -136,10 +173,12 @@ impl Edge {
         })
     }
 
-    /// The services beside chat.
-    #[must_use]
-    pub const fn services(&self) -> &Arc<Services> {
-        &self.services
+    /// Lets the pages that may use this node use these routes.
+    pub fn with_cors<S: Clone + Send + Sync + 'static>(
+        self: &Arc<Self>,
+        routes: axum::Router<S>,
+    ) -> axum::Router<S> {
+        routes.layer(axum::middleware::from_fn_with_state(self.clone(), http::cors))
     }
 
     /// Seconds since the edge started.
@@ -178,19 +217,16 @@ impl Edge {
         }
     }
 
-    /// Ends the sessions whose tokens are signed out, at any node. Never returns.
-    pub async fn end_signed_out_sessions(self: Arc<Self>) {
-        let end = || {
-            for session in self.registry.all().iter().filter(|session| session.is_signed_out()) {
-                session.end(End::Code(Code::TokenExpired), open::SIGNED_OUT);
-            }
-        };
-        self.services.sign_in.sign_outs.follow(end).await;
+    /// Ends the sessions whose tokens are signed out.
+    pub fn end_signed_out_sessions(&self) {
+        for session in self.registry.all().iter().filter(|session| session.is_signed_out()) {
+            session.end(End::Code(Code::TokenExpired), open::SIGNED_OUT);
+        }
     }
 
     /// The node's push notifications.
-    fn push(&self) -> &crate::push::Push {
-        &self.services.push
+    fn push(&self) -> &dyn Notifier {
+        &*self.features.push
     }
 
     /// The number of sessions.

@@ -1,11 +1,10 @@
 //! Opens and closes sessions.
 
 use super::{
-    Edge,
+    Edge, Tap,
     codec::Codec,
     errors::{ClientError, Code},
     protocol::Hello,
-    rong::Tap,
     session::{Client, End, Session, Transport},
 };
 use crate::{
@@ -43,7 +42,7 @@ pub async fn open_with(
     message: &Bytes,
     transport: Transport,
     address: IpAddr,
-    tap: Option<Arc<Tap>>,
+    tap: Option<Arc<dyn Tap>>,
 ) -> Result<Arc<Session>, ClientError> {
     let hello = codec.decode_hello(message)?;
     let leaving = || ClientError::new(Code::Busy, "this node is shutting down; connect to another one");
@@ -141,8 +140,8 @@ impl Session {
     }
 
     pub(super) fn is_signed_out(&self) -> bool {
-        let sign_outs = &self.edge.services.sign_in.sign_outs;
-        self.token_issued.get().is_some_and(|issued| sign_outs.contains(&self.client.user, *issued))
+        let sign_in = &self.edge.features.sign_in;
+        self.token_issued.get().is_some_and(|issued| sign_in.is_signed_out(&self.client.user, *issued))
     }
 }
 
@@ -171,7 +170,7 @@ pub fn close(session: &Session) {
         return;
     }
     session.end(End::Leaving, "");
-    edge.services.webhooks.session_ended(session.id, session.ended() == Some(End::Bye));
+    edge.features.webhooks.session_ended(session.id, session.ended() == Some(End::Bye));
     edge.hub.metrics().sessions.get(session.client.transport.word()).dec();
     let reason = session.ended().map_or("", End::word);
     edge.hub.metrics().sessions_ended.get(reason).inc();

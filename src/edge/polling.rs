@@ -307,9 +307,8 @@ pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollRespo
 /// # Errors
 /// If there is no such session, or the request is invalid.
 pub async fn request_here(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
-    if let Some(session) = edge.rong.polls.get(request.sid()) {
-        // Boxed, so that the futures of other requests stay small.
-        return Box::pin(session.request(request)).await;
+    if edge.adapter.has_poll(request.sid()) {
+        return edge.adapter.poll(request).await;
     }
     let poll = edge.polls.get(request.sid())?;
     let session = &poll.session;

@@ -6,10 +6,11 @@ use super::{
     session::Session,
 };
 use crate::{
-    files::{self, FileError, FileId},
+    interfaces::files::{self, FileError, FileId},
+    interfaces::sign_in::MAX_NAME,
     public::BaseUrl,
     read,
-    signin::{MAX_NAME, settings::Editable},
+    signin::settings::Editable,
 };
 use std::sync::Arc;
 
@@ -36,7 +37,7 @@ pub(super) async fn set(
     name: Option<Arc<str>>,
     portrait: Option<Arc<str>>,
 ) -> Result<Response, ClientError> {
-    let (may, user, files) = (editable(&session), &session.client.user, &session.edge.services.files);
+    let (may, user, files) = (editable(&session), &session.client.user, &session.edge.features.files);
     for (field, is_refused) in
         [("name", name.is_some() && !may.name), ("portrait", portrait.is_some() && !may.portrait)]
     {
@@ -73,7 +74,7 @@ fn checked_name(name: &str) -> Result<Arc<str>, ClientError> {
 
 /// Checks an uploaded picture, and exempts it from `files.retention`. Returns its link.
 async fn keep_picture(session: &Session, link: &str) -> Result<Arc<str>, ClientError> {
-    let (user, files) = (&session.client.user, &session.edge.services.files);
+    let (user, files) = (&session.client.user, &session.edge.features.files);
     let foreign = || ClientError::field("portrait", "must be the link to a file that this user has uploaded");
     let refusal = |error: FileError| match error.code {
         files::Code::NotFound | files::Code::Gone => foreign(),

@@ -4,16 +4,16 @@
 
 use super::{errors::ClientError, nodes::Node};
 use crate::{
+    interfaces::push::{Ended, Registration, Removal},
+    interfaces::search::{Found, SearchRequest},
     log::{Amend, ConversationSetting, Item, RecallMarks, Vector},
     model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
     notification::Level,
-    push::{Ended, Registration, Removal},
     read::{
         Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
         Unread, UsersPage,
     },
     replica::{Answer, Piece, RoomEnd},
-    search::{Found, SearchRequest},
 };
 use std::sync::Arc;
 

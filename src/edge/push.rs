@@ -6,13 +6,13 @@ use super::{
     session::Session,
 };
 use crate::{
-    push::{Registration, providers::Invalid},
+    interfaces::push::{Invalid, Registration},
     replica::Answer,
 };
 use std::sync::Arc;
 
 pub(super) async fn answer(session: Arc<Session>, request: PushRequest) -> Result<Response, ClientError> {
-    let (push, user, device) = (&session.edge.services.push, &session.client.user, &session.client.device);
+    let (push, user, device) = (&session.edge.features.push, &session.client.user, &session.client.device);
     match request {
         PushRequest::Key => return Ok(Response::PushKey(push.public_key().await?)),
         PushRequest::Register(given) => {
@@ -35,7 +35,7 @@ pub(super) async fn answer(session: Arc<Session>, request: PushRequest) -> Resul
 impl Session {
     /// Tells a session that has begun of its device's dead registrations.
     pub(super) fn report_ended_registrations(&self) {
-        if !self.edge.services.push.may_have_ended(&self.client.user) {
+        if !self.edge.features.push.may_have_ended(&self.client.user) {
             return;
         }
         let Some(session) = self.edge.registry.get(self.id) else { return };

@@ -228,7 +228,7 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
         }
         ClientRequest::Piece { message, seq, text, whole } => {
             let piece = amending::piece(session, outgoing(session, message)?, seq, text, whole)?;
-            if session.edge.services.words.has(session.client.user.app()) {
+            if session.edge.features.words.has(session.client.user.app()) {
                 return start(session, r, amending::filtered_piece(session.clone(), r, piece));
             }
             Request::Piece(piece)

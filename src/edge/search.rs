@@ -7,22 +7,22 @@ use super::{
     session::Session,
 };
 use crate::{
+    interfaces::search::{MAX_TEXT, MAX_TYPES, SearchRequest, Searcher},
     model::check_id,
-    search::{MAX_TEXT, MAX_TYPES, SearchRequest, fold},
 };
 use std::sync::Arc;
 
 /// Maximum number of messages in a page.
 const MAX_LIMIT: usize = 100;
 
-fn check(request: &SearchRequest) -> Result<(), ClientError> {
+fn check(search: &dyn Searcher, request: &SearchRequest) -> Result<(), ClientError> {
     let SearchRequest { text, from, conversation, since, until, types, limit, .. } = request;
     if text.len() > MAX_TEXT {
         return Err(ClientError::field("text", format_args!("exceeds {MAX_TEXT} bytes")));
     }
     let has_filter =
         from.is_some() || conversation.is_some() || since.is_some() || until.is_some() || !types.is_empty();
-    if !has_filter && fold(text).trim().is_empty() {
+    if !has_filter && search.is_blank(text) {
         return Err(ClientError::field("text", "is empty, and there is no other condition"));
     }
     if types.len() > MAX_TYPES {
@@ -39,11 +39,11 @@ pub(super) async fn answer(
     session: Arc<Session>,
     request: Box<SearchRequest>,
 ) -> Result<Response, ClientError> {
-    let search = session.edge.services.search.clone();
+    let search = session.edge.features.search.clone();
     if !search.is_enabled() {
         return Err(ClientError::new(Code::NotSupported, "search is switched off (search.enabled)"));
     }
-    check(&request)?;
+    check(&*search, &request)?;
     let (user, bytes) = (session.client.user.clone(), PAGE_BYTES.min(session.edge.config.limits.outbox));
     let found = session.hub.read(move |view| search.find(view, &user, &request, bytes));
     found.await?.map(Response::Searched).ok_or_else(not_member)

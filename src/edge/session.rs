@@ -4,7 +4,7 @@
 //! I/O.
 
 use super::{
-    Edge,
+    Edge, Tap,
     codec::Codec,
     errors::{ClientError, Code},
     nodes,
@@ -12,7 +12,6 @@ use super::{
     protocol::{self, Response, ServerFrame},
     rate::Quota,
     reads::KeptOrder,
-    rong::{self, Tap},
 };
 use crate::{
     hub::{Encoded, Hub, Port, ReadQuota},
@@ -160,13 +159,13 @@ pub struct Session {
     pub(super) token_issued: OnceLock<crate::model::Timestamp>,
     state: Mutex<State>,
     /// Gets the frames instead of the outbox.
-    tap: Option<Arc<Tap>>,
+    tap: Option<Arc<dyn Tap>>,
     /// Shared by all sessions of the user.
     pub(super) quota: Quota,
     /// The state machine. Reads through this handle are at the expense of the user.
     pub(super) hub: Hub,
     /// What the client has seen, for push notifications.
-    pub(super) watch: crate::push::Watch,
+    pub(super) watch: super::seen::Watch,
     /// Wakes the transport when there is something to send.
     pub(super) waker: AtomicWaker,
     /// Reads that are running for this session.
@@ -194,7 +193,7 @@ impl Session {
     }
 
     /// The same for a client that may use the vendor's protocol.
-    pub(super) fn with_tap(edge: &Arc<Edge>, client: Client, tap: Option<Arc<Tap>>) -> Arc<Self> {
+    pub(super) fn with_tap(edge: &Arc<Edge>, client: Client, tap: Option<Arc<dyn Tap>>) -> Arc<Self> {
         let quota = edge.quotas.of(&client.user, &edge.config.limits);
         let hub = edge.hub.with_quota(quota.reads.clone()).until_erasure_of(UserId::of(&client.user));
         Arc::new(Self {
@@ -215,7 +214,7 @@ impl Session {
             }),
             hub,
             quota,
-            watch: crate::push::Watch::default(),
+            watch: super::seen::Watch::default(),
             waker: AtomicWaker::new(),
             reads: AtomicU32::new(0),
             watches: Mutex::new(0),
@@ -378,7 +377,7 @@ impl Session {
     pub(super) fn remember(&self, error: &ClientError) {
         // The error of the JSON parser can quote the frame.
         let message = if error.code == Code::BadFrame { "a frame is invalid" } else { &error.message };
-        self.edge.services.refusals.add(
+        self.edge.refusals.add(
             &self.client.user,
             self.hub.now(),
             &format!("{}: {message}", error.code.word()),
@@ -487,7 +486,7 @@ impl Port for Session {
     }
 
     fn group_limits(&self) -> GroupLimits {
-        if self.tap.is_some() { rong::GROUP_LIMITS } else { GroupLimits::default() }
+        self.tap.as_ref().map(|tap| tap.group_limits()).unwrap_or_default()
     }
 
     fn reserve(&self, bytes: usize) {
@@ -512,7 +511,7 @@ impl Port for Session {
         state.welcomed = true;
         // Under the lock, so that the end of the session cannot come first.
         if state.end.is_none() {
-            self.edge.services.webhooks.session_began(self.id, &self.client.user, self.client.address);
+            self.edge.features.webhooks.session_began(self.id, &self.client.user, self.client.address);
         }
         let welcome = protocol::Welcome {
             session: &format!("{}-{}", config.node, self.id.0),

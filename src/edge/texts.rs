@@ -9,9 +9,9 @@ use super::{
     session::Session,
 };
 use crate::{
+    interfaces::words::Verdict,
     log::Amend,
     model::{Content, Conversation, Kind},
-    words::Verdict,
 };
 use std::sync::Arc;
 
@@ -96,7 +96,7 @@ fn of_amendment(change: &mut Amend) -> Vec<Text<'_>> {
 
 /// Applies the app's sensitive words to the request `r`.
 pub(super) fn filter(session: &Session, r: u64, request: &mut ClientRequest) -> Result<(), ClientError> {
-    if !session.edge.services.words.has(session.client.user.app()) {
+    if !session.edge.features.words.has(session.client.user.app()) {
         return Ok(());
     }
     for text in texts(request).1 {
@@ -120,7 +120,7 @@ pub(super) fn filter(session: &Session, r: u64, request: &mut ClientRequest) -> 
 /// Whether the request has to pass [`ask_back_end`].
 pub(super) fn needs_back_end(session: &Session, request: &mut ClientRequest) -> bool {
     !matches!(request, ClientRequest::Send(_))
-        && session.edge.services.webhooks.checks_texts(session.client.user.app())
+        && session.edge.features.webhooks.checks_texts(session.client.user.app())
         && texts(request).1.iter().any(|text| match text {
             Text::Plain(_, text) => !text.is_empty(),
             Text::Key(_) => true,
@@ -151,7 +151,7 @@ pub(super) async fn check_ids(
     ids: Vec<&str>,
 ) -> Result<(), ClientError> {
     ids.iter().try_for_each(|id| key(session, id))?;
-    if !session.edge.services.webhooks.checks_texts(session.client.user.app()) {
+    if !session.edge.features.webhooks.checks_texts(session.client.user.app()) {
         return Ok(());
     }
     ask_about_keys(session, Some(conversation), &ids).await
@@ -180,7 +180,7 @@ async fn ask(
     if session.ended().is_some() {
         return Err(ClientError::new(Code::Busy, "the session has ended"));
     }
-    let (client, webhooks) = (&session.client, &session.edge.services.webhooks);
+    let (client, webhooks) = (&session.client, &session.edge.features.webhooks);
     let checked = webhooks.before_text(&client.user, client.address, conversation, class, text).await;
     // A ban or a logout ends the session, but not a request that waits for the back end.
     if session.ended().is_some() {
@@ -191,7 +191,7 @@ async fn ask(
 
 /// Applies the words to a content. Returns whether something was replaced.
 pub(super) fn content(session: &Session, class: &str, content: &mut Content) -> Result<bool, ClientError> {
-    let verdict = session.edge.services.words.check(session.client.user.app(), class, content);
+    let verdict = session.edge.features.words.check(session.client.user.app(), class, content);
     if let Verdict::Replaced(new) = &verdict {
         charge_growth(session, content.json().len(), new.json().len());
     }
@@ -203,7 +203,7 @@ pub(super) fn plain<T: AsRef<str> + From<String>>(
     session: &Session,
     text: &mut T,
 ) -> Result<bool, ClientError> {
-    let verdict = session.edge.services.words.check_text(session.client.user.app(), text.as_ref());
+    let verdict = session.edge.features.words.check_text(session.client.user.app(), text.as_ref());
     if let Verdict::Replaced(new) = &verdict {
         charge_growth(session, text.as_ref().len(), new.len());
     }

@@ -2,7 +2,7 @@
 //!
 //! All signatures use the secret of the app, so every node can check them. They are valid as long as their secret is.
 
-use super::{Code, FileError, FileId, Files, Result, bucket::LINK_LIFETIME};
+use super::{Code, FileError, FileId, Files, Result, UploadToken, bucket::LINK_LIFETIME};
 use crate::{
     account::{self, Denied},
     model::{Timestamp, UserKey},
@@ -15,15 +15,6 @@ use subtle::ConstantTimeEq as _;
 
 /// How long an upload token is valid, in microseconds: one day.
 const TOKEN_LIFETIME: u64 = 86_400_000_000;
-
-/// Lets a page upload files on behalf of a user, and nothing else.
-#[derive(Clone, PartialEq, Eq)]
-pub struct UploadToken {
-    /// The token.
-    pub token: String,
-    /// When it expires.
-    pub expires: Timestamp,
-}
 
 /// Upload tokens have the format of user tokens, but another key.
 fn upload_secret(secret: &str) -> Arc<str> {

@@ -31,10 +31,10 @@ mod copies;
 mod disk;
 mod download;
 mod erasure;
-mod error;
 mod follow;
 mod form;
 mod index;
+mod interface;
 mod keys;
 mod metrics;
 mod peers;
@@ -50,13 +50,12 @@ mod uploads;
 mod vendor;
 mod xml;
 
-pub use access::UploadToken;
+pub use crate::interfaces::files::{Code, FileError, FileId, FileInfo, FilePage, UploadToken};
 pub use backup::{INCOMPLETE, import};
 pub use check::check;
-pub use error::{Code, FileError};
 pub use form::Received;
-pub use record::{FileId, FileInfo, FilePage, back_end};
-pub use routes::{AllowsOrigin, handles};
+pub use record::back_end;
+pub use routes::handles;
 pub use status::FilesStatus;
 
 use crate::{

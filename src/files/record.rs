@@ -2,60 +2,13 @@
 //!
 //! Its name is the id of the file. It does not say which nodes have the bytes, so a copy cannot bring back a deleted record.
 
-use super::{FileError, Files, Result};
+use super::{FileError, FileId, FileInfo, FilePage, Files, Result};
 use crate::{
     log::{FactKey, Table},
     model::{NodeId, UserKey},
     read::records,
 };
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
-use std::{fmt, str::FromStr};
-
-/// What precedes the id in a link.
-pub(super) const PREFIX: &str = "/v1/files/";
-
-/// Identifies a file with 128 unguessable bits. Whoever knows it can download the file.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-pub struct FileId(pub(super) u128);
-
-impl FileId {
-    pub(super) fn random() -> Self {
-        let mut bytes = [0; 16];
-        getrandom::fill(&mut bytes).expect("the operating system provides random bytes");
-        Self(u128::from_be_bytes(bytes))
-    }
-
-    /// The id in a link, or an id by itself.
-    #[must_use]
-    pub fn in_link(link: &str) -> Option<Self> {
-        let path = link.split(['?', '#']).next()?;
-        path.rsplit_once(PREFIX).map_or(path, |(_, id)| id).parse().ok()
-    }
-
-    pub(super) fn path(self) -> String {
-        format!("{PREFIX}{self}")
-    }
-
-    /// The first byte.
-    pub(super) const fn shard(self) -> u8 {
-        (self.0 >> 120) as u8
-    }
-}
-
-impl fmt::Display for FileId {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{:032x}", self.0)
-    }
-}
-
-impl FromStr for FileId {
-    type Err = FileError;
-
-    fn from_str(text: &str) -> Result<Self> {
-        let is_hex = text.len() == 32 && text.bytes().all(|b| matches!(b, b'0'..=b'9' | b'a'..=b'f'));
-        u128::from_str_radix(text, 16).ok().filter(|_| is_hex).map(Self).ok_or_else(FileError::not_found)
-    }
-}
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
@@ -131,32 +84,6 @@ impl Stored {
         let Self { owner, name, size, media_type, at, .. } = self;
         FileInfo { id, owner, name, size, media_type, at }
     }
-}
-
-/// A complete file.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FileInfo {
-    /// See [`Files::link`].
-    pub id: FileId,
-    /// The uploader, or [`back_end`].
-    pub owner: UserKey,
-    /// The name for downloads.
-    pub name: String,
-    /// In bytes.
-    pub size: u64,
-    /// The detected type.
-    pub media_type: String,
-    /// When the upload was completed, in milliseconds since 1970.
-    pub at: u64,
-}
-
-/// A page of files, in the order of their ids.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct FilePage {
-    /// The files.
-    pub files: Vec<FileInfo>,
-    /// `after` for the next page. `None` on the last one.
-    pub next: Option<FileId>,
 }
 
 /// What the store knows about an id.

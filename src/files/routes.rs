@@ -2,11 +2,16 @@
 
 use super::{
     Code, FileError, FileId, FileInfo, Files, Result,
-    record::{PREFIX, Stored},
+    record::Stored,
     source::{self, Source},
     vendor,
 };
-use crate::{model::UserKey, public::Caller, token::Claims};
+use crate::{
+    interfaces::files::PREFIX,
+    model::UserKey,
+    public::{AllowsOrigin, Caller},
+    token::Claims,
+};
 use axum::{
     Json, Router,
     extract::Request,
@@ -25,9 +30,6 @@ const LISTED: usize = 100;
 const MAX_LISTED: usize = 1_000;
 /// Largest JSON body, in bytes.
 const MAX_JSON: usize = 8_192;
-
-/// Decides whether pages of an origin may use this node, given their request.
-pub type AllowsOrigin = Arc<dyn Fn(&HeaderValue, &Parts) -> bool + Send + Sync>;
 
 /// Whether [`Files::router`] answers this request.
 #[must_use]

@@ -235,7 +235,7 @@ impl Operations for Collector {
         let (store, data, to) = (self.store.clone(), self.data.clone(), directory.clone());
         let written = tokio::task::spawn_blocking(move || store.backup(&data, &to)).await;
         written.unwrap_or_else(|_| Err("the backup has panicked, see the log of the node".into()))?;
-        self.edge.services().files.backup(&directory).await?;
+        self.services.files.backup(&directory).await?;
         if !is_current {
             return Err(BEHIND.into());
         }

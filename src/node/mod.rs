@@ -34,8 +34,9 @@ use crate::{
     calls::PeerCalls,
     config::{self, Config, apps_file},
     edge::{
-        Edge,
+        Edge, Parts, assets,
         peers::{PeerLinks, PeerNode},
+        rong,
     },
     guide,
     hub::{DriverEnd, Hub, HubOptions, Links},
@@ -222,7 +223,16 @@ impl Node {
         let lifecycle = Arc::new(Lifecycle::new(stop.clone()));
         let background = CancellationToken::new();
         let links = peers.as_ref().map(|parts| parts.peers.clone() as Arc<dyn PeerLinks>);
-        let edge = Edge::new(services.clone(), config.clone(), tracker.clone(), links);
+        let vendor = Arc::new(rong::Shared::default());
+        let parts = Parts {
+            hub: hub.clone(),
+            apps,
+            refusals: services.refusals.clone(),
+            features: services.features(),
+            adapter: vendor.clone(),
+            links,
+        };
+        let edge = Edge::new(parts, config.clone(), tracker.clone());
         let sessions = edge.clone();
         let webhooks = services.webhooks.clone();
         let replace_apps = move |apps| {
@@ -234,18 +244,18 @@ impl Node {
         let incomplete = Incomplete::new(config.store_directory(), &hub, &services.calls);
         services.words.load().await?;
         services.sign_in.sign_outs.load().await?;
-        let options = api::Options::from_config(&config);
-        let api = api::router(api::ApiState {
-            hub: hub.clone(),
-            apps: apps.clone(),
-            services: services.clone(),
-            options,
-        });
+        let (api, documents) = services.server_api(api::Options::from_config(&config));
+        let pages = edge
+            .router()
+            .merge(rong::routes(&edge, vendor))
+            .merge(edge.with_cors(services.sign_in.routes()))
+            .merge(documents)
+            .fallback(axum::routing::get(assets::serve));
         let server = HttpServer::new(
             &config,
             &metrics,
             Routes {
-                edge: edge.router().merge(api::reference::routes()).merge(services.routes()),
+                edge: pages,
                 api,
                 polls: edge.clone(),
                 files: readiness::guard(services.files.router(edge.origin_rule()), &hub),
@@ -255,7 +265,9 @@ impl Node {
 
         services.tasks(&mut tasks);
         tasks.spawn("idle_sessions", &edge, Edge::end_idle_sessions);
-        tasks.spawn("sign_outs", &edge, Edge::end_signed_out_sessions);
+        tasks.spawn("sign_outs", &(services.sign_in.clone(), edge.clone()), |(sign_in, edge)| async move {
+            sign_in.sign_outs.follow(|| edge.end_signed_out_sessions()).await;
+        });
         if config.sample_group_on()
             && let Some(app) = edge.local_app()
         {

@@ -71,7 +71,7 @@ impl Operator {
             }
             .join("\n"),
             "erase" => {
-                self.services.erasure.erase(&[user()?]).await?;
+                self.services.api.erasure.erase(&[user()?]).await?;
                 String::new()
             }
             // The first line is the token of the next page.
@@ -82,7 +82,9 @@ impl Operator {
                 let place = field("page")?
                     .map_or(Some(Place::Account), |token| Place::parse(&token))
                     .context("the page is invalid")?;
-                let (items, next) = export::page(&self.services, &user()?, place, &self.base).await?;
+                let (items, next) =
+                    export::page(&self.services.hub, &*self.services.files, &user()?, place, &self.base)
+                        .await?;
                 let lines = std::iter::once(next.map(Place::token).unwrap_or_default())
                     .chain(items.iter().map(ToString::to_string));
                 lines.collect::<Vec<_>>().join("\n")

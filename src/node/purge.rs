@@ -119,7 +119,7 @@ impl Purge {
     async fn purge(&self) -> anyhow::Result<()> {
         let (_alone, hub) = (self.running.lock().await, &self.services.hub);
         anyhow::ensure!(hub.is_ready(), "it has not caught up with the other nodes yet");
-        self.services.erasure.sweep().await?;
+        self.services.api.erasure.sweep().await?;
         hub.call(UserKey::of_cluster(), Request::Purge).await?;
         self.services.webhooks.remove_erased().await?;
         self.services.files.remove_erased().await?;

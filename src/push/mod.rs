@@ -10,6 +10,7 @@ mod admin;
 mod announcements;
 mod author;
 mod holders;
+mod interface;
 mod metrics;
 pub mod notification;
 mod outcomes;
@@ -22,11 +23,11 @@ mod seen;
 pub mod settings;
 mod threads;
 
+pub use crate::interfaces::push::{Ended, Registration, Removal, Service};
 pub use admin::{PushStatus, ServiceStatus, Tested};
 pub use announcements::{Alert, Announcement, Audience, Platforms, TagFilter, TagItem};
 pub use outcomes::{Outcome, Recent};
-pub use registrations::{Ended, MAX_REGISTRATIONS, Registration, Removal, Service};
-pub use seen::Watch;
+pub use registrations::MAX_REGISTRATIONS;
 
 use crate::{
     apps::SharedApps,

@@ -6,6 +6,7 @@ use crate::{
     model::{Content, Conversation, Flags, Kind, Message, MessageId, Timestamp},
     notification::Mention,
 };
+use hongyan_support::text::shorten;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
@@ -32,15 +33,6 @@ const LABELS: &[(&str, [&str; 2])] = &[
 ];
 const HIDDEN_TITLE: [&str; 2] = ["New message", "新消息"];
 const HIDDEN_BODY: [&str; 2] = ["You have a new message", "你收到了一条新消息"];
-
-/// The first `max` characters of a text, with an ellipsis if there are more. Control characters other than line breaks become spaces.
-#[must_use]
-pub fn shorten(text: &str, max: usize) -> String {
-    let mut characters = text.chars().map(|c| if c.is_control() && c != '\n' { ' ' } else { c });
-    let mut short: String = characters.by_ref().take(max).collect();
-    short.extend(characters.next().map(|_| '…'));
-    short
-}
 
 /// What an owner has to know of a message.
 #[derive(Clone, Debug, Serialize, Deserialize)]

@@ -3,12 +3,12 @@
 //! An address belongs to the user who has registered it last. The registration of an earlier user stays in the store, but is not
 //! [`active`]. A user's records have at most 256 different names, because a removed record leaves a mark.
 
-use super::{Push, providers::base64};
+use super::{Ended, Push, Registration, Removal, Service, providers::base64};
 use crate::{
     account::Account,
     hub::{Hub, NotRegistered},
     log::{FactKey, FactValue, Table},
-    model::{DeviceId, Timestamp, UserId, UserKey},
+    model::{DeviceId, UserId, UserKey},
     read::{
         View,
         records::{self, Record},
@@ -16,113 +16,13 @@ use crate::{
     replica::Refused,
     store::StoreError,
 };
-use serde::{Deserialize, Serialize};
+use serde::Serialize;
 use sha2::{Digest as _, Sha256};
-use std::fmt;
 
 /// Registrations that a user can have.
 pub const MAX_REGISTRATIONS: usize = 20;
 /// See [`Push::ended_for`]. In microseconds.
 const SHARED_TIME: u64 = 30 * 86_400_000_000;
-
-/// A way to reach a device.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(rename_all = "lowercase")]
-pub enum Service {
-    /// The push service of a browser, or UnifiedPush.
-    #[default]
-    WebPush,
-    /// Apple's service.
-    Apns,
-    /// Google's service.
-    Fcm,
-    /// A gateway with Matrix's API.
-    Gateway,
-}
-
-impl Service {
-    /// All services.
-    pub const ALL: [Self; 4] = [Self::WebPush, Self::Apns, Self::Fcm, Self::Gateway];
-
-    /// Its name in frames and metrics.
-    #[must_use]
-    pub const fn word(self) -> &'static str {
-        match self {
-            Self::WebPush => "webpush",
-            Self::Apns => "apns",
-            Self::Fcm => "fcm",
-            Self::Gateway => "gateway",
-        }
-    }
-
-    /// The field of a frame that has the address.
-    #[must_use]
-    pub const fn field(self) -> &'static str {
-        match self {
-            Self::WebPush => "endpoint",
-            Self::Apns | Self::Fcm | Self::Gateway => "token",
-        }
-    }
-}
-
-/// Where and how a device gets notifications. Texts that do not apply are empty.
-#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(default)]
-pub struct Registration {
-    /// The service.
-    pub service: Service,
-    /// The endpoint of Web Push, or the device token. A secret.
-    pub address: String,
-    /// Web Push: the device's public key.
-    pub p256dh: String,
-    /// Web Push: the device's authentication secret.
-    pub auth: String,
-    /// Web Push: the public key of the cluster with which the device has subscribed.
-    pub key: String,
-    /// Web Push: the page that a click opens.
-    pub url: String,
-    /// The id of the application at the gateway, or its package name.
-    pub app_id: String,
-    /// APNs: whether the token is of the development environment.
-    pub sandbox: bool,
-    /// Whether notifications show neither names nor text.
-    pub hide_preview: bool,
-    /// The language of texts such as `[Image]`.
-    pub language: String,
-    /// The device that has registered.
-    pub device: DeviceId,
-    /// When the token of its session was issued. The registration ends with this token. Earlier versions have not stored it.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub token_issued: Option<Timestamp>,
-}
-
-impl fmt::Debug for Registration {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.debug_struct("Registration").field("service", &self.service).finish_non_exhaustive()
-    }
-}
-
-/// A registration that its push service has declared dead.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ended {
-    /// Its service.
-    pub service: Service,
-    /// Its endpoint or token.
-    pub address: String,
-    /// The device that has registered.
-    pub device: DeviceId,
-}
-
-/// Which registrations a client removes.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Removal {
-    /// That with this endpoint or token, even if it is of another user of the app.
-    Address(String),
-    /// Those of the client's device.
-    Device,
-    /// All of the user.
-    All,
-}
 
 type ActiveAndStale = [Vec<Record<Registration>>; 2];
 type Write = (FactKey, Option<FactValue>);

@@ -8,6 +8,7 @@ use super::{
 };
 use crate::{
     apps::App,
+    interfaces::webhooks::Rejected,
     model::{Content, Conversation, Flags, Kind, Marks, UserKey},
     replica::Outgoing,
 };
@@ -26,17 +27,6 @@ const MAX_REASON: usize = 1_024;
 const MAX_PUSH: usize = 4_096;
 /// Typing indicators are not checked.
 const TYPING: &str = "RC:TypSts";
-
-/// Why a message may not be sent. The text is for its sender.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Rejected {
-    /// The back end has refused it, or has not answered and `before_send_failure` is `refuse`.
-    #[error("{0}")]
-    Refused(String),
-    /// It was not checked. The client can send it again.
-    #[error("too many messages wait for the application's server")]
-    Busy,
-}
 
 /// Counts a check until it ends or is cancelled.
 struct Running<'a>(&'a Endpoint);

@@ -12,20 +12,11 @@ use http_body_util::{BodyExt as _, Limited};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// The nonces of webhooks begin with this.
-const NONCE_PREFIX: &str = "hook-";
 /// How long a receiver may take to answer an event.
 pub(super) const TIMEOUT: Duration = Duration::from_secs(5);
 /// The body of such an answer is read within these limits, so that the connection can be used again.
 const IGNORED_BYTES: usize = 64 << 10;
 const IGNORED_TIME: Duration = Duration::from_secs(1);
-
-/// Whether a signature over this nonce and timestamp may come from a webhook. The server API refuses it, because it appears in the access
-/// logs of receivers. The signature covers the joined text, so any split of it counts.
-#[must_use]
-pub fn is_reserved(nonce: &str, timestamp: &str) -> bool {
-    nonce.bytes().chain(timestamp.bytes()).take(NONCE_PREFIX.len()).eq(NONCE_PREFIX.bytes())
-}
 
 /// What a request carries. It is the same in every attempt.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -66,7 +57,7 @@ pub(super) fn build(
     let url = app.webhooks.url(hook).ok_or_else(|| Failure::new("the app does not have this webhook"))?;
     let secret = app.secret.reveal();
     // RongCloud's nonces have at most 18 characters.
-    let nonce = format!("{NONCE_PREFIX}{:013x}", getrandom::u64().map_err(Failure::new)? >> 12);
+    let nonce = format!("{}{:013x}", auth::WEBHOOK_NONCE, getrandom::u64().map_err(Failure::new)? >> 12);
     let (millis, seconds) = (now.millis().to_string(), now.millis() / 1_000);
     let signature = auth::signature(secret, &nonce, &millis);
     let signature: String = signature.iter().flat_map(|byte| [byte >> 4, byte & 15]).map(hex_digit).collect();

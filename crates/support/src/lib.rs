@@ -6,6 +6,7 @@ pub mod metrics;
 pub mod names;
 pub mod output;
 pub mod subprocess;
+pub mod text;
 pub mod throttle;
 
 /// The arguments are invalid.

@@ -4,7 +4,7 @@
 //! have to wait are futures of the adapter, so they end with the session.
 
 use super::{
-    GROUP_LIMITS, devices,
+    GROUP_LIMITS, Shared, devices,
     dialect::{Dialect, FAR},
     frame::{Call, Incoming, Outgoing},
     link::Link,
@@ -78,13 +78,14 @@ impl Adapter {
     /// Opens a session. It gets no entries until the first pull tells which browser it is.
     pub async fn connect(
         edge: &Arc<Edge>,
+        shared: &Arc<Shared>,
         token: &str,
         dialect: Dialect,
         transport: Transport,
         caller: Caller,
     ) -> Result<Self, Code> {
         let address = caller.address;
-        let connected = Self::open(edge, token, dialect, transport, caller).await;
+        let connected = Self::open(edge, shared, token, dialect, transport, caller).await;
         connected.map_err(|error| {
             edge.hub.metrics().requests_refused.get(error.code.word()).inc();
             tracing::debug!(code = error.code.word(), %address, %error, "RongCloud client refused");
@@ -94,6 +95,7 @@ impl Adapter {
 
     async fn open(
         edge: &Arc<Edge>,
+        shared: &Arc<Shared>,
         token: &str,
         dialect: Dialect,
         transport: Transport,
@@ -102,7 +104,7 @@ impl Adapter {
         if !dialect.is_supported() {
             return Err(ClientError::new(Code::UnsupportedVersion, "the SDK is too old; use RongIMLib.js"));
         }
-        if !super::accepts_clients(edge) {
+        if !shared.accepts_clients(edge) {
             return Err(ClientError::new(Code::Busy, "this node accepts no clients at the moment"));
         }
         let no_random = |_| ClientError::new(Code::Internal, "the system provides no random numbers");
@@ -116,7 +118,7 @@ impl Adapter {
             (Bytes::from(hello.to_string()), Arc::new(Tap::new(caller.base, edge.config.limits.outbox)));
         let session =
             open::open_with(edge, &Json, &hello, transport, caller.address, Some(tap.clone())).await?;
-        let link = Link { session, tap, dialect };
+        let link = Link { session, shared: shared.clone(), tap, dialect };
         let tasks = FuturesUnordered::new();
         let adapter = Self { link, tasks, out: Vec::new(), repeat: None, has_pulled: false, next_id };
         let session = adapter.link.session.clone();
@@ -223,7 +225,7 @@ impl Adapter {
         {
             self.out.extend(response);
         }
-        let Link { session, tap, dialect } = &self.link;
+        let Link { session, tap, dialect, .. } = &self.link;
         let mut state = tap.lock();
         let has_acknowledgement = state.inbox.settle();
         if self.repeat.as_mut().is_some_and(|timer| timer.poll_unpin(cx).is_ready()) {
@@ -312,7 +314,7 @@ pub async fn wait_for(session: &Session, holds: impl Fn(&Session) -> bool) {
 /// Starts the catch-up of the browser that has sent `time`.
 async fn resume(link: &Link, time: i64) -> Result<(), StoreError> {
     let (session, user) = (&link.session, link.user().clone());
-    let device = session.edge.rong.devices.find(&session.hub, session.edge.node(), &user, time).await?;
+    let device = link.shared.devices.find(&session.hub, session.edge.node(), &user, time).await?;
     let (of, now, since) =
         (device.clone(), session.hub.now(), Timestamp::from_millis(time as u64).minus(MARGIN));
     let catch_up = session.hub.read(move |view| {
@@ -334,7 +336,7 @@ async fn resume(link: &Link, time: i64) -> Result<(), StoreError> {
 /// Waits for the client's turn to change nodes, and makes sure that the other nodes know what it has.
 async fn prepare_move(link: Link, after: u64) {
     let edge = &link.session.edge;
-    edge.rong.refuse_for_a_while(edge.seconds());
+    link.shared.refuse_for_a_while(edge.seconds());
     sleep(Duration::from_millis(after)).await;
     link.tap.lock().inbox.closed = true;
     let confirmed = async {

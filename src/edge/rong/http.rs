@@ -1,6 +1,7 @@
 //! The routes of the vendor's protocol. Their paths are fixed in the SDKs.
 
 use super::{
+    Shared,
     dialect::Dialect,
     frame::{Call, Incoming},
     navigation, polling, socket, status,
@@ -10,7 +11,7 @@ use crate::{
     edge::{
         Edge,
         errors::{ClientError, Code},
-        http::{cors, limited, refuse_origin},
+        http::{limited, refuse_origin},
         polling::{PollRequest, request},
     },
     public::Caller,
@@ -19,7 +20,7 @@ use axum::{
     Extension, Router,
     extract::{DefaultBodyLimit, State, WebSocketUpgrade, ws::rejection::WebSocketUpgradeRejection},
     http::{HeaderMap, HeaderValue, Method, StatusCode, Uri, header},
-    middleware::{from_fn_with_state, map_response},
+    middleware::map_response,
     response::{IntoResponse as _, Response},
     routing::{any, get, post},
 };
@@ -36,8 +37,9 @@ pub fn has_route(path: &str) -> bool {
     matches!(path, "/navi.js" | "/cometnavi.js" | "/v2/navi.json" | "/ping" | "/websocket" | "/pullmsg.js")
 }
 
-pub(in crate::edge) fn routes(edge: &Arc<Edge>) -> Router<Arc<Edge>> {
-    Router::new()
+/// The routes. `shared` is the adapter of `edge`.
+pub fn routes(edge: &Arc<Edge>, shared: Arc<Shared>) -> Router {
+    let routes = Router::new()
         .route("/navi.js", get(navigation::script))
         .route("/cometnavi.js", get(navigation::script))
         .route("/v2/navi.json", post(navigation::json))
@@ -45,8 +47,8 @@ pub(in crate::edge) fn routes(edge: &Arc<Edge>) -> Router<Arc<Edge>> {
         .route("/websocket", any(connect_or_send))
         .route("/pullmsg.js", get(receive))
         .layer(DefaultBodyLimit::max(edge.config.limits.frame))
-        .layer(from_fn_with_state(edge.clone(), cors))
-        .layer(map_response(add_headers))
+        .layer(Extension(shared));
+    edge.with_cors(routes).layer(map_response(add_headers)).with_state(edge.clone())
 }
 
 async fn add_headers(mut response: Response) -> Response {
@@ -75,13 +77,14 @@ pub fn json_response(body: impl Into<Bytes>) -> Response {
 }
 
 /// Clients connect only to nodes that answer with 200.
-async fn ping(State(edge): State<Arc<Edge>>) -> StatusCode {
-    if super::accepts_clients(&edge) { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }
+async fn ping(State(edge): State<Arc<Edge>>, Extension(shared): Extension<Arc<Shared>>) -> StatusCode {
+    if shared.accepts_clients(&edge) { StatusCode::OK } else { StatusCode::SERVICE_UNAVAILABLE }
 }
 
 #[allow(clippy::too_many_arguments, reason = "each is an extractor")]
 async fn connect_or_send(
     State(edge): State<Arc<Edge>>,
+    Extension(shared): Extension<Arc<Shared>>,
     caller: Caller,
     method: Method,
     uri: Uri,
@@ -100,9 +103,9 @@ async fn connect_or_send(
     let dialect = Dialect::new(&parameter(&uri, "sdkVer"), upgrade.is_err());
     if let Ok(upgrade) = upgrade {
         return limited(&edge, upgrade)
-            .on_upgrade(move |socket| socket::run(edge, socket, token, dialect, caller, connection));
+            .on_upgrade(move |socket| socket::run(edge, shared, socket, token, dialect, caller, connection));
     }
-    let frame = match polling::begin(&edge, &token, dialect, caller).await {
+    let frame = match polling::begin(&edge, &shared, &token, dialect, caller).await {
         Ok(accepted) => accepted,
         Err(code) => match status::refusal(code, dialect) {
             Some(refusal) => refusal,

@@ -1,6 +1,7 @@
 //! Makes requests in a session, as a native client would. They pass the same checks and cost the same quota.
 
 use super::{
+    Shared,
     dialect::Dialect,
     status::Failure,
     tap::{Outcome, Tap},
@@ -25,6 +26,7 @@ pub type Reply = Result<Vec<u8>, Failure>;
 #[derive(Clone)]
 pub struct Link {
     pub session: Arc<Session>,
+    pub shared: Arc<Shared>,
     pub tap: Arc<Tap>,
     pub dialect: Dialect,
 }

@@ -39,29 +39,30 @@ mod tap;
 mod topics;
 mod uploads;
 
-pub use http::has_route;
-pub(super) use http::routes;
-pub use tap::Tap;
+pub use http::{has_route, routes};
 
-use super::Edge;
+use super::{
+    Edge,
+    errors::ClientError,
+    polling::{PollRequest, PollResponse, no_session},
+};
+use async_trait::async_trait;
+
 use crate::read::GroupLimits;
 use bytes::Bytes;
 use frame::Incoming;
-use std::sync::{
-    Arc,
-    atomic::{AtomicU32, Ordering},
-};
+use std::sync::atomic::{AtomicU32, Ordering};
 
 /// These clients do not read the history when messages are missing, so they get many more than native ones.
-pub(super) const GROUP_LIMITS: GroupLimits = GroupLimits { each: 5_000, all: 20_000, counted: 10_000 };
+const GROUP_LIMITS: GroupLimits = GroupLimits { each: 5_000, all: 20_000, counted: 10_000 };
 /// Seconds for which a node refuses these clients after it has asked one to move. They would otherwise return to it.
 const REFUSE_FOR: u32 = 10;
 
 /// What the sessions of a node share.
 #[derive(Default)]
-pub(super) struct Shared {
+pub struct Shared {
     devices: devices::Devices,
-    pub polls: polling::Sessions,
+    polls: polling::Sessions,
     /// In seconds since the edge started.
     refuse_until: AtomicU32,
 }
@@ -70,13 +71,32 @@ impl Shared {
     fn refuse_for_a_while(&self, now: u32) {
         self.refuse_until.store(now + REFUSE_FOR, Ordering::Relaxed);
     }
+
+    /// Whether these clients can connect to this node.
+    fn accepts_clients(&self, edge: &Edge) -> bool {
+        !edge.is_draining()
+            && edge.hub.is_ready()
+            && self.refuse_until.load(Ordering::Relaxed) <= edge.seconds()
+    }
 }
 
-/// Whether these clients can connect to this node.
-fn accepts_clients(edge: &Edge) -> bool {
-    !edge.is_draining()
-        && edge.hub.is_ready()
-        && edge.rong.refuse_until.load(Ordering::Relaxed) <= edge.seconds()
+#[async_trait]
+impl crate::edge::Adapter for Shared {
+    fn has_poll(&self, sid: &str) -> bool {
+        self.polls.get(sid).is_some()
+    }
+
+    async fn poll(&self, request: PollRequest) -> Result<PollResponse, ClientError> {
+        self.polls.get(request.sid()).ok_or_else(no_session)?.request(request).await
+    }
+
+    /// Writes the cursors that are due.
+    fn tick(&self, edge: &Edge) {
+        let (due, hub) = (self.devices.due(), edge.hub.clone());
+        if !due.is_empty() {
+            edge.tracker.spawn(async move { devices::save(&hub, &due).await });
+        }
+    }
 }
 
 /// Decodes bytes as a frame, and its payload as each type in both encodings. For fuzzing.
@@ -88,13 +108,5 @@ pub fn fuzz(data: &[u8]) {
     assert_eq!(Incoming::decode(decoded.encode().into()).as_ref(), Ok(&decoded));
     if let Incoming::Publish(call) | Incoming::Query(call) = decoded {
         schema::check_round_trips(&call.payload);
-    }
-}
-
-/// Writes the cursors that are due. Call it every few seconds.
-pub(super) fn save_cursors(edge: &Arc<Edge>) {
-    let (due, hub) = (edge.rong.devices.due(), edge.hub.clone());
-    if !due.is_empty() {
-        edge.tracker.spawn(async move { devices::save(&hub, &due).await });
     }
 }

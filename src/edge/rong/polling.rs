@@ -4,6 +4,7 @@
 //! Requests have the form of native ones, so any node forwards them to the node of the session.
 
 use super::{
+    Shared,
     adapter::Adapter,
     dialect::Dialect,
     frame::{Incoming, Outgoing},
@@ -43,7 +44,7 @@ struct Poll {
 
 /// The way to the task of a session.
 #[derive(Clone)]
-pub(in crate::edge) struct Handle {
+pub(super) struct Handle {
     polls: mpsc::Sender<Poll>,
     frames: mpsc::Sender<Bytes>,
 }
@@ -53,14 +54,14 @@ pub(in crate::edge) struct Handle {
 pub struct Sessions(Mutex<HashMap<String, Handle>>);
 
 impl Sessions {
-    pub(in crate::edge) fn get(&self, sid: &str) -> Option<Handle> {
+    pub(super) fn get(&self, sid: &str) -> Option<Handle> {
         self.0.lock().get(sid).cloned()
     }
 }
 
 impl Handle {
     /// Processes a request for this session.
-    pub(in crate::edge) async fn request(&self, request: PollRequest) -> Result<PollResponse, ClientError> {
+    pub(super) async fn request(&self, request: PollRequest) -> Result<PollResponse, ClientError> {
         let frame = match request {
             PollRequest::Receive { seq, .. } => {
                 let (response, message) = oneshot::channel();
@@ -78,20 +79,21 @@ impl Handle {
 /// Begins a session. Returns the frame that accepts it.
 pub async fn begin(
     edge: &Arc<Edge>,
+    shared: &Arc<Shared>,
     token: &str,
     dialect: Dialect,
     caller: Caller,
 ) -> Result<Outgoing, Code> {
-    let adapter = Adapter::connect(edge, token, dialect, Transport::Polling, caller).await?;
+    let adapter = Adapter::connect(edge, shared, token, dialect, Transport::Polling, caller).await?;
     let user = adapter.link.user().clone();
     let secret = edge.apps.secret(user.app()).unwrap_or_default();
     let sid = create_sid(edge.node(), &secret).map_err(|_| Code::Internal)?;
     let ((polls, waiting), (frames, received)) = (mpsc::channel(1), mpsc::channel(1));
-    edge.rong.polls.0.lock().insert(sid.clone(), Handle { polls, frames });
-    let (of, session) = (edge.clone(), sid.clone());
+    shared.polls.0.lock().insert(sid.clone(), Handle { polls, frames });
+    let (of, session) = (shared.clone(), sid.clone());
     edge.tracker.spawn(async move {
         serve(adapter, waiting, received).await;
-        of.rong.polls.0.lock().remove(&sid);
+        of.polls.0.lock().remove(&sid);
     });
     Ok(Outgoing::Accepted { user: user.id().into(), session })
 }

@@ -1,6 +1,7 @@
 //! The vendor's protocol over WebSocket. The token is in the URL, the server speaks first, and each frame is a binary message.
 
 use super::{
+    Shared,
     adapter::{Adapter, wait_for},
     dialect::Dialect,
     frame::{Incoming, Outgoing},
@@ -26,13 +27,15 @@ use tokio::time::timeout;
 /// Opens a session, and starts the task that serves it. Steps that are rare are boxed, so that an idle session needs little memory.
 pub async fn run(
     edge: Arc<Edge>,
+    shared: Arc<Shared>,
     mut socket: WebSocket,
     token: String,
     dialect: Dialect,
     caller: Caller,
     connection: Arc<Connection>,
 ) {
-    let connected = Box::pin(Adapter::connect(&edge, &token, dialect, Transport::WebSocket, caller)).await;
+    let connected =
+        Box::pin(Adapter::connect(&edge, &shared, &token, dialect, Transport::WebSocket, caller)).await;
     drop(token);
     let mut adapter = match connected {
         Ok(adapter) => adapter,

@@ -6,7 +6,7 @@ use crate::{
         errors::{ClientError, Code},
         session::End,
     },
-    files::FileError,
+    interfaces::files::FileError,
     model::Kind,
 };
 

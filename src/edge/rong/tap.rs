@@ -20,7 +20,7 @@ use crate::{
     log::{Body, Recall},
     model::{Kind, Message, UserKey},
     public::BaseUrl,
-    read::Entry,
+    read::{Entry, GroupLimits},
     replica::RoomEnd,
 };
 use parking_lot::{Mutex, MutexGuard};
@@ -67,9 +67,15 @@ impl Tap {
     pub(super) fn lock(&self) -> MutexGuard<'_, State> {
         self.state.lock()
     }
+}
 
-    /// Takes a frame for `user`. Frames without a form in the vendor's protocol are dropped.
-    pub(in crate::edge) fn receive(&self, user: &UserKey, frame: &ServerFrame<'_>) {
+impl crate::edge::Tap for Tap {
+    fn group_limits(&self) -> GroupLimits {
+        super::GROUP_LIMITS
+    }
+
+    /// Frames without a form in the vendor's protocol are dropped.
+    fn receive(&self, user: &UserKey, frame: &ServerFrame<'_>) {
         let mut state = self.lock();
         match frame {
             ServerFrame::Entry(entry) => {

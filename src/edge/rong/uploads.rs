@@ -11,7 +11,7 @@ pub async fn token(link: &Link) -> Reply {
     session.check_token().await?;
     let issued = session
         .edge
-        .services
+        .features
         .files
         .upload_token(link.user(), session.issued(), session.client.address)
         .await?;
@@ -22,7 +22,7 @@ pub async fn token(link: &Link) -> Reply {
 /// The link of the file that the client has uploaded under a key of its choice.
 pub async fn file_link(link: &Link, call: &Call) -> Reply {
     let FileQuery { key, file_name } = link.dialect.decode(&call.payload)?;
-    let files = &link.session.edge.services.files;
+    let files = &link.session.edge.features.files;
     let download_url = files.link_of_key(link.user(), &key, Some(&file_name), link.tap.base.as_str()).await?;
     Ok(link.dialect.encode(&FileLink { download_url }))
 }

@@ -10,15 +10,11 @@ mod jwt;
 mod validation;
 mod webpush;
 
-pub use validation::Invalid;
-
-use super::{
-    Registration, Service,
-    notification::{Notification, shorten},
-};
+use super::{Registration, Service, notification::Notification};
 use crate::{
     config::{Config, PushServices},
     hub::Hub,
+    interfaces::push::Invalid,
     read::records::Record,
 };
 use anyhow::Context as _;
@@ -28,6 +24,7 @@ use hongyan_http::{
     Client, Options,
     http::{Response, Uri, header, request},
 };
+use hongyan_support::text::shorten;
 use std::{
     collections::HashMap,
     time::{Duration, SystemTime},

@@ -3,6 +3,7 @@
 use super::{base64, encryption, webpush};
 use crate::{
     hub::NotRegistered,
+    interfaces::push::Invalid,
     push::{Push, Registration, Service},
 };
 use hongyan_http::http::Uri;
@@ -13,20 +14,6 @@ const MAX_ADDRESS: usize = 2_048;
 const MAX_URL: usize = 512;
 /// Longest `app_id` or language, in bytes.
 const MAX_NAME: usize = 128;
-
-/// Why a registration is refused.
-#[derive(Debug, thiserror::Error)]
-pub enum Invalid {
-    /// A field is invalid. The text continues the sentence that begins with its name.
-    #[error("{0} {1}")]
-    Field(&'static str, String),
-    /// The operator has not set up the service.
-    #[error("the service {} is not configured for this app, see docs/push.md", .0.word())]
-    NotConfigured(Service),
-    /// The key for Web Push cannot be read or created.
-    #[error(transparent)]
-    Store(#[from] NotRegistered),
-}
 
 fn require(holds: bool, field: &'static str, why: impl ToString) -> Result<(), Invalid> {
     if holds { Ok(()) } else { Err(Invalid::Field(field, why.to_string())) }

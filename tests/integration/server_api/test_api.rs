@@ -6,7 +6,7 @@ use axum::{
     http::{Request, header::CONTENT_TYPE, request::Builder},
 };
 use hongyan::{
-    api::{ApiState, Options, auth, reference, router},
+    api::{Options, auth},
     apps::{App, Apps, SharedApps},
     hub::{Encoded, Hub, HubOptions, Port},
     log::{ConversationSetting, Item, Vector},
@@ -198,7 +198,7 @@ async fn reference() -> &'static Value {
 /// A document of the reference.
 pub async fn document(path: &str) -> String {
     let request = Request::get(path).body(Body::empty()).unwrap();
-    let response = reference::routes().oneshot(request).await.unwrap();
+    let response = TestApi::new().await.router.oneshot(request).await.unwrap();
     String::from_utf8(response.into_body().collect().await.unwrap().to_bytes().into()).unwrap()
 }
 
@@ -299,12 +299,5 @@ impl Port for EventPort {
 }
 
 fn api(hub: &Hub, apps: &SharedApps, options: Options) -> axum::Router {
-    let services = hongyan::services::Services::new(
-        &hongyan::config::Config::default(),
-        hub,
-        apps,
-        hongyan::calls::PeerCalls::default(),
-    )
-    .unwrap();
-    router(ApiState { hub: hub.clone(), apps: apps.clone(), services, options })
+    hongyan::server_api(&hongyan::config::Config::default(), hub, apps, options).unwrap()
 }

@@ -8,11 +8,11 @@ use crate::{
         errors::{ClientError, Code},
         protocol::{ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage, PushRequest},
     },
+    interfaces::push::{Registration, Removal, Service},
+    interfaces::search::SearchRequest,
     log::{Amend, Vector},
     model::{Content, ContentError, Conversation, Kind, MessageId, Push, PushOptions, Timestamp, check_id},
     notification::Level,
-    push::{Registration, Removal, Service},
-    search::SearchRequest,
 };
 use bytes::Bytes;
 use serde::{

@@ -38,7 +38,8 @@ pub struct Cursor(pub MessageId, pub ConversationId);
 
 impl Cursor {
     /// The place of the message that an item is or edits.
-    pub(super) const fn of(item: &Item) -> Self {
+    #[must_use]
+    pub const fn of(item: &Item) -> Self {
         Self(item.concerned().message, item.concerned().conversation)
     }
 }

@@ -1,6 +1,11 @@
 //! Why an upload or download was refused.
 
-use crate::{calls::CallError, replica::Refused, store::StoreError};
+use crate::{
+    api::error::{ApiError, Code as ApiCode},
+    calls::CallError,
+    replica::Refused,
+    store::StoreError,
+};
 use serde::{Deserialize, Serialize};
 use std::io;
 
@@ -98,27 +103,39 @@ impl FileError {
         Self { code, message: message.into() }
     }
 
-    pub(super) fn not_found() -> Self {
+    /// There is no such file.
+    #[must_use]
+    pub fn not_found() -> Self {
         Self::new(Code::NotFound, "there is no such file. Check that the link is complete")
     }
 
-    pub(super) fn gone() -> Self {
+    /// The file was deleted or has expired.
+    #[must_use]
+    pub fn gone() -> Self {
         Self::new(Code::Gone, "the file was deleted or has expired")
     }
 
-    pub(super) fn disk_full() -> Self {
+    /// The disk has no room for files.
+    #[must_use]
+    pub fn disk_full() -> Self {
         Self::new(Code::DiskFull, "the server has no disk space for files (files.reserve)")
     }
 
-    pub(super) fn wrong_length(expected: u64) -> Self {
+    /// More or fewer bytes than `expected` have arrived.
+    #[must_use]
+    pub fn wrong_length(expected: u64) -> Self {
         Self::new(Code::WrongLength, format!("exactly {expected} bytes were expected"))
     }
 
-    pub(super) fn damaged() -> Self {
+    /// No reachable copy is good.
+    #[must_use]
+    pub fn damaged() -> Self {
         Self::new(Code::Unavailable, "the file is damaged, and no reachable node has a good copy")
     }
 
-    pub(super) fn unreachable() -> Self {
+    /// No reachable node has the file.
+    #[must_use]
+    pub fn unreachable() -> Self {
         Self::new(Code::NodeUnreachable, "no reachable node has the file. Try again later")
     }
 }
@@ -154,5 +171,17 @@ impl From<StoreError> for FileError {
 impl From<CallError> for FileError {
     fn from(_: CallError) -> Self {
         Self::unreachable()
+    }
+}
+
+impl From<FileError> for ApiError {
+    fn from(error: FileError) -> Self {
+        let code = match error.code.http().0 {
+            500.. => ApiCode::Internal,
+            429 => ApiCode::RateLimited,
+            413 => ApiCode::TooLong,
+            _ => ApiCode::Parameter,
+        };
+        Self::new(code, format!("{error}."))
     }
 }

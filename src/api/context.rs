@@ -1,0 +1,66 @@
+//! What the calls for users, groups, chatrooms and messages can use.
+
+use super::{call, joins::Joins, registrations::Registrations};
+use crate::{
+    apps::SharedApps, broadcasts::Broadcasts, config::Config, erasure::Erasure, hub::Hub,
+    interfaces::files::FileStore, message_logs::MessageLogs, supervisor::Supervisor,
+};
+use std::{ops::Deref, sync::Arc};
+
+/// The state and the background work of these calls.
+pub struct Services {
+    /// Messages to all users.
+    pub broadcasts: Arc<Broadcasts>,
+    /// Erases users.
+    pub erasure: Arc<Erasure>,
+    /// Hourly logs of messages.
+    pub message_logs: Arc<MessageLogs>,
+    pub(super) files: Arc<dyn FileStore>,
+    /// The users of apps, for lists.
+    pub(super) registrations: Arc<Registrations>,
+    /// Running calls that add members to groups.
+    pub(super) joins: Arc<Joins>,
+}
+
+impl Services {
+    /// Nothing runs until [`Self::tasks`].
+    #[must_use]
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, files: Arc<dyn FileStore>) -> Arc<Self> {
+        Arc::new(Self {
+            broadcasts: Broadcasts::new(config, hub),
+            erasure: Erasure::new(hub, files.clone()),
+            message_logs: MessageLogs::new(hub, apps, i32::from(config.api.timezone) * 60),
+            files,
+            registrations: Arc::default(),
+            joins: Arc::default(),
+        })
+    }
+
+    /// Starts the background work.
+    pub fn tasks(&self, tasks: &mut Supervisor) {
+        tasks.spawn("registrations", &self.registrations, Registrations::run);
+        tasks.spawn("erasure", &self.erasure, Erasure::run);
+        tasks.spawn("broadcasts", &self.broadcasts, Broadcasts::run);
+    }
+}
+
+/// The context of any call, and the services.
+#[derive(Clone)]
+pub(super) struct Context {
+    request: call::Context,
+    pub(super) services: Arc<Services>,
+}
+
+impl Context {
+    pub(super) const fn new(request: call::Context, services: Arc<Services>) -> Self {
+        Self { request, services }
+    }
+}
+
+impl Deref for Context {
+    type Target = call::Context;
+
+    fn deref(&self) -> &call::Context {
+        &self.request
+    }
+}
