@@ -19,7 +19,7 @@ use crate::{
     read::View,
     store::{Result as StoreResult, Seq},
 };
-use hongyan_search::Index;
+use hongyan_index::Index;
 use indexer::Indexer;
 use parking_lot::Mutex;
 use std::{

@@ -1,6 +1,6 @@
 //! What is searched in a message: its text in a normal form, and the keys of its users, conversation and class.
 //!
-//! A change here needs a new version of the index's files (`crates/search/src/file.rs`).
+//! A change here needs a new version of the index's files (`crates/index/src/file.rs`).
 
 use crate::{
     log::{Amend, Body, Item},
@@ -8,7 +8,7 @@ use crate::{
     store::Seq,
     words::normalise,
 };
-use hongyan_search::Document;
+use hongyan_index::Document;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
 use unicode_normalization::{IsNormalized, UnicodeNormalization as _, is_nfc_quick};

@@ -13,7 +13,7 @@ use crate::{
     read::{self, Shown, View},
     store::{Result, Seq},
 };
-use hongyan_search::{Candidate, Index, Part, Query, Scope};
+use hongyan_index::{Candidate, Index, Part, Query, Scope};
 use std::{
     cmp::Reverse,
     collections::{BinaryHeap, HashMap},

@@ -13,7 +13,7 @@ use crate::{
     store::{Result as StoreResult, Seq},
 };
 use anyhow::{Result, ensure};
-use hongyan_search::{Builder, Index, MAX_PART, Part, Span};
+use hongyan_index::{Builder, Index, MAX_PART, Part, Span};
 use std::{sync::Arc, time::Duration};
 
 /// The end of the log is indexed when it has this many items or bytes.
