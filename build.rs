@@ -150,7 +150,7 @@ fn hash(bytes: &[u8]) -> String {
     format!("{:016x}", u64::from_be_bytes(first))
 }
 
-/// The code that `src/edge/assets.rs` includes.
+/// The code that `src/assets.rs` includes.
 fn table(out: &Path, version: &str, files: &Files) -> String {
     let mut code = format!("const VERSION: &str = {version:?};\nstatic ASSETS: &[Asset] = &[\n");
     for (name, body) in files {

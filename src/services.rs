@@ -3,24 +3,25 @@
 #[cfg(test)]
 mod tests;
 
-use crate::{
-    api::{self, ApiState, reference::Reference, routes::Calls, subjects},
-    apps::SharedApps,
-    calls::PeerCalls,
-    config::Config,
-    edge::Features,
-    files::Files,
-    hub::Hub,
-    push::Push,
-    search::Search,
-    signin::SignIn,
-    supervisor::{Failures, Supervisor},
-    webhooks::Webhooks,
-    why::Refusals,
-    words::Words,
-};
 use axum::Router;
 use futures_util::FutureExt as _;
+use hongyan_api::subjects;
+use hongyan_config::Config;
+use hongyan_edge::Features;
+use hongyan_files::Files;
+use hongyan_hub::{
+    Hub,
+    apps::SharedApps,
+    peer_calls::PeerCalls,
+    refusals::Refusals,
+    supervisor::{Failures, Supervisor},
+};
+use hongyan_push::Push;
+use hongyan_search::Search;
+use hongyan_server::api::{self, ApiState, reference::Reference, routes::Calls};
+use hongyan_signin::SignIn;
+use hongyan_webhooks::Webhooks;
+use hongyan_words::Words;
 use std::sync::Arc;
 
 /// The server API with its reference, without the rest of a node and without background work. For tests of calls.
@@ -48,7 +49,7 @@ pub struct Services {
     /// Uploaded files.
     pub files: Arc<Files>,
     /// The state of the calls for users, groups, chatrooms and messages.
-    pub api: Arc<api::context::Services>,
+    pub api: Arc<hongyan_api::Services>,
     /// The latest refusals of users, for operators.
     pub refusals: Arc<Refusals>,
     /// Events for the back ends of apps.
@@ -76,8 +77,8 @@ impl Services {
         let push = Push::new(config, hub, apps, &calls)?;
         let sign_in = SignIn::new(config, hub, apps, &calls);
         let words = Words::new(hub, config.api.max_words, config.limits.content);
-        let api = api::context::Services::new(config, hub, apps, files.clone());
-        crate::recalls::answer(hub, &calls);
+        let api = hongyan_api::Services::new(config, hub, apps, files.clone());
+        hongyan_hub::recalls::answer(hub, &calls);
         Ok(Arc::new(Self {
             hub: hub.clone(),
             apps: apps.clone(),
@@ -104,7 +105,7 @@ impl Services {
         tasks.spawn("search", &self.search, Search::run);
         tasks.spawn("words", &self.words, Words::run);
         tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
-            crate::recalls::run(hub, calls)
+            hongyan_hub::recalls::run(hub, calls)
         });
     }
 
@@ -130,7 +131,7 @@ impl Services {
             subjects::of_messages(&self.api),
         ];
         let calls = Arc::new(Calls::new(subjects.concat()));
-        Reference { calls, ignored: api::ignored::IGNORED, notices: api::room_notices::DOC }
+        Reference { calls, ignored: hongyan_api::IGNORED, notices: hongyan_api::NOTICES }
     }
 
     /// The server API, which responds to every path, and the routes of its reference and its downloads.

@@ -1,2 +1,2 @@
 #![no_main]
-libfuzzer_sys::fuzz_target!(|data: &[u8]| hongyan::mesh::fuzz_frames(data));
+libfuzzer_sys::fuzz_target!(|data: &[u8]| hongyan_mesh::fuzz_frames(data));

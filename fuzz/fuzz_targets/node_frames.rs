@@ -1,2 +1,2 @@
 #![no_main]
-libfuzzer_sys::fuzz_target!(|data: &[u8]| hongyan::hub::fuzz_chunk(data));
+libfuzzer_sys::fuzz_target!(|data: &[u8]| hongyan_hub::fuzz_chunk(data));

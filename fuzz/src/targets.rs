@@ -4,26 +4,28 @@
 //! with the other tests. See `fuzz/README.md`.
 
 use bytes::Bytes;
-use hongyan::{
-    api::{
-        auth,
-        body::{self, Encoding, Received},
-    },
-    config::{self, Setting, Sources},
-    edge::{
+use hongyan_config::{self as config, Setting, Sources};
+use hongyan_core::{
+    log::Vector,
+    model::{Content, MessageId, Timestamp, UserKey, check_id},
+    token::{self, Claims, TokenError},
+};
+use hongyan_edge::{
+    peers::frame,
+    protocol::{
+        ClientFrame, ClientRequest,
         codec::{
             Codec as _,
             json::{Json, MAX_FRAMES},
         },
-        peers::frame,
-        protocol::{ClientFrame, ClientRequest},
-        rong,
     },
-    hub,
-    log::Vector,
-    mesh,
-    model::{Content, MessageId, Timestamp, UserKey, check_id},
-    token::{self, Claims, TokenError},
+};
+use hongyan_hub as hub;
+use hongyan_mesh as mesh;
+use hongyan_rong as rong;
+use hongyan_server::api::{
+    auth,
+    body::{self, Encoding, Received},
 };
 use serde_json::{Value, value::RawValue};
 use std::{fs, path::Path, sync::Arc};

@@ -3,12 +3,11 @@
 mod node;
 
 use super::output;
-use crate::{
-    apps::{cluster::Change, routes::Listing},
-    config::{App, Config, apps_file},
-};
+use crate::node::apps::Listing;
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
+use hongyan_config::{App, Config, apps_file};
+use hongyan_hub::apps::cluster::Change;
 use std::path::{Path, PathBuf};
 
 /// Subcommands of `hongyan app`.

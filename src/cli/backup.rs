@@ -1,9 +1,9 @@
 //! `hongyan backup`: copy the data of the local node while it runs.
 
 use super::{http, output, status};
-use crate::config::Config;
 use anyhow::{Context as _, bail};
 use clap::Args;
+use hongyan_config::Config;
 use std::path::PathBuf;
 
 /// Options of `hongyan backup`.
@@ -22,7 +22,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let response = http::post_within(None, address, &path, &[], &[]).with_context(|| {
         format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
     })?;
-    if response.body.starts_with(crate::files::INCOMPLETE) || response.body.starts_with(crate::admin::BEHIND)
+    if response.body.starts_with(hongyan_files::INCOMPLETE) || response.body.starts_with(crate::admin::BEHIND)
     {
         bail!("{}", response.body.trim());
     }

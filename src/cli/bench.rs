@@ -3,33 +3,35 @@
 pub(super) use hongyan_bench::{Arguments, serve_echo};
 
 use super::token::select_app;
-use crate::config::{Config, Loaded, apps_file, non_default};
 use hongyan_bench::{App, Configuration};
+use hongyan_config::{Config, Loaded, apps_file, non_default};
 use std::path::{Path, PathBuf};
 
 pub(super) fn run(arguments: &Arguments, loaded: &Loaded) -> anyhow::Result<()> {
-    hongyan_bench::run(arguments, loaded)
+    hongyan_bench::run(arguments, &Settings(loaded))
 }
 
-impl Configuration for Loaded {
+struct Settings<'a>(&'a Loaded);
+
+impl Configuration for Settings<'_> {
     fn max_content(&self) -> usize {
-        self.config.limits.content
+        self.0.config.limits.content
     }
 
     fn max_connections(&self) -> usize {
-        self.config.limits.connections
+        self.0.config.limits.connections
     }
 
     fn parent_directory(&self) -> PathBuf {
-        if self.origins.contains_key("data") { self.config.data.clone() } else { PathBuf::from(".") }
+        if self.0.origins.contains_key("data") { self.0.config.data.clone() } else { PathBuf::from(".") }
     }
 
     fn setting_arguments(&self, overrides: &[(&str, String)]) -> Vec<String> {
-        setting_arguments(&self.config, overrides)
+        setting_arguments(&self.0.config, overrides)
     }
 
     fn select_app(&self, key: Option<&str>) -> anyhow::Result<App> {
-        let apps = super::app::all(&self.config)?;
+        let apps = super::app::all(&self.0.config)?;
         let app = select_app(&apps, key)?;
         Ok(App { key: app.key.clone(), secret: app.secret.clone() })
     }

@@ -1,11 +1,9 @@
 //! `hongyan certs`: create the certificates that nodes use to authenticate each other.
 
 use super::{UsageError, output};
-use crate::{
-    config::Config,
-    mesh::certs::{self, CertificateFiles, CertsError, Issue},
-};
 use clap::{Args, Subcommand};
+use hongyan_config::Config;
+use hongyan_mesh::certs::{self, CertificateFiles, CertsError, Issue};
 use std::path::{Path, PathBuf};
 
 /// Subcommands of `hongyan certs`.

@@ -5,14 +5,12 @@
 mod start;
 
 use super::{output, secrets};
-use crate::{
-    config::{self, Config, Loaded, Sources, non_default},
-    node::{Storage, status::Database},
-};
+use crate::node::{Storage, status::Database};
+use hongyan_config::{self as config, Config, Loaded, Sources, non_default};
 use hongyan_store::{Inspection, Schema};
 
 pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
-    crate::apps::cluster::check(&loaded.config)?;
+    hongyan_hub::apps::cluster::check(&loaded.config)?;
     let apps = loaded.config.all_apps()?;
     let mut problems = config::mistakes(&loaded.config, &apps);
     problems.extend(start::obstacles(&loaded.config));
@@ -39,7 +37,7 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
     anyhow::ensure!(problems.is_empty(), problems.join("\nhongyan: "));
     check_database(&loaded.config)?;
     // Standard output has one line for each setting, which scripts read.
-    for line in crate::files::check(&loaded.config).map_err(anyhow::Error::msg)? {
+    for line in hongyan_files::check(&loaded.config).map_err(anyhow::Error::msg)? {
         eprintln!("{line}");
     }
     super::invite::check_providers(&loaded.config)

@@ -3,9 +3,10 @@
 //! Exit codes: 0 all clients have moved and another node has all data; 1 otherwise.
 
 use super::{http, output, status};
-use crate::{admin::MAX_DRAIN, config::Config, node::Drain};
+use crate::{admin::MAX_DRAIN, node::Drain};
 use anyhow::{Context as _, bail};
 use clap::Args;
+use hongyan_config::Config;
 use std::{
     io::{IsTerminal as _, stdout},
     net::{SocketAddr, TcpStream},

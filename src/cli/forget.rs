@@ -1,9 +1,9 @@
 //! `hongyan forget`: remove lost nodes from the whole cluster.
 
 use super::{http, output, status};
-use crate::config::Config;
 use anyhow::{Context as _, bail};
 use clap::Args;
+use hongyan_config::Config;
 use std::time::Duration;
 
 /// The node responds after a write to its store.

@@ -1,8 +1,8 @@
 //! `hongyan health`: a liveness check, for example for containers.
 
 use super::{http, output, status};
-use crate::config::Config;
 use anyhow::{Context as _, bail};
+use hongyan_config::Config;
 
 pub(super) fn run(config: &Config) -> anyhow::Result<()> {
     let address = status::admin_address(config)?;

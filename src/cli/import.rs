@@ -3,15 +3,12 @@
 mod legacy;
 
 use super::{UsageError, output};
-use crate::{
-    config::{self, Config, Sources},
-    hub::now,
-    metrics::Metrics,
-    node::Storage,
-    store::copy,
-};
+use crate::node::Storage;
 use anyhow::Context as _;
 use clap::Args;
+use hongyan_config::{self as config, Config, Sources};
+use hongyan_core::store::copy;
+use hongyan_hub::{metrics::Metrics, now};
 use std::{path::PathBuf, sync::Arc};
 
 /// Progress is printed after this many items.
@@ -62,7 +59,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
             eprintln!("{copied} of {total} items copied");
         }
     })?;
-    let files = crate::files::import(&old.data, &config.data).context("cannot copy the uploaded files")?;
+    let files = hongyan_files::import(&old.data, &config.data).context("cannot copy the uploaded files")?;
     if files > 0 {
         output::line(&format!("The new data directory has all {files} files of the old one."))?;
     }

@@ -1,9 +1,12 @@
 //! `hongyan invite`: register a user, and print a link that signs this user in once. Also the part of `hongyan check` about sign-in.
 
 use super::{UsageError, app, http, output, token};
-use crate::{config::Config, hub, model::UserKey, public::BaseUrl, signin::invitations};
 use anyhow::{bail, ensure};
 use clap::Args;
+use hongyan_config::{BaseUrl, Config};
+use hongyan_core::model::UserKey;
+use hongyan_hub as hub;
+use hongyan_signin::invitations;
 
 /// Longest validity of an invitation, in seconds: 90 days.
 const MAX_VALIDITY: u64 = 90 * 86_400;
@@ -35,13 +38,13 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     }
     let is_name = |name: &String| {
         !name.trim().is_empty()
-            && name.len() <= crate::interfaces::sign_in::MAX_NAME
+            && name.len() <= hongyan_interfaces::sign_in::MAX_NAME
             && !name.chars().any(char::is_control)
     };
     if !name.as_ref().is_none_or(is_name) {
         bail!(UsageError(format!(
             "--name must be 1 to {} bytes without control characters",
-            crate::interfaces::sign_in::MAX_NAME
+            hongyan_interfaces::sign_in::MAX_NAME
         )));
     }
     let invalid = || UsageError("--url must be a URL such as https://example.com/chat".into());

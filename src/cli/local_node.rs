@@ -3,10 +3,8 @@
 //! The certificate is for a public name, so it is compared with `tls.certificate` instead of being verified.
 
 use super::http::{self, Response};
-use crate::{
-    api::auth,
-    config::{App, Config},
-};
+use hongyan_config::{App, Config};
+use hongyan_server::api::auth;
 use rustls::{
     CertificateError, ClientConfig, ClientConnection, DigitallySignedStruct, SignatureScheme, StreamOwned,
     client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier},
@@ -42,7 +40,7 @@ pub(super) fn call(config: &Config, app: &App, path: &str, form: &[(&str, &str)]
         return http::call(address, (&app.key, &app.secret), path, form);
     };
     let nonce = getrandom::u64().map_err(io::Error::other)?.to_string();
-    let timestamp = (crate::hub::now().0 / 1_000).to_string();
+    let timestamp = (hongyan_hub::now().0 / 1_000).to_string();
     let signature =
         auth::signature(&app.secret, &nonce, &timestamp).map(|byte| format!("{byte:02x}")).concat();
     let fields: Vec<_> =

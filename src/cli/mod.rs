@@ -25,8 +25,8 @@ mod status;
 mod token;
 mod webhooks;
 
-use crate::config::{self, Problems, Setting, Sources, apps_file::AppsFileError};
 use clap::{Args, Parser, Subcommand};
+use hongyan_config::{self as config, Problems, Setting, Sources, apps_file::AppsFileError};
 use hongyan_http::local as http;
 use hongyan_support::{UsageError, files, output, subprocess};
 use std::{path::PathBuf, process::ExitCode};

@@ -1,12 +1,10 @@
 //! `hongyan why`, `hongyan user` and `hongyan purge`. The running node that uses the data directory carries them out.
 
 use super::{UsageError, http, output};
-use crate::{
-    admin::access::{self, Access},
-    config::Config,
-};
+use crate::admin::access::{self, Access};
 use anyhow::{Context as _, bail};
 use clap::{Args, Subcommand};
+use hongyan_config::Config;
 
 /// Options of `hongyan why`.
 #[derive(Debug, Args)]

@@ -1,9 +1,11 @@
 //! `hongyan push test`: send a notification to a user's devices, and print what their services answer.
 
 use super::{UsageError, http, output, status, token};
-use crate::{config::Config, model::check_id, push::Tested};
 use anyhow::{Context as _, bail, ensure};
 use clap::{Args, Subcommand};
+use hongyan_config::Config;
+use hongyan_core::model::check_id;
+use hongyan_push::Tested;
 use std::time::Duration;
 
 /// A service has ten seconds, and FCM needs two requests.

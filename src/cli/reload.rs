@@ -1,6 +1,6 @@
 //! SIGHUP: reads the configuration again, and passes its apps and certificate to the running node.
 
-use crate::config::{self, Config, Sources, non_default};
+use hongyan_config::{self as config, Config, Sources, non_default};
 use std::collections::BTreeSet;
 use tokio::sync::watch;
 use tracing::{error, info, warn};

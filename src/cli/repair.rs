@@ -3,9 +3,9 @@
 //! After the repair, the node can get the dropped data from its peers. The output explains how.
 
 use super::output;
-use crate::config::Config;
 use anyhow::{Context as _, bail};
 use clap::Args;
+use hongyan_config::Config;
 use hongyan_store::{Finding, Options};
 use std::path::Path;
 

@@ -1,6 +1,6 @@
 //! Finds files with secrets that every user of this machine can read.
 
-use crate::config::Config;
+use hongyan_config::Config;
 use std::{
     fs,
     os::unix::fs::PermissionsExt as _,

@@ -6,13 +6,10 @@ use super::{
     reload::Reloader,
     secrets,
 };
-use crate::{
-    config::{self, App, Config, Loaded, Sources, apps_file},
-    logging,
-    node::Node,
-};
+use crate::node::Node;
 use anyhow::Context as _;
 use clap::Args;
+use hongyan_config::{self as config, App, Config, Loaded, Sources, apps_file, logging};
 use std::{
     io::{self, IsTerminal as _},
     net::{SocketAddr, TcpListener},

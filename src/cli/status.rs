@@ -6,12 +6,10 @@ mod links;
 pub(super) mod notes;
 
 use super::{UsageError, http, output};
-use crate::{
-    config::Config,
-    node::status::{Link, MAX_LAG, Peer, State, Status, Summary},
-};
+use crate::node::status::{Link, MAX_LAG, Peer, State, Status, Summary};
 use anyhow::{Context as _, bail};
 use clap::Args;
+use hongyan_config::Config;
 use std::{
     io::{IsTerminal as _, stdout},
     net::SocketAddr,

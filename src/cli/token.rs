@@ -4,13 +4,13 @@
 //! its server API, so that others can find the user. `--name` and `--portrait` need this.
 
 use super::{UsageError, http, local_node, output};
-use crate::{
-    config::{App, Config},
+use anyhow::{Context as _, anyhow, bail};
+use clap::Args;
+use hongyan_config::{App, Config};
+use hongyan_core::{
     model::{Timestamp, UserKey},
     token::{Claims, issue},
 };
-use anyhow::{Context as _, anyhow, bail};
-use clap::Args;
 use std::time::{SystemTime, UNIX_EPOCH};
 
 const DAY_US: u64 = 86_400_000_000;

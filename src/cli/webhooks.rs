@@ -1,12 +1,10 @@
 //! `hongyan webhooks`: show the webhooks of the local node, and send events again that were set aside.
 
 use super::{UsageError, http, output, status};
-use crate::{
-    config::Config,
-    webhooks::{Listed, Listing},
-};
 use anyhow::{Context as _, bail, ensure};
 use clap::{Args, Subcommand};
+use hongyan_config::Config;
+use hongyan_webhooks::{Listed, Listing};
 use std::{net::SocketAddr, time::Duration};
 
 /// The node responds after a request to the receiver and a write to its store.

@@ -1,6 +1,6 @@
 //! Keeps the addresses of the other nodes in the data directory, so that a node finds them after a restart even if its seeds are gone.
 
-use crate::mesh::MeshHandle;
+use hongyan_mesh::MeshHandle;
 use std::{
     io,
     path::{Path, PathBuf},

@@ -13,17 +13,14 @@ use super::{
     storage::Storage,
 };
 use crate::{
-    admin::BEHIND,
-    admin::Operations,
-    apps::differences::Differences,
-    config::Config,
-    edge::{Edge, peers::Report},
-    hub::{Hub, HubStatus},
-    mesh::{Member, MeshHandle, PROTOCOL, PeerState, PeerStatus, Traffic},
-    model::NodeId,
+    admin::{BEHIND, Operations},
     services::Services,
-    store::StoreError,
 };
+use hongyan_config::Config;
+use hongyan_core::{model::NodeId, store::StoreError};
+use hongyan_edge::{Edge, peers::Report};
+use hongyan_hub::{Hub, HubStatus, apps::differences::Differences};
+use hongyan_mesh::{Member, MeshHandle, PROTOCOL, PeerState, PeerStatus, Traffic};
 use names::Names;
 use parking_lot::Mutex;
 use problems::{ClockSkew, certificate_problem, problems, start_problem};
@@ -193,7 +190,7 @@ impl Collector {
             status.problems.push(incomplete::problem(&self.node));
         }
         status.problems.extend(incomplete.iter().map(|node| incomplete::problem(&names.get(*node))));
-        status.problems.extend(status.push.iter().flat_map(crate::push::PushStatus::problems));
+        status.problems.extend(status.push.iter().flat_map(hongyan_push::PushStatus::problems));
         status.problems.extend(self.apps.problems(&self.node, |node| names.get(node)));
         status.problems.extend(self.services.failures.problems(&self.node));
         let metrics = self.hub.metrics();

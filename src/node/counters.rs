@@ -1,13 +1,11 @@
 //! Starts labelled counters at 0. Prometheus misses the first increase of a series that appears only then.
 
-use crate::{
-    api,
-    edge::{
-        errors::Code,
-        session::{End, Transport},
-    },
-    metrics::Metrics,
+use hongyan_edge::{
+    protocol::errors::Code,
+    session::{End, Transport},
 };
+use hongyan_hub::metrics::Metrics;
+use hongyan_server::api;
 
 /// Creates the series of all transports and error codes.
 pub(super) fn start(metrics: &Metrics) {

@@ -1,6 +1,6 @@
 //! The state of a shared database, for `hongyan status` and `hongyan check`.
 
-use crate::metrics::Histogram;
+use hongyan_hub::metrics::Histogram;
 use hongyan_store::{Standbys, Usage};
 use serde::{Deserialize, Serialize};
 use std::fmt;

@@ -9,19 +9,19 @@ use super::{
     socket::{self, Counted, ReadAhead},
     tls::{self, Tls},
 };
-use crate::{
-    config::Config,
-    connections::{Connection, Connections, LimitReached, is_progress},
-    edge::{Edge, PeerAddress, is_poll},
-    metrics::Metrics,
-    public::{self, Caller, Frontage},
-};
 use axum::{
     Router,
     body::Bytes,
     extract::Request,
     http::{Method, StatusCode, Uri, header},
     response::{IntoResponse as _, Redirect, Response},
+};
+use hongyan_config::Config;
+use hongyan_edge::{Edge, PeerAddress, is_poll};
+use hongyan_hub::metrics::Metrics;
+use hongyan_server::{
+    connections::{Connection, Connections, LimitReached, is_progress},
+    public::{self, Caller, Frontage},
 };
 use hongyan_support::throttle::Throttle;
 use hyper::{
@@ -66,7 +66,7 @@ pub(super) struct Routes {
 
 impl Routes {
     async fn respond(&self, request: Request) -> Result<Response, Infallible> {
-        if crate::files::handles(&request) {
+        if hongyan_files::handles(&request) {
             return self.files.clone().oneshot(request).await;
         }
         // The server API only has POST requests whose paths end with `.json` or `.xml`. It also handles unknown paths of this
@@ -74,7 +74,7 @@ impl Routes {
         let path = request.uri().path();
         let has_extension = path.ends_with(".json") || path.ends_with(".xml");
         let is_edge = path.starts_with("/v1/")
-            || crate::edge::rong::has_route(path)
+            || hongyan_rong::has_route(path)
             || path == "/docs"
             || path.starts_with("/docs/")
             || (!has_extension && matches!(*request.method(), Method::GET | Method::HEAD));

@@ -3,12 +3,12 @@
 //! The version vector of such a node still covers the lost items. Its peers therefore never send them again, and would count the node
 //! as a full copy.
 
-use crate::{
-    calls::{PeerCalls, Service},
-    hub::Hub,
-    model::NodeId,
-};
 use futures_util::future::join_all;
+use hongyan_core::model::NodeId;
+use hongyan_hub::{
+    Hub,
+    peer_calls::{PeerCalls, Service},
+};
 use parking_lot::Mutex;
 use std::{
     collections::BTreeSet,

@@ -3,10 +3,8 @@
 //! SIGTERM or `POST /drain` begins the drain: the node asks its clients to connect to other nodes, waits until another node has
 //! stored all data of this node, and shuts down.
 
-use crate::{
-    edge::Edge,
-    hub::{Hub, HubStatus},
-};
+use hongyan_edge::Edge;
+use hongyan_hub::{Hub, HubStatus};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::time::{Duration, Instant};

@@ -4,6 +4,7 @@
 //! connects. [`Node::run`] serves until it is stopped, then drains and shuts down.
 
 mod addresses;
+pub(crate) mod apps;
 mod collector;
 mod counters;
 mod database;
@@ -29,28 +30,30 @@ pub(crate) use storage::Storage;
 
 use crate::{
     admin::{self, access::AccessFile},
-    api,
-    apps::{App, Apps, SharedApps, cluster::ClusterApps, differences::Differences, routes::AppRoutes},
-    calls::PeerCalls,
-    config::{self, Config, apps_file},
-    edge::{
-        Edge, Parts, assets,
-        peers::{PeerLinks, PeerNode},
-        rong,
-    },
-    guide,
-    hub::{DriverEnd, Hub, HubOptions, Links},
-    listen,
-    mesh::{Events, Mesh},
-    metrics::Metrics,
-    model::NodeId,
-    replica,
+    assets,
+    node::apps::AppRoutes,
     services::Services,
-    store::Store,
-    supervisor::Supervisor,
 };
 use anyhow::{Context as _, anyhow};
 use futures_util::{FutureExt as _, TryFutureExt as _, future::OptionFuture};
+use hongyan_config::{self as config, Config, apps_file};
+use hongyan_core::{model::NodeId, replica, store::Store};
+use hongyan_edge::{
+    Edge, Parts,
+    local::guide,
+    peers::{PeerLinks, PeerNode},
+};
+use hongyan_hub::{
+    DriverEnd, Hub, HubOptions, Links,
+    apps::{App, Apps, SharedApps, cluster::ClusterApps, differences::Differences},
+    metrics::Metrics,
+    peer_calls::PeerCalls,
+    supervisor::Supervisor,
+};
+use hongyan_mesh::{Events, Mesh};
+use hongyan_rong as rong;
+use hongyan_server::api;
+use hongyan_support::listen;
 use http::{HttpServer, Routes};
 use incomplete::Incomplete;
 use lifecycle::Lifecycle;
@@ -104,7 +107,7 @@ impl Node {
     /// If a file or address cannot be used, or the clock is wrong.
     pub async fn bind(config: Config) -> anyhow::Result<Self> {
         let apps = SharedApps::new(runtime_apps(config.all_apps()?)?);
-        crate::apps::cluster::check(&config)?;
+        hongyan_hub::apps::cluster::check(&config)?;
         let listener = listen::bind("listen", config.listen).await?;
         let admin = match config.admin_listen {
             Some(address) => Some(listen::bind("admin_listen", address).await?),
@@ -273,7 +276,7 @@ impl Node {
         {
             tasks.spawn("guide", &hub, move |hub| guide::run(hub, app.clone()));
         }
-        tasks.spawn("streams", &hub, crate::streams::run);
+        tasks.spawn("streams", &hub, hongyan_hub::streams::run);
         let purge = purge::Purge::new(&config, &services, &store);
         tasks.spawn("purge", &purge, purge::Purge::run);
         let why = crate::why::Why::new(&services, &edge, &config.node);
@@ -325,7 +328,7 @@ impl Node {
                 .merge(admin::without_browsers(services.admin_routes()));
             if let Some(access) = access {
                 let is_cluster = config.is_cluster();
-                let base = crate::public::BaseUrl::configured(&config)
+                let base = hongyan_config::BaseUrl::configured(&config)
                     .map(|base| base.to_string())
                     .unwrap_or_default();
                 let (services, why) = (services.clone(), why.clone());
@@ -387,7 +390,7 @@ impl Node {
         let stays = |node: &PeerNode| edge.peers().report(node.id).is_some_and(|report| !report.draining);
         if !edge.peers().nodes().iter().any(stays) {
             // No other node could continue them.
-            crate::streams::end_abandoned(&hub, true).await;
+            hongyan_hub::streams::end_abandoned(&hub, true).await;
         }
         tokio::join!(hub.readers().finish(&hub, deadline), services.webhooks.finish(deadline));
         services.push.flush().await;
@@ -435,7 +438,7 @@ impl Node {
 /// could be used twice.
 async fn check_clock(store: Arc<dyn Store>) -> anyhow::Result<()> {
     let last = tokio::task::spawn_blocking(move || store.state()).await??.checkpoint.at;
-    let behind = last.since(crate::hub::now()) / 1_000_000;
+    let behind = last.since(hongyan_hub::now()) / 1_000_000;
     anyhow::ensure!(
         behind <= MAX_CLOCK_LAG,
         "the clock of this machine is {behind} s behind the newest stored data. Correct the clock, then start the node again"

@@ -6,7 +6,9 @@ use super::{
     status::{Link, Peer, Status},
     storage::Storage,
 };
-use crate::{admin::Operations as _, hub::Hub, log::MAX_ENTRIES, metrics::Metrics};
+use crate::admin::Operations as _;
+use hongyan_core::log::MAX_ENTRIES;
+use hongyan_hub::{Hub, metrics::Metrics};
 use hongyan_store::Usage;
 use std::{sync::Arc, time::Duration};
 use tracing::{error, info, warn};

@@ -3,14 +3,7 @@
 //! Each takes a form. Errors have the status 409 and a text.
 
 use super::purge::Purge;
-use crate::{
-    admin::access::AccessFile,
-    api::body::{Encoding, decode},
-    export::{self, Place},
-    model::UserKey,
-    services::Services,
-    why::Why,
-};
+use crate::{admin::access::AccessFile, services::Services, why::Why};
 use anyhow::{Context as _, anyhow, bail, ensure};
 use axum::{
     Router,
@@ -19,6 +12,9 @@ use axum::{
     http::{HeaderMap, StatusCode},
     routing::post,
 };
+use hongyan_api::users::export::{self, Place};
+use hongyan_core::model::UserKey;
+use hongyan_server::api::body::{Encoding, decode};
 use std::sync::Arc;
 
 pub(super) struct Operator {

@@ -4,18 +4,14 @@
 //! which slows the links down. The same task tells the mesh what the cluster has decided, and the hub what the mesh has found out.
 
 use super::status::MANY_EPOCHS;
-use crate::{
-    edge::{
-        Edge,
-        peers::{PeerLinks, PeerNode},
-    },
-    hub::{Hub, Links, PeerEvent, Unsent, read_chunk},
-    log::MAX_ENTRIES,
-    mesh::{Event, Events, Lane, MeshHandle, SendError},
-    model::NodeId,
-    replica,
-};
 use bytes::Bytes;
+use hongyan_core::{log::MAX_ENTRIES, model::NodeId, replica};
+use hongyan_edge::{
+    Edge,
+    peers::{PeerLinks, PeerNode},
+};
+use hongyan_hub::{Hub, Links, PeerEvent, Unsent, read_chunk};
+use hongyan_mesh::{Event, Events, Lane, MeshHandle, SendError};
 use parking_lot::RwLock;
 use std::{collections::HashMap, sync::Arc, time::Duration};
 use tracing::warn;
@@ -160,7 +156,7 @@ impl PeerLinks for Peers {
     }
 
     fn nodes(&self) -> Vec<PeerNode> {
-        let member = |member: Arc<crate::mesh::Member>| PeerNode {
+        let member = |member: Arc<hongyan_mesh::Member>| PeerNode {
             id: member.node,
             name: member.name.clone(),
             region: member.region.clone(),

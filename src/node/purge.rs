@@ -1,16 +1,16 @@
 //! Removes erased, recalled and expired content from the files of a node: every `retention.purge`, and on request.
 
 use super::Storage;
-use crate::{
-    calls::Service,
-    config::Config,
+use crate::services::Services;
+use futures_util::future::join_all;
+use hongyan_config::Config;
+use hongyan_core::{
     log::Vector,
     model::{Timestamp, UserKey},
     replica::Request,
-    services::Services,
     store::{Change, Note, Result as StoreResult, Store, compact, expire, forget_attributes},
 };
-use futures_util::future::join_all;
+use hongyan_hub::peer_calls::Service;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::Mutex;
 

@@ -1,6 +1,5 @@
 //! Keeps a node that is starting or suspended from serving files. It may lack an erasure or a deletion.
 
-use crate::hub::Hub;
 use axum::{
     Router,
     extract::Request,
@@ -8,6 +7,7 @@ use axum::{
     middleware::{self, Next},
     response::IntoResponse as _,
 };
+use hongyan_hub::Hub;
 
 /// Answers the requests for these routes with 503 while the node is not [ready](Hub::is_ready).
 pub(super) fn guard(routes: Router, hub: &Hub) -> Router {

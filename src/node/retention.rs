@@ -2,12 +2,11 @@
 //!
 //! Each step writes only if the log has grown or something is due, so an idle node writes nothing.
 
-use crate::{
-    follow,
-    hub::Hub,
+use hongyan_core::{
     model::Timestamp,
     store::{Result, Store, compact, expire},
 };
+use hongyan_hub::{Hub, follow};
 use std::time::Duration;
 
 /// Longest time between two runs, and before the first one.

@@ -1,7 +1,7 @@
 //! Limits the memory that the socket of a client can use, in the system and in the node.
 
-use crate::connections::Connection;
 use bytes::Bytes;
+use hongyan_server::connections::Connection;
 use std::{
     io,
     mem::MaybeUninit,

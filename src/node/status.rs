@@ -43,10 +43,10 @@ pub struct Status {
     pub database: Option<Database>,
     /// Push notifications. Omitted until a user has registered.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub push: Option<crate::push::PushStatus>,
+    pub push: Option<hongyan_push::PushStatus>,
     /// The uploaded files on the disks of the cluster. Omitted if there are none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub files: Option<crate::files::FilesStatus>,
+    pub files: Option<hongyan_files::FilesStatus>,
     /// The progress of the drain, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub drain: Option<Drain>,
@@ -67,7 +67,7 @@ pub struct Status {
     pub forgotten_seeds: Vec<String>,
     /// The webhooks of all apps.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub webhooks: Vec<crate::webhooks::EndpointStatus>,
+    pub webhooks: Vec<hongyan_webhooks::EndpointStatus>,
     /// The other nodes, sorted by name.
     pub nodes: Vec<Peer>,
     /// One sentence for each problem.

@@ -1,11 +1,11 @@
 //! The store of a node: files of its own, or a database that it shares with other nodes.
 
-use crate::{
-    config::{self, Config, apps_file},
-    metrics::Metrics,
+use hongyan_config::{self as config, Config, apps_file};
+use hongyan_core::{
     model::Timestamp,
     store::{Indexer, Result, Store, StoreError},
 };
+use hongyan_hub::metrics::Metrics;
 use hongyan_store::{Embedded, Inspection, Options, Postgres, Usage};
 use std::{
     fs::{self, DirBuilder},

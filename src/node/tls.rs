@@ -1,10 +1,8 @@
 //! TLS for clients. Changed certificates are loaded while the node runs.
 
-use crate::{
-    certificate::{self, Identity},
-    config::Config,
-    metrics::Metrics,
-};
+use crate::certificate::{self, Identity};
+use hongyan_config::Config;
+use hongyan_hub::metrics::Metrics;
 use parking_lot::RwLock;
 use rustls::{ServerConfig, sign::SingleCertAndKey};
 use std::{

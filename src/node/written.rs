@@ -3,7 +3,9 @@
 //! A database can return to an older state, through a restore or a failover. The record lets the node notice this at its next start, even
 //! if it cannot reach the regions that have the lost items. It then begins a new epoch.
 
-use crate::{config::Config, hub::Hub, log::Vector};
+use hongyan_config::Config;
+use hongyan_core::log::Vector;
+use hongyan_hub::Hub;
 use parking_lot::Mutex;
 use std::{path::PathBuf, sync::Arc, time::Duration};
 use tracing::debug;

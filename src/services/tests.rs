@@ -1,7 +1,9 @@
 //! Checks the calls of all crates together.
 
 use super::*;
-use crate::{api::reference::page, apps::Apps, hub::HubOptions, model::NodeId, replica, store::MemoryStore};
+use hongyan_core::{model::NodeId, replica, store::MemoryStore};
+use hongyan_hub::{HubOptions, apps::Apps};
+use hongyan_server::api::reference::page;
 use serde_json::{Map, Value};
 use tokio_util::task::TaskTracker;
 

@@ -1,19 +1,17 @@
 //! Explains what has happened to a message or a user (`hongyan why`). Asks all linked nodes, and never shows content.
 
 mod reads;
-mod refusals;
 
-pub use refusals::{Refusal, Refusals};
-
-use crate::{
-    calls::Service,
-    edge::Edge,
+use crate::services::Services;
+use futures_util::future::join_all;
+use hongyan_core::{
     log::{Item, ItemId},
     model::{Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
-    push::Recent,
-    services::Services,
 };
-use futures_util::future::join_all;
+use hongyan_edge::Edge;
+use hongyan_hub::peer_calls::Service;
+use hongyan_hub::refusals::Refusal;
+use hongyan_push::Recent;
 use serde::{Deserialize, Serialize};
 use std::{
     collections::BTreeMap,
@@ -260,8 +258,14 @@ impl Why {
                 .map(|of| format!("{}, {}×: {}", time(of.at), of.count, of.reason))
                 .collect()
         });
-        let services: Vec<_> =
-            self.services.push.services_of(user).await?.into_iter().map(crate::push::Service::word).collect();
+        let services: Vec<_> = self
+            .services
+            .push
+            .services_of(user)
+            .await?
+            .into_iter()
+            .map(hongyan_push::Service::word)
+            .collect();
         lines.push(format!(
             "push registrations: {}",
             if services.is_empty() { "none".into() } else { services.join(", ") }

@@ -1,7 +1,7 @@
 //! What the store of one node says about a message or a user.
 
 use super::time;
-use crate::{
+use hongyan_core::{
     access::MAX_ID_AHEAD,
     account::Account,
     log::{GroupKey, Item},

@@ -1,14 +1,14 @@
 //! Nodes with valid certificates that send whatever harms another one.
 
 use crate::common::now_ms;
-use hongyan::{
+use hongyan_core::{
     log::{Body, GroupKey, Item, ItemId, Series, Vector},
-    mesh::{
-        Lane, Mesh, MeshOptions, SendError,
-        certs::{self, Issue},
-    },
     model::{Content, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserId, UserKey},
     replica::{Frame, Have, Presence, RoomChange, Source},
+};
+use hongyan_mesh::{
+    Lane, Mesh, MeshOptions, SendError,
+    certs::{self, Issue},
 };
 use std::{path::Path, sync::Arc, time::Duration};
 use tokio_util::sync::CancellationToken;

@@ -167,7 +167,7 @@ fn apps_are_created_in_a_private_file_and_listed_without_secrets() {
 
 #[test]
 fn standard_output_contains_only_the_token() {
-    use hongyan::{model::Timestamp, token::verify};
+    use hongyan_core::{model::Timestamp, token::verify};
     let directory = tempfile::tempdir().unwrap();
     let none = hongyan(&directory, &[], &["token", "--user", "ann"]);
     assert_eq!(none.status.code(), Some(2));

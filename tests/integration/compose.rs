@@ -1,6 +1,6 @@
 //! `compose.yaml` and the `Dockerfile` use existing variables, commands and directories.
 
-use hongyan::config::{self, Config, Sources};
+use hongyan_config::{self as config, Config, Sources};
 use std::{
     collections::BTreeMap,
     ffi::OsString,

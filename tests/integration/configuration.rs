@@ -1,6 +1,6 @@
 //! The example files and the documentation match the program.
 
-use hongyan::config::{self, Config, Sources, keys::KEYS};
+use hongyan_config::{self as config, Config, Sources, keys::KEYS};
 use std::path::Path;
 
 fn read(path: &str) -> String {

@@ -1,8 +1,8 @@
 //! Which messages the log of a period has.
 
-use hongyan::{
+use hongyan_api::message_logs::Scan;
+use hongyan_core::{
     log::{Body, Item, ItemId, Series},
-    message_logs::Scan,
     model::{Content, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserKey},
     read::{Position, View},
     store::{Batch, MemoryStore, Store as _},

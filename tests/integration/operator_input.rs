@@ -1,10 +1,8 @@
 //! Properties of the parsers for PEM files, public URLs and the headers of proxies.
 
 use axum::http::{HeaderMap, HeaderValue};
-use hongyan::{
-    config::Config,
-    public::{BaseUrl, Frontage},
-};
+use hongyan_config::{BaseUrl, Config};
+use hongyan_server::public::Frontage;
 use proptest::{prelude::*, test_runner::RngSeed};
 use std::{net::IpAddr, sync::LazyLock};
 

@@ -1,15 +1,15 @@
 //! The pure functions of push notifications and of the HTTP client. Nothing here opens a socket.
 
-use hongyan::{
+use hongyan_core::{
     log::{Body, Item, ItemId, Series},
     model::{Content, Flags, Kind, Message, MessageId, NodeId, Push, PushOptions, Timestamp, UserKey},
-    push::{
-        notification::{Digest, Notification},
-        providers::retry_after,
-        settings::QuietHours,
-    },
 };
 use hongyan_http::{Forbidden, Options, check_addresses, check_url, http::Uri, is_public};
+use hongyan_push::{
+    notification::{Digest, Notification},
+    providers::retry_after,
+    settings::QuietHours,
+};
 use proptest::{prelude::*, test_runner::RngSeed};
 use serde_json::{Value, json};
 use std::{

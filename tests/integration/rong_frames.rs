@@ -1,8 +1,8 @@
 //! The frames of RongCloud's web SDKs.
 
 use bytes::Bytes;
-use hongyan::edge::rong::{
-    self,
+use hongyan_rong::{
+    self as rong,
     frame::{BadFrame, Call, Incoming, Outgoing},
 };
 use proptest::{

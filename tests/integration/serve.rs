@@ -176,7 +176,8 @@ fn a_node_with_a_damaged_store_starts_after_a_repair() {
 
 #[tokio::test]
 async fn commands_find_a_node_as_soon_as_it_reports_its_start() {
-    use hongyan::{admin::access::Access, config::Config, node::Node};
+    use hongyan::{admin::access::Access, node::Node};
+    use hongyan_config::Config;
     let directory = tempfile::tempdir().unwrap();
     let (data, any_port) = (directory.path().join("data"), "127.0.0.1:0".parse().unwrap());
     let config =

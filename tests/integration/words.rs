@@ -1,6 +1,6 @@
 //! Properties of the functions behind sensitive words and templates.
 
-use hongyan::{json_strings::rewrite, words::normalise};
+use hongyan_support::{json_strings::rewrite, normal::normalise};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::convert::Infallible;

@@ -5,7 +5,7 @@ use super::{
     common,
     internet::{Internet, Machine, device, peer, wait_for_status, wait_until_healthy},
 };
-use hongyan::model::NodeId;
+use hongyan_core::model::NodeId;
 use serde_json::json;
 
 /// Checks that a command fails with this text.
@@ -22,7 +22,8 @@ fn a_link_loses_packets_and_then_its_node_is_cut_off_forgotten_and_returns() {
         let [a, mut b, c] =
             [("a", 1), ("b", 2), ("c", 3)].map(|(name, n)| internet.start(Machine::new(name, n, seeds)));
         wait_until_healthy(&[&a, &b, &c]).await;
-        wait_for_status(&a, "no feature level", |status| status["level"] == hongyan::replica::LEVEL).await;
+        wait_for_status(&a, "no feature level", |status| status["level"] == hongyan_core::replica::LEVEL)
+            .await;
         assert_refused(&a, &["forget", "c"], "c is running");
         assert_refused(&a, &["forget", "a"], "a is this node");
         assert_refused(&a, &["forget", "d"], "Other nodes: b, c");

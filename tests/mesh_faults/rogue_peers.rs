@@ -10,7 +10,7 @@ use super::{
     ms, netem, rogue,
     workload::{self, USERS, Workload, no_message},
 };
-use hongyan::model::NodeId;
+use hongyan_core::model::NodeId;
 use std::{
     fs,
     path::Path,

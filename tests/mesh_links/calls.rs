@@ -6,11 +6,9 @@ use crate::{
 };
 use bytes::Bytes;
 use futures_util::future::join_all;
-use hongyan::{
-    calls::{CallError, MAX_MESSAGE, PeerCalls, Service, Stream},
-    mesh::{MAX_BULK_STREAMS, MAX_CALLS, MeshOptions},
-    model::NodeId,
-};
+use hongyan_core::model::NodeId;
+use hongyan_hub::peer_calls::{CallError, MAX_MESSAGE, PeerCalls, Service, Stream};
+use hongyan_mesh::{MAX_BULK_STREAMS, MAX_CALLS, MeshOptions};
 use std::{sync::Arc, time::Duration};
 use tokio::{
     io::{AsyncReadExt as _, AsyncWriteExt as _},

@@ -1,11 +1,9 @@
 //! Test harness: a certificate authority, and nodes that record their events.
 
-use hongyan::{
-    mesh::{
-        Event, Events, Lane, Mesh, MeshHandle, MeshOptions, PeerState, SendError,
-        certs::{self, Issue},
-    },
-    model::NodeId,
+use hongyan_core::model::NodeId;
+use hongyan_mesh::{
+    Event, Events, Lane, Mesh, MeshHandle, MeshOptions, PeerState, SendError,
+    certs::{self, Issue},
 };
 use std::{
     path::Path,

@@ -5,10 +5,8 @@ use crate::{
     ports::free_address,
 };
 use bytes::Bytes;
-use hongyan::{
-    mesh::{Event, Lane, LaneStatus, MeshHandle, MeshOptions, PROTOCOL, PeerState, SendError},
-    model::NodeId,
-};
+use hongyan_core::model::NodeId;
+use hongyan_mesh::{Event, Lane, LaneStatus, MeshHandle, MeshOptions, PROTOCOL, PeerState, SendError};
 use std::{collections::BTreeMap, time::Duration};
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]

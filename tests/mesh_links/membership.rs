@@ -4,7 +4,7 @@ use crate::{
     cluster::{Cluster, Node, exchange_frames, wait_until_linked},
     proxy::Proxy,
 };
-use hongyan::mesh::{CloseReason, Event};
+use hongyan_mesh::{CloseReason, Event};
 use std::{
     io::Write,
     sync::{Arc, Mutex},

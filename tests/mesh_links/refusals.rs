@@ -4,10 +4,8 @@ use crate::{
     cluster::{Cluster, Node, TIMEOUT, exchange_frames},
     rogue,
 };
-use hongyan::{
-    mesh::{CloseReason, Event, Hello, MeshOptions, PeerState, WallClock},
-    model::NodeId,
-};
+use hongyan_core::model::NodeId;
+use hongyan_mesh::{CloseReason, Event, Hello, MeshOptions, PeerState, WallClock};
 use std::{collections::HashMap, time::Duration};
 
 /// Two linked nodes, and the certificates of others.

@@ -6,7 +6,7 @@ use crate::{
     rogue,
 };
 use bytes::Bytes;
-use hongyan::mesh::{Event, Hello, Lane, MeshOptions, PeerState};
+use hongyan_mesh::{Event, Hello, Lane, MeshOptions, PeerState};
 use std::time::Duration;
 
 /// Starts a node that only dials out: it advertises the address of a proxy.

@@ -1,9 +1,7 @@
 //! A peer that can violate the protocol.
 
-use hongyan::{
-    mesh::{FEATURES, Hello, PROTOCOL, Welcome},
-    model::NodeId,
-};
+use hongyan_core::model::NodeId;
+use hongyan_mesh::{FEATURES, Hello, PROTOCOL, Welcome};
 use quinn::{ClientConfig, Connection, ConnectionError, Endpoint, RecvStream, SendStream};
 use rustls::{
     RootCertStore,

@@ -8,10 +8,8 @@ use crate::{
     ports::free_address,
 };
 use bytes::Bytes;
-use hongyan::{
-    config::CongestionControl,
-    mesh::{Event, Lane, MeshOptions, SendError},
-};
+use hongyan_config::CongestionControl;
+use hongyan_mesh::{Event, Lane, MeshOptions, SendError};
 use network::{Conditions, Network};
 use std::time::{Duration, Instant};
 

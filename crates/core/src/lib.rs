@@ -22,6 +22,8 @@
 
 pub mod access;
 pub mod account;
+pub mod amendments;
+pub mod attributes;
 pub mod discussion;
 pub mod files;
 pub mod follow;

@@ -1,9 +1,11 @@
 //! Small tools that Hongyan's node, mesh and load generator share.
 
 pub mod files;
+pub mod json_strings;
 pub mod listen;
 pub mod metrics;
 pub mod names;
+pub mod normal;
 pub mod output;
 pub mod subprocess;
 pub mod text;

@@ -2,11 +2,12 @@
 
 use crate::{
     admin::access::{self, Access},
-    apps::{cluster::Change, routes::Listing},
     cli::http,
-    config::Config,
+    node::apps::Listing,
 };
 use anyhow::{Context as _, bail};
+use hongyan_config::Config;
+use hongyan_hub::apps::cluster::Change;
 use std::{io, time::Duration};
 
 /// The node responds after a write to its store.

@@ -3,11 +3,11 @@
 use crate::{
     certificate::Identity,
     cli::{http, local_node, status},
-    config::Config,
-    listen::BindError,
-    store::StoreError,
 };
+use hongyan_config::Config;
+use hongyan_core::store::StoreError;
 use hongyan_store::{check_format, is_open};
+use hongyan_support::listen::BindError;
 use rustix::fs::{Access, access};
 use socket2::{Domain, Socket, Type};
 use std::{
@@ -31,7 +31,7 @@ pub(super) fn obstacles(config: &Config) -> Vec<String> {
         let checked = hongyan_mesh::check_certificates(&config.mesh.certs, &config.node);
         found.extend(checked.err().map(|error| format!("{:#}", anyhow::Error::new(error))));
     }
-    found.extend(crate::push::check(config).err().map(|error| format!("{error:#}")));
+    found.extend(hongyan_push::check(config).err().map(|error| format!("{error:#}")));
     found.extend(addresses(config));
     if config.store.url.is_empty() {
         found.extend(data(config).err().map(|why| format!("data = {}: {why}", config.data.display())));
@@ -116,7 +116,7 @@ fn data(config: &Config) -> Result<(), String> {
                 .into(),
         );
     }
-    let store = crate::config::store_directory(&absolute);
+    let store = hongyan_config::store_directory(&absolute);
     let nearest = store.ancestors().find(|path| path.symlink_metadata().is_ok()).unwrap_or(&store);
     if !nearest.is_dir() {
         return Err(format!("{} is not a directory", nearest.display()));

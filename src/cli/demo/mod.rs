@@ -19,9 +19,9 @@ use super::{
     status::aligned,
     subprocess::TempDir,
 };
-use crate::config::{Config, apps_file};
 use anyhow::{Context as _, anyhow, bail};
 use clap::Args;
+use hongyan_config::{Config, apps_file};
 use node::{NodeCommand, NodeProcess, describe_exit};
 use plan::{Addresses, Layout, MAX_PORT, REGIONS};
 use proxy::{CutOff, Proxy};

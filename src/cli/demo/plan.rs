@@ -1,10 +1,8 @@
 //! Names, addresses, directories, certificates and configuration files of the nodes.
 
-use crate::{
-    config::{App, BoolOrAuto, Config, GroupConfig, MeshConfig, TlsConfig, apps_file, non_default},
-    mesh::certs::{self, Issue},
-};
 use anyhow::{Context as _, anyhow, bail};
+use hongyan_config::{App, BoolOrAuto, Config, GroupConfig, MeshConfig, TlsConfig, apps_file, non_default};
+use hongyan_mesh::certs::{self, Issue};
 use std::{
     fs, io,
     net::{Ipv4Addr, SocketAddr, TcpListener, UdpSocket},
@@ -177,7 +175,7 @@ fn to_toml(config: &Config) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::config::{Sources, load};
+    use hongyan_config::{Sources, load};
 
     #[test]
     fn a_port_in_use_is_reported_with_an_alternative() {

@@ -1,10 +1,8 @@
 //! The sentences of `hongyan status` that are no problems.
 
 use super::duration;
-use crate::{
-    log::MAX_ENTRIES,
-    node::status::{Backlog, MANY_EPOCHS, Status},
-};
+use crate::node::status::{Backlog, MANY_EPOCHS, Status};
+use hongyan_core::log::MAX_ENTRIES;
 
 /// A linked node reports every second what it has, so it may seem to lack items of this age, in seconds.
 const REPORT_TIME: f64 = 1.5;
@@ -32,8 +30,8 @@ pub(super) fn all(status: &Status) -> Vec<String> {
             "Warning: the cluster has {epochs} of at most {MAX_ENTRIES} epochs, see docs/operations.md."
         ));
     }
-    notes.extend(status.files.iter().flat_map(crate::files::FilesStatus::notes));
-    notes.extend(status.push.iter().flat_map(crate::push::PushStatus::notes));
+    notes.extend(status.files.iter().flat_map(hongyan_files::FilesStatus::notes));
+    notes.extend(status.push.iter().flat_map(hongyan_push::PushStatus::notes));
     notes.extend(status.database.map(|database| database.to_string()));
     notes.extend(status.webhooks.iter().map(ToString::to_string));
     if let Some(drain) = &status.drain {

@@ -1,7 +1,8 @@
 //! Removes lost nodes from the cluster at an operator's request.
 
 use super::{Collector, names::Names};
-use crate::{hub::HubStatus, model::NodeId, replica::Refused};
+use hongyan_core::{model::NodeId, replica::Refused};
+use hongyan_hub::HubStatus;
 use tracing::info;
 
 impl Collector {
@@ -65,7 +66,7 @@ fn explain(why: Refused, names: &Names) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Timestamp;
+    use hongyan_core::model::Timestamp;
 
     #[test]
     fn a_node_is_found_by_its_name_or_id_even_if_only_the_id_is_known() {

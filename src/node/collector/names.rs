@@ -1,11 +1,9 @@
 //! Names of nodes. The log contains only their ids, so a name is known only if its node was a peer since this one started.
 
-use crate::{
-    hub::HubStatus,
-    mesh::{Member, PeerStatus},
-    model::{NodeId, Timestamp},
-    node::status::{Backlog, Lag},
-};
+use crate::node::status::{Backlog, Lag};
+use hongyan_core::model::{NodeId, Timestamp};
+use hongyan_hub::HubStatus;
+use hongyan_mesh::{Member, PeerStatus};
 use std::{collections::HashMap, sync::Arc};
 
 /// Names of nodes by id.

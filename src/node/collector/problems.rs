@@ -1,11 +1,8 @@
 //! Finds the problems in a [`Status`]. Each is one sentence for an operator.
 
-use crate::{
-    log::MAX_ENTRIES,
-    node::status::{Database, Link, MAX_LAG, Peer, State, Status},
-    store::StoreError,
-    webhooks::EndpointStatus,
-};
+use crate::node::status::{Database, Link, MAX_LAG, Peer, State, Status};
+use hongyan_core::{log::MAX_ENTRIES, store::StoreError};
+use hongyan_webhooks::EndpointStatus;
 use std::time::{Duration, Instant};
 
 /// After this many seconds, a node that is still starting is reported as waiting for other nodes.

@@ -2,7 +2,8 @@ use super::{
     problems::{CLOCK_ERROR_TIME, DAY, START_TIME},
     *,
 };
-use crate::{model::Timestamp, node::status::MAX_LAG, replica::Backlog};
+use crate::node::status::MAX_LAG;
+use hongyan_core::{model::Timestamp, replica::Backlog};
 
 fn member(name: &str) -> Arc<Member> {
     Arc::new(Member {

@@ -5,12 +5,12 @@
 //! HTTP/1.1 connection for them.
 
 use super::{BoxError, HttpServer, MAX_HEADER, socket::LARGE_TRANSFER, timed, too_many};
-use crate::connections::{Connection, is_progress};
 use axum::{
     body::{Body, Bytes},
     http::{HeaderValue, header},
     response::Response,
 };
+use hongyan_server::connections::{Connection, is_progress};
 use hyper::{
     body::{Frame, Incoming, SizeHint},
     server::conn::http2,

@@ -1,7 +1,7 @@
 //! Message ids that clients choose (section 4 of `docs/protocol.md`).
 
 use super::now_ms;
-use hongyan::model::{MessageId, Timestamp};
+use hongyan_core::model::{MessageId, Timestamp};
 use std::sync::Mutex;
 
 /// Creates the ids of one client.

@@ -1,13 +1,13 @@
 //! A node inside the test process.
 
 use super::{Backend, Device, Hello, Response, TIMEOUT, http};
-use hongyan::{
-    config::{App, Config},
-    hub::Hub,
+use hongyan::node::Node;
+use hongyan_config::{App, Config};
+use hongyan_core::{
     model::{Timestamp, UserKey},
-    node::Node,
     token::{Claims, issue},
 };
+use hongyan_hub::Hub;
 use std::{
     net::SocketAddr,
     path::Path,

@@ -1,7 +1,7 @@
 //! Who sees what, and who may write.
 
 use crate::common::{BEGINNING, Device, TestNode, text_message, texts, user};
-use hongyan::{log::GroupKey, model::Kind};
+use hongyan_core::{log::GroupKey, model::Kind};
 use serde_json::{Value, json};
 
 const CLUB: (&str, &str) = ("groupId", "club");

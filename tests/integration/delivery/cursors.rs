@@ -2,7 +2,7 @@
 
 use crate::common::{Connection, TestNode, now_ms};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use hongyan::{
+use hongyan_core::{
     log::{ItemId, Series, Vector},
     model::NodeId,
 };

@@ -198,7 +198,7 @@ async fn users_find_each_other_by_name_if_the_configuration_allows_it() {
     let mut ann = node.connect("ann").await;
     assert_eq!(ann.error_code(json!({ "t": "find", "text": "zo" })).await, "not_allowed");
     let node =
-        TestNode::with_config(|config| config.groups.user_search = hongyan::config::BoolOrAuto::On).await;
+        TestNode::with_config(|config| config.groups.user_search = hongyan_config::BoolOrAuto::On).await;
     node.api().post("user/getToken", &[("userId", "u-17"), ("name", "Zoë Müller")]).await;
     let mut ann = node.connect("ann").await;
     for text in ["MÜL", "zo", "u-1"] {

@@ -1,7 +1,7 @@
 //! Users with more groups, conversations and neighbours than one read returns.
 
 use crate::common::{BEGINNING, Device, TestNode, text_message, user};
-use hongyan::{
+use hongyan_core::{
     discussion::MAX_INVITATIONS,
     log::{FactKey, FactValue},
     model::{Kind, Timestamp},
@@ -110,7 +110,7 @@ async fn invitations_count_against_the_inviter_until_they_are_left() {
 #[tokio::test]
 async fn the_last_of_23000_users_is_found() {
     let node =
-        TestNode::with_config(|config| config.groups.user_search = hongyan::config::BoolOrAuto::On).await;
+        TestNode::with_config(|config| config.groups.user_search = hongyan_config::BoolOrAuto::On).await;
     let facts = (0..23_000).flat_map(|n| {
         let (user, name) = (user(&format!("u{n:05}")), FactValue::Text(format!("Name {n}").into()));
         [(FactKey::Registered(user.clone()), FactValue::Time(Timestamp(1))), (FactKey::Name(user), name)]
@@ -155,6 +155,7 @@ async fn an_attribute_with_a_long_key_survives_in_the_log() {
     ann.request(json!({ "t": "room_join", "target": "live" })).await;
     ann.request(json!({ "t": "room_set", "target": "live", "key": key, "value": "好".repeat(4_096) })).await;
     let log = node.hub.read(|view| view.store.log(0, view.end.seq, 100, usize::MAX)).await.unwrap();
-    let decoded = |item: &hongyan::log::Item| hongyan::log::Item::decode(item.bytes().clone()).unwrap();
-    assert!(log.iter().any(|(_, item)| matches!(&decoded(item).body, hongyan::log::Body::Fact(FactKey::Attribute(_, of), _) if **of == key)));
+    let decoded =
+        |item: &hongyan_core::log::Item| hongyan_core::log::Item::decode(item.bytes().clone()).unwrap();
+    assert!(log.iter().any(|(_, item)| matches!(&decoded(item).body, hongyan_core::log::Body::Fact(FactKey::Attribute(_, of), _) if **of == key)));
 }

@@ -1,7 +1,7 @@
 //! Invalid frames: too large, not JSON, with wrong fields or values, or at the wrong time.
 
 use crate::common::{BEGINNING, Closed, Connection, TestNode, cid, now_ms, time_of};
-use hongyan::model::{MessageId, Timestamp};
+use hongyan_core::model::{MessageId, Timestamp};
 use serde_json::{Value, json};
 use std::time::Duration;
 

@@ -4,7 +4,7 @@ use crate::common::{
     Backend, Closed, Connection, Device, Hello, KEY, SECRET, TestNode, hello, in_time, now_ms, text_message,
     token, until, user,
 };
-use hongyan::{
+use hongyan_core::{
     model::{Timestamp, UserKey},
     token::{Claims, issue},
 };

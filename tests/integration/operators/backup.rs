@@ -5,7 +5,7 @@ use crate::{
     common::{TestNode, until},
     ports::free_address,
 };
-use hongyan::mesh::certs::{self, Issue};
+use hongyan_mesh::certs::{self, Issue};
 use std::{fs, net::SocketAddr, path::Path};
 
 /// Starts one of two nodes.

@@ -5,7 +5,7 @@ use super::{
     program::{run, status},
 };
 use crate::common::{TestNode, until};
-use hongyan::{model::UserId, store::Seq};
+use hongyan_core::{model::UserId, store::Seq};
 use std::time::Duration;
 
 #[hongyan_needs::needs(postgres)]
@@ -77,7 +77,7 @@ async fn assert_becomes_quiet(url: String) {
     let inbox = async || node.hub.read(move |view| view.store.inbox(bo, 0, Seq::MAX, 9)).await.unwrap();
     until("the message is deleted", async || inbox().await.is_empty()).await;
     // The record of the embedded store changes with each write.
-    let record = hongyan::config::store_directory(node.data()).join("acknowledged");
+    let record = hongyan_config::store_directory(node.data()).join("acknowledged");
     let written =
         async || (std::fs::read(&record).ok(), node.hub.read(|view| view.store.state()).await.unwrap());
     until("nothing is written for several runs", async || {

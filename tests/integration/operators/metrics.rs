@@ -1,7 +1,7 @@
 //! What operators see of a running node.
 
 use crate::common::{TestNode, until};
-use hongyan::config::Config;
+use hongyan_config::Config;
 
 fn with_admin(config: &mut Config) {
     config.admin_listen = Some("127.0.0.1:0".parse().unwrap());

@@ -5,7 +5,7 @@ use crate::{
     operators::program::{Output, command, is_running, run, status},
     ports::free_address,
 };
-use hongyan::mesh::{Events, Mesh, MeshHandle, MeshOptions, PeerState, PeerStatus, WallClock};
+use hongyan_mesh::{Events, Mesh, MeshHandle, MeshOptions, PeerState, PeerStatus, WallClock};
 use serde_json::{Value, json};
 use std::{
     fs,

@@ -1,7 +1,7 @@
 //! Checks what no answer shows: that all items are readable, and the facts that have expired long ago.
 
 use crate::common::{TestNode, user};
-use hongyan::{
+use hongyan_core::{
     log::{Body, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting},
     model::{Kind, UserId},
     store::index::is_placeholder,

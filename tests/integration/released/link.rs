@@ -1,6 +1,6 @@
 //! Errors that nodes exchange for forwarded polling requests keep their encoding. Other frames have such tests next to their code.
 
-use hongyan::edge::errors::ClientError;
+use hongyan_edge::protocol::errors::ClientError;
 
 /// The error codes of link protocol 2, in the order of their numbers.
 const CODES: &str = "bad_frame bad_token token_expired banned unsupported_version too_large rate_limited blocked bad_time muted \

@@ -1,7 +1,7 @@
 //! Messages that announce changes: `bindNotifyMsg` for groups, `needNotify` for chatrooms.
 
 use super::test_api::{Device, Event, TestApi};
-use hongyan::model::{Kind, Timestamp};
+use hongyan_core::model::{Kind, Timestamp};
 use serde_json::{Value, json};
 
 #[tokio::test]

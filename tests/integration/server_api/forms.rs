@@ -2,7 +2,7 @@
 
 use super::test_api::{Event, FORM, Response, TestApi};
 use axum::body::Body;
-use hongyan::model::Timestamp;
+use hongyan_core::model::Timestamp;
 use serde_json::json;
 
 const TO_CLUB: &str = "fromUserId=ann&toGroupId=club&objectName=x";

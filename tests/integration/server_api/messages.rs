@@ -1,7 +1,7 @@
 //! Messages and recalls of the back end.
 
 use super::test_api::{Event, TestApi, user};
-use hongyan::{
+use hongyan_core::{
     log::{Body, Item, RecallMarks},
     model::{Conversation, Flags, Kind, Message, Timestamp},
 };

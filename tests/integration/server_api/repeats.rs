@@ -2,7 +2,8 @@
 
 use super::test_api::{Event, TestApi};
 use futures_util::future::join_all;
-use hongyan::{api::Options, model::Timestamp};
+use hongyan_core::model::Timestamp;
+use hongyan_server::api::Options;
 
 const FROM_ANN: &str = "fromUserId=ann&objectName=x";
 

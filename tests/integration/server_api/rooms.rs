@@ -1,7 +1,7 @@
 //! Calls that manage chatrooms, and settings of conversations.
 
 use super::test_api::TestApi;
-use hongyan::model::Timestamp;
+use hongyan_core::model::Timestamp;
 use serde_json::{Value, json};
 
 #[tokio::test]

@@ -5,17 +5,19 @@ use axum::{
     body::Body,
     http::{Request, header::CONTENT_TYPE, request::Builder},
 };
-use hongyan::{
-    api::{Options, auth},
-    apps::{App, Apps, SharedApps},
-    hub::{Encoded, Hub, HubOptions, Port},
+use hongyan_core::{
     log::{ConversationSetting, Item, Vector},
-    metrics::Metrics,
     model::{Conversation, Message, MessageId, NodeId, Timestamp, UserKey},
     read::{Attribute, CatchUp, Entry, GroupLimits, total_unread},
     replica::{self, Answer, Kick, Open, Refused, RoomEnd, Welcome},
     store::MemoryStore,
 };
+use hongyan_hub::{
+    Encoded, Hub, HubOptions, Port,
+    apps::{App, Apps, SharedApps},
+    metrics::Metrics,
+};
+use hongyan_server::api::{Options, auth};
 use http_body_util::BodyExt as _;
 use serde_json::Value;
 use std::{
@@ -299,5 +301,5 @@ impl Port for EventPort {
 }
 
 fn api(hub: &Hub, apps: &SharedApps, options: Options) -> axum::Router {
-    hongyan::server_api(&hongyan::config::Config::default(), hub, apps, options).unwrap()
+    hongyan::server_api(&hongyan_config::Config::default(), hub, apps, options).unwrap()
 }

@@ -2,7 +2,7 @@
 
 use super::test_api::{Event, FORM, TestApi, user};
 use axum::body::Body;
-use hongyan::{
+use hongyan_core::{
     model::Timestamp,
     read::{Profile, profile},
     replica::Kick,

@@ -13,7 +13,7 @@ use super::{
     workload::{self, Workload, no_message},
 };
 use groups::Groups;
-use hongyan::replica::LEVEL;
+use hongyan_core::replica::LEVEL;
 use serde_json::Value;
 use std::{
     path::PathBuf,

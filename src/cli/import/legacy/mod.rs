@@ -9,15 +9,11 @@ mod rows;
 mod source;
 mod timeline;
 
-use crate::{
-    config::{Config, apps_file},
-    hub::now,
-    metrics::Metrics,
-    model::NodeId,
-    node::Storage,
-    store::copy,
-};
+use crate::node::Storage;
 use anyhow::{Context as _, ensure};
+use hongyan_config::{Config, apps_file};
+use hongyan_core::{model::NodeId, store::copy};
+use hongyan_hub::{metrics::Metrics, now};
 use hongyan_support::{output, subprocess::TempDir};
 use source::Source;
 use std::{

@@ -11,11 +11,11 @@
 //! A user is the app key, NUL and the id. Values begin with the byte 1. Integers are big-endian, except in postcard values.
 //! All functions return `None` for an invalid row.
 
-use crate::{
+use bytes::Bytes;
+use hongyan_core::{
     log::{Fact, FactKey, FactValue},
     model::{Content, Conversation, Flags, Kind, Message, MessageId, Push, Timestamp, UserKey},
 };
-use bytes::Bytes;
 use serde::Deserialize;
 use std::sync::Arc;
 

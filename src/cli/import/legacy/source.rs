@@ -4,9 +4,9 @@ use super::{
     rows::{self, Entry, Progress},
     timeline::{Mark, Timeline},
 };
-use crate::model::{Conversation, Flags, Timestamp, UserKey};
 use anyhow::{Context as _, bail, ensure};
 use fjall::{Database, Keyspace, KeyspaceCreateOptions};
+use hongyan_core::model::{Conversation, Flags, Timestamp, UserKey};
 use std::{
     collections::BTreeMap,
     fs::{self, File, TryLockError},

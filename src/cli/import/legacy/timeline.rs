@@ -3,12 +3,12 @@
 //! Messages are numbered in the order of their times. A read mark follows the last message that it covers, so its vector is the end
 //! of the log at that point.
 
-use crate::{
+use fjall::{Database, Keyspace, KeyspaceCreateOptions};
+use hongyan_core::{
     log::{Body, Fact, FactKey, Item, ItemId, ReadMark, Series, Vector},
     model::{Conversation, ConversationId, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserKey},
     store::{Batch, Store},
 };
-use fjall::{Database, Keyspace, KeyspaceCreateOptions};
 use serde::{Deserialize, Serialize};
 use std::{collections::HashMap, path::Path};
 

@@ -1,0 +1,93 @@
+//! Decides which node carries out a job.
+//!
+//! It is the node that the job names. While that one is away or cannot work, its successor continues from the recorded progress.
+
+use hongyan_core::model::NodeId;
+use hongyan_hub::follow::successor;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    time::{Duration, Instant},
+};
+
+/// When the successor continues a job. The jobs of a forgotten node are always continued.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Takeover {
+    /// For work that only this node can do. Also for broadcasts of earlier versions, which give the messages other ids than a successor would.
+    #[default]
+    Never,
+    /// After 30 s, which is longer than a restart takes.
+    Late,
+    /// After 3 s. Used for recalls, because they are urgent and safe to repeat.
+    Soon,
+}
+
+impl Takeover {
+    const fn delay(self) -> Duration {
+        match self {
+            Self::Never => Duration::MAX,
+            Self::Late => Duration::from_secs(30),
+            Self::Soon => Duration::from_secs(3),
+        }
+    }
+}
+
+/// The nodes of the cluster, as this one sees them.
+#[derive(Default)]
+pub(super) struct Nodes {
+    /// Those that can work.
+    workers: Vec<NodeId>,
+    forgotten: Vec<NodeId>,
+    /// Inherits the jobs of forgotten nodes. All nodes select the same one, even if they are not linked.
+    heir: Option<NodeId>,
+    /// Since when each of the others has been away or unable to work.
+    absent: BTreeMap<NodeId, Instant>,
+}
+
+impl Nodes {
+    /// Notes the state of the cluster. `known`: all nodes that are not forgotten, including this one.
+    pub fn observe(&mut self, now: Instant, known: &[NodeId], workers: Vec<NodeId>, forgotten: Vec<NodeId>) {
+        let absent = known.iter().filter(|node| !workers.contains(node));
+        let absent = absent.map(|node| (*node, self.absent.get(node).copied().unwrap_or(now))).collect();
+        *self = Self { workers, forgotten, heir: known.iter().min().copied(), absent };
+    }
+
+    /// The node that carries out a job of `node` now.
+    pub fn executor(&self, now: Instant, node: NodeId, takeover: Takeover) -> NodeId {
+        let node = self.heir.filter(|_| self.forgotten.contains(&node)).unwrap_or(node);
+        let is_gone =
+            self.absent.get(&node).is_some_and(|since| now.duration_since(*since) >= takeover.delay());
+        successor(node, self.workers.iter().copied()).filter(|_| is_gone).unwrap_or(node)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const EAST: NodeId = NodeId(1);
+    const WEST: NodeId = NodeId(2);
+
+    #[test]
+    fn a_successor_works_while_the_node_of_a_job_does_not() {
+        let (mut nodes, start) = (Nodes::default(), Instant::now());
+        let mut executors = |seconds, workers: &[NodeId]| {
+            let now = start + Duration::from_secs(seconds);
+            nodes.observe(now, &[EAST, WEST], workers.to_vec(), Vec::new());
+            [Takeover::Soon, Takeover::Late, Takeover::Never]
+                .map(|takeover| nodes.executor(now, EAST, takeover))
+        };
+        assert_eq!(executors(0, &[WEST]), [EAST, EAST, EAST]);
+        assert_eq!(executors(3, &[WEST]), [WEST, EAST, EAST]);
+        assert_eq!(executors(30, &[WEST]), [WEST, WEST, EAST]);
+        assert_eq!(executors(31, &[EAST, WEST]), [EAST, EAST, EAST]);
+        assert_eq!(executors(32, &[WEST]), [EAST, EAST, EAST]);
+    }
+
+    #[test]
+    fn all_jobs_of_a_forgotten_node_are_continued_at_once() {
+        let (mut nodes, now) = (Nodes::default(), Instant::now());
+        nodes.observe(now, &[WEST], vec![WEST], vec![EAST]);
+        assert_eq!(nodes.executor(now, EAST, Takeover::Never), WEST);
+    }
+}

@@ -1,0 +1,263 @@
+//! Carries out broadcasts and their recalls without delaying chat.
+//!
+//! The runner has one small batch in flight, rests as long as the batch took, and waits for linked nodes that fall behind. Apps take
+//! turns. The jobs of one app run in order.
+
+use super::{Job, Progress, Task, executor::Nodes, receivers};
+use bytes::Bytes;
+use hongyan_core::{
+    access::MAX_ID_AHEAD,
+    log::{RecallMarks, Table},
+    model::{Content, Flags, Kind, MessageId, NodeId, Push, Timestamp, UserId, UserKey},
+    read::records::{self, Record},
+    replica::{Outgoing, Refused, Request},
+};
+use hongyan_hub::{Hub, NotRegistered, follow};
+use std::{
+    collections::HashSet,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tokio::time::{sleep, timeout};
+use tracing::info;
+
+/// Largest number of messages in a batch.
+const BATCH: usize = 128;
+/// Largest size of the contents in a batch, unless it has one message.
+const BATCH_BYTES: usize = 64 << 10;
+/// The next batch waits while a linked node lacks more than this many batches, because chat would queue behind them.
+const MAX_LAG: usize = 4;
+/// Longest wait for such a node.
+const MAX_LAG_WAIT: Duration = Duration::from_secs(1);
+const LAG_INTERVAL: Duration = Duration::from_millis(10);
+/// How often the runner checks whether it has to continue the job of another node.
+const TAKEOVER_INTERVAL: Duration = Duration::from_secs(1);
+
+pub(super) struct Runner {
+    hub: Hub,
+    node: NodeId,
+    is_alone: bool,
+    nodes: Nodes,
+    /// The jobs that have certainly sent nothing beyond their recorded progress, by app and name.
+    in_step: HashSet<(UserKey, Arc<str>)>,
+}
+
+/// What a round has found.
+enum Round {
+    Worked,
+    /// There are jobs, but none that this node can carry out now.
+    Others,
+    Nothing,
+}
+
+impl Runner {
+    pub fn new(hub: Hub, node: NodeId, is_alone: bool) -> Self {
+        Self { hub, node, is_alone, nodes: Nodes::default(), in_step: HashSet::new() }
+    }
+
+    pub async fn run(mut self) {
+        let mut watch = self.hub.watch(&[Table::BROADCASTS], Duration::ZERO);
+        let mut pause = Duration::ZERO;
+        loop {
+            if !pause.is_zero() {
+                let _ = timeout(pause, watch.next()).await;
+            }
+            follow::ready(&self.hub).await;
+            let round = self.round().await;
+            pause = match round {
+                Ok(Round::Worked) => Duration::ZERO,
+                Ok(Round::Others) => TAKEOVER_INTERVAL,
+                Ok(Round::Nothing) | Err(_) => Duration::MAX,
+            };
+            watch.done("continue a broadcast", round);
+        }
+    }
+
+    /// Processes one page of each app's first job.
+    async fn round(&mut self) -> Result<Round, NotRegistered> {
+        let mut jobs = self
+            .hub
+            .read(|view| records::page::<Job>(view, Table::BROADCASTS, None, None, usize::MAX))
+            .await?;
+        if jobs.is_empty() {
+            self.nodes = Nodes::default();
+            self.in_step.clear();
+            return Ok(Round::Nothing);
+        }
+        let erased = jobs.extract_if(.., |job| self.is_erased(&job.value, job.at));
+        let erased: Vec<_> = erased.map(|job| (job.owner, job.name, None::<Job>)).collect();
+        if !erased.is_empty() {
+            self.hub.set_records(Table::BROADCASTS, erased).await?;
+        }
+        self.select(&mut jobs).await;
+        self.in_step.retain(|(owner, name)| jobs.iter().any(|job| job.owner == *owner && job.name == *name));
+        jobs.dedup_by(|later, first| later.owner == first.owner);
+        let round = if jobs.is_empty() { Round::Others } else { Round::Worked };
+        for job in jobs {
+            self.page(job).await?;
+        }
+        Ok(round)
+    }
+
+    /// Whether the sender of a job was erased after it was accepted. Any node removes such a job.
+    fn is_erased(&self, job: &Job, accepted: Timestamp) -> bool {
+        self.hub.erasing().erased_at(UserId::of(&job.from)).is_some_and(|erased| accepted <= erased)
+    }
+
+    /// Keeps the jobs that this node carries out now.
+    async fn select(&mut self, jobs: &mut Vec<Record<Job>>) {
+        let (Some(status), Some(workers)) = (self.hub.status().await, self.hub.workers().await) else {
+            return jobs.clear();
+        };
+        let known: Vec<_> = status.backlog.iter().map(|(node, _)| *node).chain([self.node]).collect();
+        let now = Instant::now();
+        self.nodes.observe(now, &known, workers, status.forgotten.iter().map(|(node, _)| *node).collect());
+        let names: HashSet<_> = jobs.iter().map(|job| job.name.to_string()).collect();
+        jobs.retain(|Record { name, value: job, .. }| {
+            let can_begin = match &job.task {
+                Task::Send { .. } => status.store.is_none(),
+                // Each node's own pass over a recall waits until the main job has finished.
+                Task::Recall { broadcast, .. } => {
+                    let recall = format!("{broadcast}-recall");
+                    **name == *recall || !names.contains(&recall)
+                }
+            };
+            can_begin && (self.is_alone || self.nodes.executor(now, job.node, job.takeover) == self.node)
+        });
+    }
+
+    async fn page(&mut self, record: Record<Job>) -> Result<(), NotRegistered> {
+        let Record { owner, name, at, value: job } = record;
+        let progress = self.hub.record::<Progress>(Table::BROADCAST_PROGRESS, &owner, &name).await?;
+        // A recall can be repeated. A broadcast that has ended only lacks the removal of its job.
+        let is_send = matches!(job.task, Task::Send { .. });
+        if !(is_send && progress.as_ref().is_some_and(|progress| progress.ended.is_some())) {
+            let key = (owner.clone(), name.clone());
+            let is_in_step = self.in_step.remove(&key);
+            let after = progress.map_or_else(|| "".into(), |progress| progress.after);
+            let (next, found_none) = self.process(&job, &name, at, after, is_in_step).await?;
+            let ended = next.is_none().then(|| self.hub.new_id().time());
+            let progress = Progress { from: job.from.clone(), after: next.unwrap_or_default(), ended };
+            self.hub.set_record(Table::BROADCAST_PROGRESS, &owner, &name, Some(&progress)).await?;
+            if found_none {
+                self.in_step.insert(key);
+            }
+            if ended.is_none() {
+                return Ok(());
+            }
+        }
+        self.hub.set_record::<Job>(Table::BROADCASTS, &owner, &name, None).await?;
+        info!(app = owner.app(), id = &*name, "broadcast complete");
+        Ok(())
+    }
+
+    /// Processes the page after the user `after`. Returns where the next one begins, and whether none of its users had the message.
+    ///
+    /// * `accepted`: the time of the job.
+    async fn process(
+        &self,
+        job: &Job,
+        name: &str,
+        accepted: Timestamp,
+        after: Arc<str>,
+        is_in_step: bool,
+    ) -> Result<(Option<Arc<str>>, bool), NotRegistered> {
+        let from = job.from.clone();
+        match &job.task {
+            Task::Send { class, content, flags, push, audience } => {
+                let Ok(broadcast) = name.parse::<MessageId>() else { return Ok((None, true)) };
+                let audience = audience.clone();
+                let page = self.hub.read(move |view| {
+                    let page = receivers::registered(view, from.app(), &after, accepted)?;
+                    let selected = receivers::select(view, page.users, &audience)?;
+                    let mut users = Vec::with_capacity(selected.len());
+                    for user in &selected {
+                        if is_in_step || receivers::sent(view, &from, broadcast, user)?.is_none() {
+                            users.push(user.clone());
+                        }
+                    }
+                    // An empty page says nothing about the next one.
+                    let found_none = is_in_step || !users.is_empty() && users.len() == selected.len();
+                    Ok((users, page.next, found_none))
+                });
+                let (users, next, found_none) = page.await?;
+                let content = Content::trusted(Bytes::copy_from_slice(content.get().as_bytes()));
+                let size = (BATCH_BYTES / content.json().len().max(1)).clamp(1, BATCH);
+                for users in users.chunks(size) {
+                    if self.is_erased(job, accepted) {
+                        return Ok((None, true));
+                    }
+                    let time = receivers::time(broadcast, self.hub.now());
+                    // Only a message that is sent again may have an old id. It costs a read.
+                    let again = self.hub.now().since(time) > MAX_ID_AHEAD / 4 * 3;
+                    let request = |to: &UserKey| {
+                        Request::Send(Outgoing {
+                            cid: receivers::cid(broadcast, to, time),
+                            kind: Kind::System,
+                            to: to.id().into(),
+                            class: class.clone(),
+                            content: content.clone(),
+                            // A message to the sender has only one copy, which must be delivered.
+                            flags: flags
+                                .with(Flags::NO_SENDER_COPY, *to != job.from)
+                                .with(Flags::FROM_SERVER, true),
+                            push: push.clone().map(|(push, options)| Box::new(Push { options, ..*push })),
+                            only: Arc::default(),
+                            marks: Default::default(),
+                            check_allowed: false,
+                            again,
+                            follows: None,
+                        })
+                    };
+                    self.batch(&job.from, users.iter().map(request).collect(), size).await?;
+                }
+                Ok((next, found_none))
+            }
+            Task::Recall { broadcast, extra, admin, delete } => {
+                let Ok(broadcast) = broadcast.parse::<MessageId>() else { return Ok((None, true)) };
+                let page = self.hub.read(move |view| {
+                    let page = receivers::registered(view, from.app(), &after, Timestamp::MAX)?;
+                    let mut messages = Vec::new();
+                    for user in page.users {
+                        if let Some((id, false)) = receivers::sent(view, &from, broadcast, &user)? {
+                            messages.push((user, id));
+                        }
+                    }
+                    Ok((messages, page.next))
+                });
+                let (messages, next) = page.await?;
+                let marks = RecallMarks { admin: *admin, delete: *delete };
+                let size = (BATCH_BYTES / extra.len().max(1)).clamp(1, BATCH);
+                for messages in messages.chunks(size) {
+                    let request = |(to, id): &(UserKey, MessageId)| Request::Recall {
+                        kind: Kind::System,
+                        to: to.id().into(),
+                        id: *id,
+                        extra: extra.clone(),
+                        marks,
+                    };
+                    self.batch(&job.from, messages.iter().map(request).collect(), size).await?;
+                }
+                Ok((next, true))
+            }
+        }
+    }
+
+    /// Sends a batch, then waits until the next one may follow. `size` is that of a full batch.
+    async fn batch(&self, from: &UserKey, requests: Vec<Request>, size: usize) -> Result<(), Refused> {
+        let started = Instant::now();
+        let requests = requests.into_iter().map(|request| (from.clone(), request)).collect();
+        for answer in self.hub.call_all(requests).await {
+            answer?;
+        }
+        sleep(started.elapsed()).await;
+        let waiting = Instant::now();
+        while waiting.elapsed() < MAX_LAG_WAIT
+            && let Some(status) = self.hub.status().await
+            && status.lag.iter().any(|(node, lag)| *lag > MAX_LAG * size && !status.refusing.contains(node))
+        {
+            sleep(LAG_INTERVAL).await;
+        }
+        Ok(())
+    }
+}

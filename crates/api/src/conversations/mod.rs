@@ -1,0 +1,181 @@
+//! Settings of users' conversations: notifications, and their place in the list.
+
+pub(crate) mod tags;
+
+use super::context::Context;
+use hongyan_core::{
+    log::{ConversationSetting, FactKey, FactValue, GroupKey, MemberSetting},
+    model::{Conversation, Kind, UserKey},
+    notification::{Level, Levels},
+    read,
+    replica::Refused,
+};
+use hongyan_hub::NotRegistered;
+use hongyan_server::api::{
+    call::{Outcome, call, parameters},
+    conversations::ListedKind,
+    error::ApiError,
+    parameter::{Parameter, Text},
+    reply::Fields,
+};
+
+parameters! {
+    /// A conversation of a user.
+    pub(crate) Of {
+        /// The kind of the conversation: 1 private, 2 discussion, 3 group, 6 system.
+        kind: ListedKind = "conversationType",
+        /// The user whose setting it is.
+        user: UserKey = "requestId",
+        /// The other user, the group, or the sender of system messages.
+        target: UserKey = "targetId",
+    }
+}
+
+impl Of {
+    fn conversation(&self) -> Conversation {
+        Conversation { kind: self.kind.0, target: self.target.id().into() }
+    }
+
+    async fn levels(&self, context: &Context) -> Result<Levels, ApiError> {
+        let (user, conversation) = (self.user.clone(), self.conversation());
+        Ok(context.hub.read(move |view| Levels::read(view, &user, &conversation)).await?)
+    }
+}
+
+call! {
+    /// Turns push notifications for a conversation off or on. The user still receives the messages.
+    SetNotifications("conversation/notification/set") {
+        /// The conversation.
+        conversation: Of,
+        /// 1: no notifications. 0: notifications. Required without `unpushLevel`.
+        muted: Option<bool> = "isMuted",
+        /// Notifications for -1: all messages, 1: mentions, 2: mentions of the user, 4: mentions of everybody, 5: nothing. Clients
+        /// show 1 to 5 as muted. 0: `isMuted` decides.
+        level: Option<Level> = "unpushLevel",
+    }
+    response: r#"{}"#
+}
+
+impl SetNotifications {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let level = match (self.level, self.muted) {
+            (None, None) => return Err(ApiError::missing("isMuted")),
+            // The Java SDK mutes with `isMuted=1&unpushLevel=0`.
+            (None | Some(Level::Unset), muted) => Level::of_switch(muted == Some(true)),
+            (Some(level), _) => level,
+        };
+        let of = &self.conversation;
+        let mut facts =
+            of.levels(&context).await?.change(&of.user, &of.conversation(), level, context.hub.now());
+        let switch = facts.split_off(facts.len() - 1);
+        match context.hub.set(facts).await {
+            // Such a cluster has no levels of kinds, from which -1 would exempt the conversation.
+            Err(NotRegistered::Refused(Refused::Outdated(_))) => {}
+            result => result?,
+        }
+        context.set(switch).await
+    }
+}
+
+call! {
+    /// Tells whether push notifications for a conversation are off or restricted (`isMuted` 1), and their level.
+    Notifications("conversation/notification/get") {
+        /// The conversation.
+        conversation: Of,
+    }
+    response: r#"{"isMuted":1,"unpushLevel":5}"#
+}
+
+impl Notifications {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let level = self.conversation.levels(&context).await?.own;
+        Ok(Fields::none().with("isMuted", u8::from(level.is_muted())).with("unpushLevel", i64::from(level)))
+    }
+}
+
+call! {
+    /// Pins a conversation: it is listed before others.
+    Pin("conversation/top/set") {
+        /// The user whose setting it is.
+        user: UserKey = "userId",
+        /// The kind of the conversation: 1 private, 2 discussion, 3 group, 6 system.
+        kind: ListedKind = "conversationType",
+        /// The other user, the group, or the sender of system messages.
+        target: UserKey = "targetId",
+        /// `true` to pin it, `false` to release it.
+        pinned: bool = "setTop",
+    }
+    response: r#"{}"#
+}
+
+impl Pin {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let target = self.target.id().into();
+        let key = FactKey::Conversation(ConversationSetting::Pinned, self.user, self.kind.0, target);
+        context.set(vec![(key, self.pinned.then(|| context.since_now()).flatten())]).await
+    }
+}
+
+// A user's own name for a group.
+
+fn remark(group: UserKey, user: &UserKey) -> FactKey {
+    FactKey::Member(MemberSetting::Remark, GroupKey::new(Kind::Group, group), user.id().into())
+}
+
+call! {
+    /// Sets a user's own name for a group. Push notifications use it.
+    SetRemark("group/remarks/set") {
+        /// The user.
+        user: UserKey = "userId",
+        /// The group.
+        group: UserKey = "groupId",
+        /// The name.
+        remark: Text<256> = "remark",
+    }
+    response: r#"{}"#
+}
+
+impl SetRemark {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set(vec![(remark(self.group, &self.user), Some(FactValue::Text(self.remark.0)))]).await
+    }
+}
+
+call! {
+    /// Removes a user's own name for a group.
+    RemoveRemark("group/remarks/del") {
+        /// The user.
+        user: UserKey = "userId",
+        /// The group.
+        group: UserKey = "groupId",
+    }
+    response: r#"{}"#
+}
+
+impl RemoveRemark {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set(vec![(remark(self.group, &self.user), None)]).await
+    }
+}
+
+call! {
+    /// Returns a user's own name for a group. Empty if there is none.
+    Remark("group/remarks/get") {
+        /// The user.
+        user: UserKey = "userId",
+        /// The group.
+        group: UserKey = "groupId",
+    }
+    response: r#"{"remark":"My club"}"#
+}
+
+impl Remark {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let group = GroupKey::new(Kind::Group, self.group);
+        let found = context
+            .hub
+            .read(move |view| read::member_setting(view, &group, MemberSetting::Remark, self.user.id()));
+        let remark = found.await?.and_then(|fact| fact.text().map(ToString::to_string));
+        Ok(Fields::none().with("remark", remark.unwrap_or_default()))
+    }
+}

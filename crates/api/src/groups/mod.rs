@@ -1,0 +1,294 @@
+//! Groups: members and names.
+//!
+//! Calls for unknown groups and users succeed, because existing back ends expect that.
+
+pub(crate) mod joins;
+pub(crate) mod mutes;
+pub(crate) mod sync;
+
+use super::context::Context;
+use hongyan_core::{
+    log::{FactKey, FactValue, GroupKey, GroupSetting},
+    model::{Kind, UserKey},
+    read,
+};
+use hongyan_server::api::{
+    call::{Outcome, ParameterDoc, Parameters, call},
+    error::ApiError,
+    parameter::{Number, Only, Parameter, Schema, Text, Users},
+    params::Params,
+    reply::Fields,
+    sending::batch::Message,
+};
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+type GroupName = Text<256>;
+/// A limit for the number of members. 0: none.
+type MaxMembers = Number<0, { u32::MAX as u64 }>;
+
+/// A message to the group that announces a change, and its sender.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Announcement(Option<(UserKey, Message)>);
+
+impl Parameters for Announcement {
+    fn read(params: &Params<'_>, app: &str) -> Result<Self, ApiError> {
+        if params.flag("bindNotifyMsg")? != Some(true) {
+            return Ok(Self(None));
+        }
+        Ok(Self(Some((params.user(app, "fromUserId")?, Message::read(params, app)?))))
+    }
+
+    fn describe(all: &mut Vec<ParameterDoc>) {
+        let optional = |name, doc, schema| ParameterDoc { name, doc, required: false, schema };
+        let doc = "1: also sends a message to the group, which the following parameters describe. `fromUserId`, `objectName` and \
+            `content` are then required, and the response has its `messageUID`. Members who join or leave get it, too. Default: 0.";
+        all.push(optional("bindNotifyMsg", doc, bool::schema()));
+        all.push(optional("fromUserId", "The sender of the message.", UserKey::schema()));
+        let first = all.len();
+        Message::describe(all);
+        all[first..].iter_mut().for_each(|parameter| parameter.required = false);
+    }
+}
+
+impl Announcement {
+    /// Sends the message, if there is one. The response contains its id.
+    async fn send(self, context: &Context, group: &UserKey) -> Outcome {
+        let Some((from, message)) = self.0 else { return Ok(Fields::none()) };
+        let sent = message.batch(Kind::Group, from, vec![group.clone()]).send(context).await?;
+        let uid = sent.get("messageUIDs").ok_or_else(ApiError::internal)?[0]["messageUID"].clone();
+        Ok(Fields::none().with("messageUID", uid))
+    }
+}
+
+call! {
+    /// Creates a group, or adds members to an existing one, which keeps its name.
+    Create("group/create") {
+        /// The members.
+        users: Users<1_000> = "userId",
+        /// The id of the group in your application.
+        group: UserKey = "groupId",
+        /// The name of the group.
+        name: GroupName = "groupName",
+        /// The call is refused if the group would have more members than this, or than `groups.max_members`. It is not stored. 0: no
+        /// limit of its own.
+        max: Option<MaxMembers> = "maxMember",
+        /// A message that announces the change.
+        announcement: Announcement,
+    }
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","memberCount":2}"#
+}
+
+impl Create {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let members = context.join(&self.group, &self.users.0, Some(self.name.0), self.max).await?;
+        Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
+    }
+}
+
+call! {
+    /// Adds members to a group. Creates the group if it does not exist. New members receive messages that are sent from now on, and
+    /// the history contains no earlier ones for them.
+    Join("group/join") {
+        /// The new members.
+        users: Users<1_000> = "userId",
+        /// The group.
+        group: UserKey = "groupId",
+        /// The name of the group, if it does not exist.
+        name: Option<GroupName> = "groupName",
+        /// The call is refused if the group would have more members than this, or than `groups.max_members`. It is not stored. 0: no
+        /// limit of its own.
+        max: Option<MaxMembers> = "maxMember",
+        /// A message that announces the change.
+        announcement: Announcement,
+    }
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","memberCount":2}"#
+}
+
+impl Join {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let members =
+            context.join(&self.group, &self.users.0, self.name.map(|name| name.0), self.max).await?;
+        Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
+    }
+}
+
+call! {
+    /// Removes members from a group. They keep the history of their membership.
+    Quit("group/quit") {
+        /// The members.
+        users: Users<1_000> = "userId",
+        /// The group.
+        group: UserKey = "groupId",
+        /// A message that announces the change.
+        announcement: Announcement,
+    }
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
+}
+
+impl Quit {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let sent = self.announcement.send(&context, &self.group).await?;
+        let group = group_key(self.group);
+        context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
+        Ok(sent)
+    }
+}
+
+call! {
+    /// Dismisses a group. A new group with the same id has none of its members, settings and messages.
+    Dismiss("group/dismiss") {
+        /// Any user id. It has no effect.
+        _user: Users<1_000> = "userId",
+        /// The group.
+        group: UserKey = "groupId",
+        /// A message that announces the change.
+        announcement: Announcement,
+    }
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
+}
+
+impl Dismiss {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let sent = self.announcement.send(&context, &self.group).await?;
+        let group = group_key(self.group);
+        context.retry(|| context.hub.dismiss(&group)).await?;
+        Ok(sent)
+    }
+}
+
+call! {
+    /// Changes the name of a group.
+    Rename("group/refresh") {
+        /// The group.
+        group: UserKey = "groupId",
+        /// The new name.
+        name: GroupName = "groupName",
+        /// A message that announces the change.
+        announcement: Announcement,
+    }
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
+}
+
+impl Rename {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let name = Some(FactValue::Text(self.name.0));
+        context.set(vec![(setting(GroupSetting::Name, self.group.clone()), name)]).await?;
+        self.announcement.send(&context, &self.group).await
+    }
+}
+
+/// Groups, and the names of those that have one.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct GroupNames(pub Vec<(UserKey, Option<Arc<str>>)>);
+
+impl Parameter for GroupNames {
+    fn schema() -> Schema {
+        Schema::Map
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let pairs = params.map(name)?;
+        if pairs.is_empty() {
+            params.check_spelling(name)?;
+            return Ok(None);
+        }
+        let groups = pairs.into_iter().map(|(id, text)| {
+            let group = UserKey::new(app, &id).map_err(|why| ApiError::bad_id(name, why))?;
+            Ok((group, Some(GroupName::check(name, &text)?.0).filter(|text| !text.is_empty())))
+        });
+        groups.collect::<Result<_, ApiError>>().map(Self).map(Some)
+    }
+}
+
+call! {
+    /// Lists all members of a group.
+    Members("group/user/query") {
+        /// The group.
+        group: UserKey = "groupId",
+    }
+    response: r#"{"users":[{"id":"ann"},{"id":"bo"}]}"#
+}
+
+impl Members {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let key = group_key(self.group);
+        let (members, _) = context.hub.read(move |view| read::members(view, &key, "", usize::MAX)).await?;
+        let users: Vec<Value> = members.iter().map(|(id, _)| json!({"id": &**id})).collect();
+        Ok(Fields::none().with("users", users))
+    }
+}
+
+call! {
+    /// Lists the groups of which a user is a member.
+    GroupsOf("user/group/query") {
+        /// The user.
+        user: UserKey = "userId",
+    }
+    response: r#"{"groups":[{"id":"club","name":"Book club"}]}"#
+}
+
+impl GroupsOf {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let groups = context.hub.read(move |view| read::groups(view, &self.user)).await?;
+        let groups = groups.iter().filter(|(group, _)| group.kind == Kind::Group);
+        let groups: Vec<Value> =
+            groups.map(|(group, name)| json!({"id": &*group.target, "name": &**name})).collect();
+        Ok(Fields::none().with("groups", groups))
+    }
+}
+
+call! {
+    /// Decides whether new members of a group can read the messages from before they joined. These messages never count as unread.
+    SetHistory("group/history/set") {
+        /// The group. Default: all groups of the app. An empty id is an error.
+        group: Only<UserKey> = "groupId",
+        /// 1: new members can read earlier messages. 0: they cannot.
+        open: bool = "open",
+    }
+    response: r#"{}"#
+}
+
+impl SetHistory {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let value = self.open.then(|| context.since_now()).flatten();
+        let (setting, group) = match self.group.0 {
+            Some(group) => (GroupSetting::OpenHistory, group),
+            None => {
+                let key = &context.app.key;
+                let app = UserKey::new(key, key).map_err(|why| ApiError::bad_id("the app key", why))?;
+                (GroupSetting::OpenHistories, app)
+            }
+        };
+        context.set_groups(setting, Kind::Group, vec![group], value).await
+    }
+}
+
+pub(crate) const fn group_key(group: UserKey) -> GroupKey {
+    GroupKey::new(Kind::Group, group)
+}
+
+pub(crate) const fn setting(which: GroupSetting, group: UserKey) -> FactKey {
+    FactKey::Group(which, group_key(group))
+}
+
+impl Context {
+    /// Adds members to a group, which gets this name if it has none. Returns the number of its members.
+    async fn join(
+        &self,
+        group: &UserKey,
+        users: &[UserKey],
+        name: Option<Arc<str>>,
+        max: Option<MaxMembers>,
+    ) -> Result<usize, ApiError> {
+        let key = group_key(group.clone());
+        let members =
+            self.add_members(&key, users, max.map(|max| max.0 as usize).filter(|max| *max > 0)).await?;
+        if let Some(name) = name
+            && self.hub.read(move |view| read::group_name(view, &key)).await?.is_none()
+        {
+            self.set(vec![(setting(GroupSetting::Name, group.clone()), Some(FactValue::Text(name)))]).await?;
+        }
+        Ok(members)
+    }
+}

@@ -1,0 +1,103 @@
+//! `group/sync`: changes many memberships of one user, in few reads and writes.
+
+use super::{GroupNames, group_key, setting};
+use crate::context::Context;
+use futures_util::future::try_join_all;
+use hongyan_core::{
+    log::{FactKey, FactValue, GroupSetting},
+    model::{Kind, UserKey},
+    read::{self, View},
+    replica::{Refused, Request},
+    store::StoreError,
+};
+use hongyan_server::api::{
+    call::{Outcome, call},
+    reply::Fields,
+};
+use std::{collections::BTreeSet, slice, sync::Arc};
+
+/// Changes that are written at a time.
+const PAGE: usize = 1_000;
+/// A group with at most this many free places can be filled by a concurrent call.
+const FEW_PLACES: usize = 1_000;
+
+call! {
+    /// Makes a user a member of exactly these groups. Groups that do not exist are created, existing ones keep their names. If one of
+    /// them is full (`groups.max_members`), the call is refused.
+    Sync("group/sync") {
+        /// The user.
+        user: UserKey = "userId",
+        /// The groups and their names: `group[ID]=NAME`, repeated. Without groups, the user leaves all of them.
+        groups: Option<GroupNames> = "group",
+    }
+    response: r#"{}"#
+}
+
+impl Sync {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let (user, max) = (self.user.clone(), context.options.max_members);
+        let wanted = self.groups.map_or_else(Vec::new, |groups| groups.0);
+        let plan = context.hub.read(move |view| Plan::read(view, &user, wanted, max)).await?;
+        let plan = plan.ok_or(Refused::Full { what: "members in a group (groups.max_members)", max })?;
+        for groups in plan.nearly_full.chunks(PAGE) {
+            let groups: Vec<_> = groups.iter().cloned().map(group_key).collect();
+            let user = slice::from_ref(&self.user);
+            try_join_all(groups.iter().map(|group| context.add_members(group, user, None))).await?;
+        }
+        for names in plan.names.chunks(PAGE) {
+            context.set(names.to_vec()).await?;
+        }
+        for changes in plan.changes.chunks(PAGE) {
+            let request = |(group, joined): &(Arc<str>, bool)| {
+                (
+                    self.user.clone(),
+                    Request::Member { kind: Kind::Group, group: group.clone(), joined: *joined },
+                )
+            };
+            for answer in context.call_all(changes.iter().map(request).collect()).await {
+                answer?;
+            }
+        }
+        Ok(Fields::none())
+    }
+}
+
+/// What a call changes.
+#[derive(Default)]
+struct Plan {
+    /// Groups to join whose limit has to be checked again.
+    nearly_full: Vec<UserKey>,
+    /// Other groups to join (`true`), and those to leave.
+    changes: Vec<(Arc<str>, bool)>,
+    /// Names of groups that have none.
+    names: Vec<(FactKey, Option<FactValue>)>,
+}
+
+impl Plan {
+    /// `None` if the user would join a group that has `max` members.
+    fn read(
+        view: View<'_>,
+        user: &UserKey,
+        wanted: Vec<(UserKey, Option<Arc<str>>)>,
+        max: usize,
+    ) -> Result<Option<Self>, StoreError> {
+        let present = read::groups(view, user)?.into_iter().filter(|(group, _)| group.kind == Kind::Group);
+        let mut unwanted: BTreeSet<Arc<str>> = present.map(|(group, _)| group.target).collect();
+        let mut plan = Self::default();
+        for (group, name) in wanted {
+            let key = group_key(group.clone());
+            if !unwanted.remove(group.id()) {
+                match max - read::members(view, &key, "", max)?.0.len() {
+                    0 => return Ok(None),
+                    1..=FEW_PLACES => plan.nearly_full.push(group.clone()),
+                    _ => plan.changes.push((group.id().into(), true)),
+                }
+            }
+            if name.is_some() && read::group_name(view, &key)?.is_none() {
+                plan.names.push((setting(GroupSetting::Name, group), name.map(FactValue::Text)));
+            }
+        }
+        plan.changes.extend(unwanted.into_iter().map(|group| (group, false)));
+        Ok(Some(plan))
+    }
+}

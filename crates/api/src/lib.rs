@@ -1,0 +1,19 @@
+//! The calls of the server API for users, groups, chatrooms and messages, and the background work that they start.
+//!
+//! `hongyan-server` declares calls and serves them. [`subjects`] lists those of this crate. Features have their own.
+
+mod broadcasts;
+mod context;
+mod conversations;
+mod groups;
+mod ignored;
+pub mod message_logs;
+mod messages;
+mod rooms;
+mod settings;
+pub mod subjects;
+pub mod users;
+
+pub use context::Services;
+pub use ignored::IGNORED;
+pub use rooms::notices::DOC as NOTICES;

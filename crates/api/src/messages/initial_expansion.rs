@@ -1,0 +1,107 @@
+//! `extraContent`: the expansion with which a back end sends a message. It is an amendment that follows the message.
+
+use super::amendments::ExpansionKeys;
+use crate::context::Context;
+use hongyan_core::{
+    log::{Amend, Keys},
+    model::{Conversation, Flags, Kind, MessageId},
+    read,
+    replica::{Refused, Request},
+};
+use hongyan_server::api::{
+    call::{Outcome, parameters},
+    error::ApiError,
+    parameter::{Parameter, Schema},
+    params::Params,
+    reply::Fields,
+    sending::batch::Batch,
+};
+use serde_json::Value;
+use std::sync::Once;
+
+/// Keys and values. As at RongCloud, they are only read with `expansion`.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct InitialKeys(Keys);
+
+impl Parameter for InitialKeys {
+    fn schema() -> Schema {
+        Schema::Map
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        // What programs send for a field that was not set.
+        let is_unset =
+            matches!(params.text(name), Ok(Some(text)) if matches!(&*text, "null" | "undefined" | "None"));
+        if is_unset || params.flag("expansion")? != Some(true) {
+            return Ok(None);
+        }
+        Ok(ExpansionKeys::<true>::find(params, app, name)?.map(|keys| Self(keys.0)))
+    }
+}
+
+parameters! {
+    /// The expansion of a new message.
+    #[derive(Default)]
+    pub(crate) InitialExpansion {
+        /// 1: the message gets the keys of `extraContent`. Keys can be set later without it. Default: 0.
+        _on: Option<bool> = "expansion",
+        /// A JSON object with at most 100 keys of 32 characters, and values of 4,096 characters. Connected devices get them just after
+        /// the message. A message that is not stored has no expansion.
+        keys: Option<InitialKeys> = "extraContent",
+    }
+}
+
+/// The conversation and the id of each message in the response to a batch.
+fn sent_messages(kind: Kind, response: &Fields) -> Vec<(Conversation, MessageId)> {
+    let message = |uid: &Value| {
+        let target = uid.get("userId").or_else(|| uid.get("groupId"))?.as_str()?.into();
+        Some((Conversation { kind, target }, uid["messageUID"].as_str()?.parse().ok()?))
+    };
+    response.get("messageUIDs").and_then(Value::as_array).into_iter().flatten().filter_map(message).collect()
+}
+
+impl InitialExpansion {
+    /// Sends a batch, and gives each of its messages the keys.
+    pub async fn send(&self, batch: Batch, context: &Context) -> Outcome {
+        let Some(InitialKeys(keys)) = self.keys.as_ref().filter(|_| batch.flags.has(Flags::STORED)) else {
+            return batch.send(context).await;
+        };
+        let (from, kind, may_be_repeated) = (batch.from.clone(), batch.kind, batch.key.is_some());
+        let response = batch.send(context).await?;
+        let mut messages = sent_messages(kind, &response);
+        if may_be_repeated {
+            // A repetition must not undo later changes.
+            let sender = from.clone();
+            let without_keys = context.hub.read(move |view| {
+                let mut kept = Vec::new();
+                for (conversation, id) in messages {
+                    if read::expansion(view, sender.app(), Some(conversation.id(&sender)), id)?
+                        .expansion
+                        .is_empty()
+                    {
+                        kept.push((conversation, id));
+                    }
+                }
+                Ok(kept)
+            });
+            messages = without_keys.await?;
+        }
+        let request = |(conversation, id): (Conversation, MessageId)| {
+            (from.clone(), Request::Amend { conversation, id, change: Amend::Expansion(keys.clone()) })
+        };
+        let requests: Vec<_> = messages.into_iter().map(request).collect();
+        for answer in context.call_all(requests).await {
+            match answer {
+                // The message was recalled in the meantime.
+                Ok(_) | Err(Refused::NoMessage) => {}
+                // Older nodes ignore the parameter, so back ends rely on the call to succeed during an upgrade.
+                Err(error @ Refused::Outdated(_)) => {
+                    static WARN: Once = Once::new();
+                    WARN.call_once(|| tracing::warn!(%error, "messages are sent without their extraContent"));
+                }
+                Err(refused) => return Err(refused.into()),
+            }
+        }
+        Ok(response)
+    }
+}

@@ -1,0 +1,180 @@
+//! The history of a conversation, as one of its users sees it.
+
+use crate::context::Context;
+use hongyan_core::{
+    log::{GroupKey, Item},
+    model::{Conversation, Flags, Kind, MessageId, Timestamp, UserKey},
+    read::{self, Direction, View},
+    store::StoreError,
+};
+use hongyan_server::api::{
+    call::{Outcome, call, parameters},
+    error::ApiError,
+    parameter::Number,
+    reply::Fields,
+    sending::message_parameters::MessageUid,
+};
+use serde_json::{Value, json};
+
+type Time = Number<0, { Timestamp::MAX.millis() }>;
+
+/// Messages and bytes that are read at a time.
+const STEP: (usize, usize) = (100, 1 << 20);
+
+/// A page ends early after this many bytes. It is more than 100 messages of the default `limits.content`.
+const MAX_BYTES: usize = 16 << 20;
+/// The same for the messages beyond `pageSize` that have the time of its last one.
+const MAX_FURTHER_BYTES: usize = 2 << 20;
+
+/// Messages, and the id after which the period continues if the page has ended early.
+type Page = (Vec<Value>, Option<MessageId>);
+
+parameters! {
+    /// A period of a conversation.
+    pub(crate) Period {
+        /// The user. The response has the messages that this user sees.
+        user: UserKey = "userId",
+        /// The other user, the group or the chatroom.
+        target: UserKey = "targetId",
+        /// Where the page begins, in milliseconds since 1970. For the next page, use the last `msgTime` and `includeStart` 0.
+        start: Time = "startTime",
+        /// Where the period ends, inclusive. If it is not later than `startTime`, the newest messages come first.
+        end: Time = "endTime",
+        /// Whether messages at `startTime` are included. Default: 0.
+        include_start: Option<bool> = "includeStart",
+        /// Messages per page. Default: 10. A page has more if further messages have the same time as its last one.
+        size: Option<Number<1, 100>> = "pageSize",
+        /// A page ends early after 16 MiB, or after 2 MiB of further messages with the same time. The response then has `pageToken`.
+        /// Repeat the call with it to get the rest.
+        token: Option<MessageUid> = "pageToken",
+    }
+}
+
+impl Period {
+    async fn query(self, context: &Context, kind: Kind) -> Outcome {
+        let now = context.hub.now();
+        if self.token.as_ref().is_some_and(|token| token.0.is_none()) {
+            return Err(ApiError::parameter("pageToken", "is not that of an earlier page"));
+        }
+        let (messages, next) = context.hub.read(move |view| self.messages(view, kind, now)).await?;
+        let page = Fields::none().with("data", messages);
+        Ok(match next {
+            Some(next) => page.with("pageToken", next.to_string()),
+            None => page,
+        })
+    }
+
+    fn messages(&self, view: View<'_>, kind: Kind, now: Timestamp) -> Result<Page, StoreError> {
+        let mut access = None;
+        if !kind.is_between_two() {
+            access = read::readable(view, &GroupKey::new(kind, self.target.clone()), self.user.id(), now)?;
+            if access.is_none() {
+                return Ok(Page::default());
+            }
+        }
+        let reader = view.reader(&self.user)?.within(access.as_ref());
+        let conversation = Conversation { kind, target: self.target.id().into() }.id(&self.user);
+        let (start, end, is_backward) = (self.start.0, self.end.0, self.end.0 <= self.start.0);
+        let is_after_start = self.include_start.unwrap_or(false) == is_backward;
+        let boundary = MessageId::at(Timestamp::from_millis(start + u64::from(is_after_start)));
+        let first = if is_backward { boundary } else { MessageId(boundary.0.saturating_sub(1)) };
+        let mut next = self.token.as_ref().and_then(|token| token.0).or(Some(first));
+        let is_beyond = |time: u64| if is_backward { time < end } else { time > end };
+        let size = self.size.map_or(10, |size| size.0 as usize);
+        let (mut messages, mut last) = (Vec::new(), None::<MessageId>);
+        let (mut bytes, mut further_bytes) = (0, 0);
+        while let Some(from) = next.filter(|from| *from == boundary || !is_beyond(from.time().millis())) {
+            let direction = if is_backward { Direction::Before(from) } else { Direction::After(from) };
+            let mut page =
+                read::history(view, conversation, reader, direction, STEP.0.min(size + 1), STEP.1)?;
+            if is_backward {
+                page.messages.reverse();
+            }
+            for item in &page.messages {
+                let time = item.concerned().message.time().millis();
+                // The next page begins at a time, so this one should not end within a millisecond.
+                if is_beyond(time)
+                    || messages.len() >= size && last.map(|id| id.time().millis()) != Some(time)
+                {
+                    return Ok((messages, None));
+                }
+                if bytes > MAX_BYTES || further_bytes > MAX_FURTHER_BYTES {
+                    return Ok((messages, last));
+                }
+                if let Some(message) = describe(item, self.target.id()) {
+                    bytes += item.weight();
+                    further_bytes += if messages.len() >= size { item.weight() } else { 0 };
+                    messages.push(message);
+                    last = Some(item.concerned().message);
+                }
+            }
+            next = page.next;
+        }
+        Ok((messages, None))
+    }
+}
+
+/// `None` for a message that was recalled.
+fn describe(item: &Item, target: &str) -> Option<Value> {
+    let message = item.message().filter(|message| !message.flags.has(Flags::RECALLED))?;
+    let id = item.concerned().message;
+    let expansion = item.amended().into_iter().flat_map(|amended| &amended.expansion);
+    let expansion: Value =
+        expansion.map(|(key, (value, at))| (&**key, json!({"v": value, "ts": at.millis()}))).collect();
+    let has_expansion = expansion.as_object().is_some_and(|keys| !keys.is_empty());
+    Some(json!({
+        "targetId": target,
+        "fromUserId": message.from.id(),
+        "messageUID": id.to_string(),
+        "msgTime": id.time().millis(),
+        "objectName": message.class,
+        "content": message.content.text(),
+        "expansion": has_expansion,
+        "extraContent": if has_expansion { expansion.to_string() } else { String::new() },
+    }))
+}
+
+call! {
+    /// Returns messages of a private conversation, without recalled ones.
+    Private("v3/message/private/query") {
+        /// The period.
+        period: Period,
+    }
+    response: r#"{"data":[{"targetId":"bo","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
+}
+
+impl Private {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        self.period.query(&context, Kind::Private).await
+    }
+}
+
+call! {
+    /// Returns messages of a group, without recalled ones. A user who never was a member sees none.
+    Group("v3/message/group/query") {
+        /// The period.
+        period: Period,
+    }
+    response: r#"{"data":[{"targetId":"club","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
+}
+
+impl Group {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        self.period.query(&context, Kind::Group).await
+    }
+}
+
+call! {
+    /// Returns messages of a chatroom, without recalled ones. A closed chatroom has none.
+    Room("v3/message/chatroom/query") {
+        /// The period.
+        period: Period,
+    }
+    response: r#"{"data":[{"targetId":"live-1","fromUserId":"ann","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","msgTime":1764000000000,"objectName":"RC:TxtMsg","content":"{\"content\":\"Hello\"}","expansion":false,"extraContent":""}]}"#
+}
+
+impl Room {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        self.period.query(&context, Kind::Chatroom).await
+    }
+}

@@ -1,0 +1,95 @@
+//! Recalls of messages.
+
+use crate::context::Context;
+use hongyan_core::{
+    log::RecallMarks,
+    model::{Conversation, Kind, Timestamp, UserId, UserKey},
+    replica::Request,
+};
+use hongyan_server::api::{
+    call::{Outcome, call},
+    error::ApiError,
+    parameter::{Number, Text},
+    reply::Fields,
+    sending::message_parameters::{ConversationType, MessageUid},
+};
+
+call! {
+    /// Recalls a message: its content is removed from the history, and devices replace it with a notice. Messages that do not exist
+    /// are ignored.
+    Recall("message/recall") {
+        /// The sender of the message.
+        from: UserKey = "fromUserId",
+        /// The receiver of the message.
+        to: UserKey = "targetId",
+        /// The id of the message: `messageUID` from the response to the call that has sent it.
+        id: MessageUid = "messageUID",
+        /// `sentTime` from the same response.
+        _sent: Number<0, { Timestamp::MAX.millis() }> = "sentTime",
+        /// The kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom, 6 system. There are no messages of kind 10, so nothing
+        /// is recalled.
+        kind: ConversationType = "conversationType",
+        /// An explanation, which devices receive.
+        extra: Option<Text<8_192>> = "extra",
+        /// Whether the notice says that an administrator has recalled the message. Default: 0.
+        admin: Option<bool> = "isAdmin",
+        /// Whether devices remove the message without a notice. Default: 0.
+        delete: Option<bool> = "isDelete",
+    }
+    response: r#"{}"#
+}
+
+impl Recall {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let (Some(kind), Some(id)) = (self.kind.0, self.id.0) else { return Ok(Fields::none()) };
+        let conversation = match kind {
+            // System messages are stored in the conversation of the receiver, whose target is the sender.
+            Kind::System => Conversation { kind, target: self.from.id().into() }.id(&self.to),
+            _ => Conversation { kind, target: self.to.id().into() }.id(&self.from),
+        };
+        let rows =
+            context.hub.read(move |view| view.store.history(conversation, id..=id, false, view.end.seq, 1));
+        let sender = UserId::of(&self.from).short();
+        if rows.await?.first().is_some_and(|(_, row)| row.sender != sender) {
+            return Err(ApiError::parameter("messageUID", "is not a message of fromUserId"));
+        }
+        // This node may not have the message yet. The recall then applies as soon as it arrives.
+        let extra = self.extra.map_or_else(|| "".into(), |extra| extra.0);
+        let marks = RecallMarks { admin: self.admin.unwrap_or(false), delete: self.delete.unwrap_or(false) };
+        context.call(self.from, Request::Recall { kind, to: self.to.id().into(), id, extra, marks }).await?;
+        Ok(Fields::none())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use hongyan_server::api::{
+        body::{Encoding, decode},
+        call::Parameters,
+        error::Code,
+    };
+
+    fn parse<C: Parameters>(body: &str) -> Result<C, ApiError> {
+        C::read(&decode(Encoding::Form, body.as_bytes()).unwrap(), "app")
+    }
+
+    const RECALL: &str = "fromUserId=ann&targetId=bo&messageUID=00000000000000000000000007&sentTime=1700000000000&conversationType=1";
+
+    #[test]
+    fn recalls_with_unknown_ids_or_unsupported_kinds_are_accepted() {
+        assert!(parse::<Recall>(RECALL).unwrap().id.0.is_some());
+        let strange = RECALL.replace("00000000000000000000000007", "5GSB-RPM1-KP8H-9JHF");
+        assert_eq!(parse::<Recall>(&strange).unwrap().id.0, None);
+        let ultra = RECALL.replace("Type=1", "Type=10");
+        assert_eq!(parse::<Recall>(&ultra).unwrap().kind.0, None);
+        for kind in ["0", "5", "7", "11", "undefined"] {
+            let body = RECALL.replace("Type=1", &format!("Type={kind}"));
+            assert_eq!(parse::<Recall>(&body).unwrap_err().code, Code::Parameter, "{kind}");
+        }
+        for field in ["fromUserId", "targetId", "messageUID", "sentTime", "conversationType"] {
+            let body = RECALL.replace(&format!("{field}="), "x=");
+            assert_eq!(parse::<Recall>(&body).unwrap_err(), ApiError::missing(field));
+        }
+    }
+}

@@ -1,0 +1,162 @@
+//! Streamed messages, such as the answers of language models. Any node takes any call.
+
+use crate::context::Context;
+use hongyan_core::{
+    model::{Kind, MessageId, UserKey},
+    replica::{NewPiece, Outgoing, Piece, Refused, Request},
+};
+use hongyan_hub::streams;
+use hongyan_server::api::{
+    call::{Outcome, call},
+    error::ApiError,
+    parameter::{Number, Text},
+    reply::Fields,
+    sending::{
+        batch::Message,
+        message_parameters::{ConversationType, MessageUid},
+    },
+};
+use std::{sync::Arc, time::Duration};
+
+/// Longest piece, in characters. The whole text is limited by `limits.content`.
+const MAX_PIECE: usize = 1 << 20;
+/// The previous piece may still be on its way from another node. A call waits for it this often, for [`PAUSE`] each time.
+const WAITS: usize = 100;
+const PAUSE: Duration = Duration::from_millis(20);
+
+type Seq = Number<1, { u32::MAX as u64 - 1 }>;
+
+/// Repeats an attempt while an earlier piece is missing.
+async fn in_order<T, F: Future<Output = Result<T, Refused>>>(attempt: impl Fn() -> F) -> Result<T, ApiError> {
+    for _ in 0..WAITS {
+        match attempt().await {
+            Err(Refused::OutOfOrder) => tokio::time::sleep(PAUSE).await,
+            result => return Ok(result?),
+        }
+    }
+    Err(ApiError::parameter(
+        "messageUID",
+        "is not an open stream of fromUserId, or the piece before seq is missing",
+    ))
+}
+
+fn stream_id(uid: &MessageUid) -> Result<MessageId, ApiError> {
+    uid.0.ok_or_else(|| ApiError::parameter("messageUID", "is not the id of a stream"))
+}
+
+impl Context {
+    /// Back ends count pieces from 1. For the state machine, opening the stream is the first one.
+    async fn piece(
+        &self,
+        from: &UserKey,
+        id: MessageId,
+        message: Option<Outgoing>,
+        seq: u64,
+        text: Arc<str>,
+    ) -> Result<(), ApiError> {
+        let max_content = self.options.max_content.saturating_sub(streams::OVERHEAD);
+        let piece = NewPiece { id, message, seq: seq as u32 + 1, text, whole: false, max_content };
+        in_order(|| self.hub.call(from.clone(), Request::Piece(Box::new(piece.clone())))).await.map(drop)
+    }
+}
+
+call! {
+    /// Opens a streamed message. Devices that support streams see its text grow. All others, webhooks and push get one ordinary message
+    /// when it is finished. After 30 s without a call, the server finishes it with the text so far.
+    Open("message/stream/open") {
+        /// The sender.
+        from: UserKey = "fromUserId",
+        /// The kind of the conversation: 1 private, 2 discussion, 3 group, 6 system.
+        kind: ConversationType = "conversationType",
+        /// The receiving user or group.
+        to: UserKey = "targetId",
+        /// The message. Its content is a JSON object, whose field `content` takes the text, such as `{"content":""}`.
+        message: Message,
+    }
+    response: r#"{"messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH"}"#
+}
+
+impl Open {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let kind = self.kind.0.filter(|kind| *kind != Kind::Chatroom);
+        let kind = kind.ok_or_else(|| ApiError::parameter("conversationType", "must be 1, 2, 3 or 6"))?;
+        let batch = self.message.batch(kind, self.from, vec![self.to]);
+        let text = streams::text(&batch.content);
+        let text = text.ok_or_else(|| {
+            ApiError::parameter("content", "must be a JSON object whose field content is a text")
+        })?;
+        if batch.key.is_some() {
+            return Err(ApiError::parameter(
+                "msgRandom",
+                "is not supported here. A stream without text leaves no message",
+            ));
+        }
+        if batch.locked {
+            return Err(ApiError::parameter(
+                "locked",
+                "is not supported here. Lock the finished message with an edit",
+            ));
+        }
+        let cid = context.hub.new_id();
+        let Some((from, Request::Send(mut message))) = batch.requests(&[cid], false).pop() else {
+            return Err(ApiError::internal());
+        };
+        message.content = streams::content(&message.content, "", false);
+        let id = MessageId::of(&from, cid);
+        context.piece(&from, id, Some(message), 0, text.into()).await?;
+        Ok(Fields::none().with("messageUID", id.to_string()))
+    }
+}
+
+call! {
+    /// Appends text to a streamed message. It is not on disk until the message is finished.
+    Append("message/stream/append") {
+        /// The sender.
+        from: UserKey = "fromUserId",
+        /// From the response to `message/stream/open`.
+        id: MessageUid = "messageUID",
+        /// Counts the calls from 1. A call that is repeated has no effect.
+        seq: Seq = "seq",
+        /// The text. Without it, the call only keeps the stream open.
+        text: Option<Text<MAX_PIECE>> = "text",
+    }
+    response: r#"{}"#
+}
+
+impl Append {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let text = self.text.map(|text| text.0).unwrap_or_default();
+        context.piece(&self.from, stream_id(&self.id)?, None, self.seq.0, text).await?;
+        Ok(Fields::none())
+    }
+}
+
+call! {
+    /// Finishes a streamed message, and stores it. The call can be repeated for two minutes.
+    Finish("message/stream/finish") {
+        /// The sender.
+        from: UserKey = "fromUserId",
+        /// From the response to `message/stream/open`.
+        id: MessageUid = "messageUID",
+        /// `seq` of the last call of `message/stream/append`, or 0 if there was none.
+        seq: Number<0, { u32::MAX as u64 - 1 }> = "seq",
+    }
+    response: r#"{}"#
+}
+
+impl Finish {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let id = stream_id(&self.id)?;
+        let complete = || async {
+            let stream = streams::find(&context.hub, &self.from, id).await?;
+            let lacks_pieces = |stream: &Piece| u64::from(stream.seq) <= self.seq.0;
+            if stream.as_ref().is_some_and(lacks_pieces) { Err(Refused::OutOfOrder) } else { Ok(stream) }
+        };
+        if let Some((from, message)) =
+            in_order(complete).await?.and_then(|stream| streams::message(&stream, false))
+        {
+            context.call(from, Request::Send(message)).await?;
+        }
+        Ok(Fields::none())
+    }
+}

@@ -1,0 +1,313 @@
+//! Messages from a template: each receiver gets the content with other values for its placeholders.
+
+use super::initial_expansion::InitialExpansion;
+use crate::context::Context;
+use aho_corasick::{AhoCorasick, AhoCorasickKind, MatchKind};
+use futures_util::future::join_all;
+use hongyan_core::model::{Kind, UserKey};
+use hongyan_server::api::{
+    call::{Outcome, call, parameters},
+    error::{ApiError, Code},
+    objects::members,
+    parameter::{Parameter, Schema},
+    params::{Params, Value},
+    reply::Fields,
+    sending::{
+        batch::{Batch, Message},
+        message_parameters::{Class, MessageContent, RepeatKey},
+    },
+};
+use hongyan_support::json_strings;
+use serde::de::IgnoredAny;
+
+const MAX_RECEIVERS: usize = 1_000;
+/// Largest size of all messages of a call, in bytes.
+const MAX_TOTAL: usize = 64 << 20;
+/// Largest push text after the replacement, in bytes. [`Message`] checks its characters.
+const MAX_PUSH: usize = 32 << 10;
+/// Messages that are written at a time.
+const AT_A_TIME: usize = 100;
+
+/// A list with one item for each receiver. An item can be empty.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct PerReceiver(Vec<Option<String>>);
+
+impl Parameter for PerReceiver {
+    fn schema() -> Schema {
+        Schema::Texts(MAX_RECEIVERS)
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let items: Vec<_> =
+            params.items(name, MAX_RECEIVERS)?.into_iter().map(|item| item.map(String::from)).collect();
+        Ok(items.iter().any(Option::is_some).then_some(Self(items)))
+    }
+}
+
+/// The receivers in their order, with duplicates.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Receivers(Vec<UserKey>);
+
+impl Parameter for Receivers {
+    fn schema() -> Schema {
+        Schema::Users(MAX_RECEIVERS)
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        if params.list(name, MAX_RECEIVERS)?.is_empty() {
+            return Ok(None);
+        }
+        // An empty id is an error, because the later receivers would get the values of others.
+        let user = |id: Option<&str>| {
+            UserKey::new(app, id.unwrap_or_default()).map_err(|why| ApiError::bad_id(name, why))
+        };
+        let ids = params.items(name, MAX_RECEIVERS)?;
+        Ok(Some(Self(ids.iter().map(|id| user(id.as_deref())).collect::<Result<_, _>>()?)))
+    }
+}
+
+/// For each receiver, the placeholders and their values.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Values(Vec<Vec<(String, String)>>);
+
+impl Parameter for Values {
+    fn schema() -> Schema {
+        Schema::Objects(MAX_RECEIVERS)
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let mut all = Vec::new();
+        for item in params.items(name, MAX_RECEIVERS)? {
+            let mut pairs = Vec::new();
+            for (placeholder, raw) in members(name, item.as_deref().unwrap_or("{}"))? {
+                if placeholder.is_empty() {
+                    return Err(ApiError::parameter(name, "has an empty placeholder"));
+                }
+                let value = Params::new(vec![(name.into(), Value::Json(raw))]);
+                pairs.push((placeholder, value.document(name)?.unwrap_or_default().into_owned()));
+            }
+            all.push(pairs);
+        }
+        Ok((!all.is_empty()).then_some(Self(all)))
+    }
+}
+
+parameters! {
+    /// A template and its receivers.
+    pub(crate) Template {
+        /// The sender.
+        from: UserKey = "fromUserId",
+        /// The receivers.
+        to: Receivers = "toUserId",
+        /// The message class, such as `RC:TxtMsg`.
+        class: Class = "objectName",
+        /// The content with placeholders, such as `{"content":"Hello, {name}"}`.
+        content: MessageContent = "content",
+        /// For each receiver, an object with the value of each placeholder, such as `{"{name}":"Ann"}`. Values are plain text.
+        values: Values = "values",
+        /// For each receiver, the text of the push notification. It can have placeholders. A single text applies to all.
+        push_text: Option<PerReceiver> = "pushContent",
+        /// The same for the payload of the push notification.
+        push_data: Option<PerReceiver> = "pushData",
+        /// The same for a JSON object whose `title` is that of the push notification.
+        push_options: Option<PerReceiver> = "pushExt",
+        /// 0: the messages do not appear in the history and are not counted as unread. Default: the class decides.
+        persisted: Option<bool> = "isPersisted",
+        /// 0: the messages are not counted as unread. Default: the class decides.
+        counted: Option<bool> = "isCounted",
+        /// Whether the sender's devices receive copies. Default: 0.
+        include_sender: Option<bool> = "isIncludeSender",
+        /// Whether there are no push notifications. Default: 0.
+        no_push: Option<bool> = "disablePush",
+        /// A key that makes it safe to repeat the call within a minute. 0: no key.
+        key: Option<RepeatKey> = "msgRandom",
+    }
+}
+
+/// Replaces the placeholders of one receiver. Values are not searched for placeholders.
+struct Filler<'a> {
+    finder: AhoCorasick,
+    pairs: &'a [(String, String)],
+}
+
+/// A text has become too long.
+struct TooLong;
+
+impl<'a> Filler<'a> {
+    fn new(pairs: &'a [(String, String)]) -> Result<Self, ApiError> {
+        let finder = AhoCorasick::builder()
+            .match_kind(MatchKind::LeftmostLongest)
+            .kind(Some(AhoCorasickKind::NoncontiguousNFA))
+            .build(pairs.iter().map(|(placeholder, _)| placeholder));
+        Ok(Self { finder: finder.map_err(|_| ApiError::parameter("values", "is too large"))?, pairs })
+    }
+
+    /// Fills a text. Values take from `room`, in bytes. With `escape`, they are written as in a JSON string.
+    fn text(&self, text: &str, escape: bool, room: &mut usize) -> Result<String, TooLong> {
+        let (mut out, mut copied) = (String::new(), 0);
+        for found in self.finder.find_iter(text) {
+            let value = &self.pairs[found.pattern().as_usize()].1;
+            *room = room.checked_sub(value.len()).ok_or(TooLong)?;
+            out.push_str(&text[copied..found.start()]);
+            if escape {
+                let quoted = serde_json::Value::from(value.as_str()).to_string();
+                out.push_str(&quoted[1..quoted.len() - 1]);
+            } else {
+                out.push_str(value);
+            }
+            copied = found.end();
+        }
+        Ok(out + &text[copied..])
+    }
+
+    /// Fills a content. Encoders can have escaped characters of its placeholders, so JSON is filled string by string.
+    fn content(&self, template: &str, is_json: bool, mut room: usize) -> Result<String, TooLong> {
+        if !is_json {
+            // It becomes JSON if a placeholder stands for a number.
+            let rest = template.trim_start().strip_prefix('{');
+            return self.text(
+                template,
+                rest.is_some_and(|rest| rest.trim_start().starts_with('"')),
+                &mut room,
+            );
+        }
+        let filled = json_strings::rewrite(template, |found| {
+            (!found.is_number && self.finder.is_match(found.text))
+                .then(|| self.text(found.text, false, &mut room))
+                .transpose()
+        })?;
+        Ok(filled.unwrap_or_else(|| template.to_owned()))
+    }
+}
+
+impl Template {
+    /// One message for each receiver.
+    fn fill(&self, kind: Kind, max_content: usize) -> Result<Vec<Batch>, ApiError> {
+        let count = self.to.0.len();
+        let differs =
+            |name, len| ApiError::parameter(name, format!("has {len} items, but toUserId has {count}"));
+        if self.values.0.len() != count {
+            return Err(differs("values", self.values.0.len()));
+        }
+        let pushes = [
+            ("pushContent", &self.push_text),
+            ("pushData", &self.push_data),
+            ("pushExt", &self.push_options),
+        ];
+        for (name, list) in pushes {
+            if let Some(list) = list.as_ref().filter(|list| ![1, count].contains(&list.0.len())) {
+                return Err(differs(name, list.0.len()));
+            }
+        }
+        let too_long =
+            |name: &str| ApiError::new(Code::TooLong, format!("{name} is too long with its values."));
+        let template = self.content.0.text();
+        let is_json =
+            template.starts_with(['{', '[']) && serde_json::from_str::<IgnoredAny>(&template).is_ok();
+        let (mut batches, mut total) = (Vec::with_capacity(count), 0);
+        for (i, (to, pairs)) in self.to.0.iter().zip(&self.values.0).enumerate() {
+            let filler = Filler::new(pairs)?;
+            let content =
+                filler.content(&template, is_json, max_content).map_err(|TooLong| too_long("content"))?;
+            let mut fields = vec![("content", content)];
+            for (name, list) in pushes {
+                let text =
+                    list.as_ref().and_then(|list| list.0[i % list.0.len()].as_deref()).unwrap_or_default();
+                let mut room = MAX_PUSH;
+                let filled = filler.text(text, name == "pushExt", &mut room);
+                fields.push((name, filled.map_err(|TooLong| too_long(name))?));
+            }
+            total += fields.iter().map(|(_, text)| text.len()).sum::<usize>();
+            if total > MAX_TOTAL {
+                let why = format!(
+                    "content takes more than {MAX_TOTAL} bytes for all receivers. Use several calls."
+                );
+                return Err(ApiError::new(Code::TooLong, why));
+            }
+            let mut batch =
+                self.message(fields, max_content)?.batch(kind, self.from.clone(), vec![to.clone()]);
+            // A receiver can get several messages.
+            batch.key = self.key.as_ref().map(|key| format!("{} {i}", key.0).into());
+            batches.push(batch);
+        }
+        Ok(batches)
+    }
+
+    /// The message with these filled parameters. It is checked like that of any other call.
+    fn message(
+        &self,
+        mut fields: Vec<(&'static str, String)>,
+        max_content: usize,
+    ) -> Result<Message, ApiError> {
+        let flags = [
+            ("isPersisted", self.persisted),
+            ("isCounted", self.counted),
+            ("isIncludeSender", self.include_sender),
+            ("disablePush", self.no_push),
+        ];
+        fields.push(("objectName", self.class.0.to_string()));
+        fields.extend(flags.into_iter().filter_map(|(name, flag)| Some((name, flag?.to_string()))));
+        let fields = fields.into_iter().map(|(name, text)| (name.into(), Value::Text(text.into())));
+        let params = Params::new(fields.collect()).with_max_content(max_content);
+        <Message as hongyan_server::api::call::Parameters>::read(&params, self.from.app())
+    }
+
+    async fn send(
+        self,
+        context: &Context,
+        kind: Kind,
+        check_allowed: bool,
+        expansion: &InitialExpansion,
+    ) -> Outcome {
+        let max_content = context.options.max_content;
+        // Large templates would occupy a thread that serves clients.
+        let batches = context.hub.read(move |_| Ok(self.fill(kind, max_content))).await??;
+        let mut ids = Vec::with_capacity(batches.len());
+        for batches in batches.chunks(AT_A_TIME) {
+            let sends: Vec<_> = batches
+                .iter()
+                .map(|batch| expansion.send(Batch { check_allowed, ..batch.clone() }, context))
+                .collect();
+            for sent in join_all(sends).await {
+                ids.extend(sent?.get("messageUIDs").and_then(|ids| ids.get(0)).cloned());
+            }
+        }
+        Ok(Fields::none().with("messageUIDs", ids))
+    }
+}
+
+call! {
+    /// Sends private messages from a template. If one of them is invalid, none is sent.
+    SendPrivate("message/private/publish_template") {
+        /// The messages.
+        template: Template,
+        /// The expansion of each of them.
+        expansion: InitialExpansion,
+        /// Whether receivers who have blocked the sender are omitted. Default: 0.
+        check_allowed: Option<bool> = "verifyBlacklist",
+    }
+    response: r#"{"messageUIDs":[{"userId":"bo","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
+}
+
+impl SendPrivate {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        self.template
+            .send(&context, Kind::Private, self.check_allowed.unwrap_or(false), &self.expansion)
+            .await
+    }
+}
+
+call! {
+    /// Sends system messages from a template. If one of them is invalid, none is sent.
+    SendSystem("message/system/publish_template") {
+        /// The messages.
+        template: Template,
+    }
+    response: r#"{"messageUIDs":[{"userId":"bo","messageUID":"01KBK3YZP8W2Q5T7M9RXA4C6EH","sentTime":1764000000000}]}"#
+}
+
+impl SendSystem {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        self.template.send(&context, Kind::System, false, &InitialExpansion::default()).await
+    }
+}

@@ -1,0 +1,371 @@
+//! Chatrooms: creation and members.
+//!
+//! Users enter and leave chatrooms with their clients. Calls for unknown rooms and users succeed, because existing back ends expect
+//! that.
+
+pub(crate) mod attributes;
+pub(crate) mod moderation;
+pub(crate) mod notices;
+pub(crate) mod options;
+
+use super::{context::Context, groups::GroupNames};
+use attributes::Attributes;
+use futures_util::future::try_join_all;
+use hongyan_core::{
+    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
+    model::{Kind, UserKey},
+    read::{self, Member},
+    replica::{Answer, Request},
+    store::StoreError,
+};
+use hongyan_server::api::{
+    call::{Outcome, call, parameters},
+    error::ApiError,
+    parameter::{Number, Users},
+    reply::Fields,
+    time::datetime,
+};
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+/// Microseconds.
+const MINUTE: u64 = 60_000_000;
+
+pub(crate) const fn room(key: UserKey) -> GroupKey {
+    GroupKey::new(Kind::Chatroom, key)
+}
+
+call! {
+    /// Creates chatrooms. A room that exists gets the new name. A room closes after an hour without members and messages.
+    Create("chatroom/create") {
+        /// The ids and names of the rooms: `chatroom[ID]=NAME`, up to 100 times.
+        rooms: GroupNames = "chatroom",
+    }
+    response: r#"{}"#
+}
+
+impl Create {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        if self.rooms.0.len() > 100 {
+            return Err(ApiError::parameter("chatroom", "has more than 100 rooms"));
+        }
+        for (key, name) in self.rooms.0 {
+            context.create_room(&room(key), name).await?;
+        }
+        Ok(Fields::none())
+    }
+}
+
+parameters! {
+    /// When a room closes.
+    pub(crate) Closing {
+        /// 0: after some time without members and messages. 1: at a fixed time. Default: 0.
+        kind: Option<Number<0, 1>> = "destroyType",
+        /// The time in minutes. Default, or 0: 60.
+        minutes: Option<Number<0, 10_800>> = "destroyTime",
+    }
+}
+
+impl Closing {
+    async fn set(&self, context: &Context, room: &GroupKey) -> Outcome {
+        let minutes = self.minutes.map(|minutes| minutes.0).filter(|minutes| *minutes > 0).unwrap_or(60);
+        let fixed = self.kind.is_some_and(|kind| kind.0 == 1);
+        let setting = |which, value| (FactKey::Group(which, room.clone()), value);
+        context
+            .set(vec![
+                setting(GroupSetting::Closes, fixed.then(|| context.until(minutes)).flatten()),
+                setting(GroupSetting::ClosesIdle, (!fixed).then_some(FactValue::Number(minutes))),
+            ])
+            .await
+    }
+}
+
+call! {
+    /// Creates a chatroom with settings.
+    CreateWithSettings("chatroom/create_new") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// When it closes.
+        closing: Closing,
+        /// Whether only exempt users can send messages. Default: 0.
+        muted: Option<bool> = "isBan",
+        /// Users who can send messages even if the room is muted.
+        exempt: Option<Users<20>> = "whiteUserIds",
+        /// The user who sets the attributes.
+        owner: Option<UserKey> = "entryOwnerId",
+        /// The first attributes of the room: a JSON object.
+        attributes: Option<Attributes> = "entryInfo",
+    }
+    response: r#"{}"#
+}
+
+impl CreateWithSettings {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let room = room(self.room);
+        match (self.owner, self.attributes) {
+            (Some(owner), Some(attributes)) => {
+                context.set_attributes(&room, &owner, attributes, false).await?
+            }
+            (None, Some(attributes)) if !attributes.is_empty() => {
+                return Err(ApiError::missing("entryOwnerId"));
+            }
+            _ => context.create_room(&room, None).await?,
+        };
+        self.closing.set(&context, &room).await?;
+        if let Some(muted) = self.muted {
+            let value = muted.then(|| context.since_now()).flatten();
+            context.set(vec![(FactKey::Group(GroupSetting::Muted, room.clone()), value)]).await?;
+        }
+        if let Some(exempt) = self.exempt {
+            context.set_members(MemberSetting::MuteExempt, &room, &exempt.0, context.since_now()).await?;
+        }
+        Ok(Fields::none())
+    }
+}
+
+call! {
+    /// Changes when a chatroom closes.
+    SetClosing("chatroom/destroy/set") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// When it closes.
+        closing: Closing,
+    }
+    response: r#"{}"#
+}
+
+impl SetClosing {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        self.closing.set(&context, &room(self.room)).await
+    }
+}
+
+call! {
+    /// Closes chatrooms. Their members leave. A new room with the same id has none of their messages, attributes, mutes and bans.
+    Close("chatroom/destroy") {
+        /// The rooms.
+        rooms: Users<100> = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl Close {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let rooms: Vec<GroupKey> = self.rooms.0.into_iter().map(room).collect();
+        let hub = &context.hub;
+        try_join_all(rooms.iter().map(|room| context.retry(move || hub.dismiss(room)))).await?;
+        Ok(Fields::none())
+    }
+}
+
+call! {
+    /// Returns the names of chatrooms and when they were created. Unknown rooms are omitted.
+    Rooms("chatroom/query") {
+        /// The rooms.
+        rooms: Users<20> = "chatroomId",
+    }
+    response: r#"{"chatRooms":[{"chrmId":"live-1","name":"Live","time":"2026-01-31 08:00:00"}]}"#
+}
+
+impl Rooms {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let found = context.hub.read(move |view| {
+            let mut found = Vec::new();
+            for key in self.rooms.0 {
+                let room = room(key);
+                if let Some(created) = read::group_setting(view, &room, GroupSetting::Created)? {
+                    found.push((read::group_name(view, &room)?.unwrap_or_default(), created, room));
+                }
+            }
+            Ok::<_, StoreError>(found)
+        });
+        let offset = context.options.utc_offset;
+        let rooms: Vec<Value> = found
+            .await?
+            .into_iter()
+            .map(|(name, created, room)| {
+                json!({"chrmId": room.key.id(), "name": &*name, "time": datetime(created.at, offset)})
+            })
+            .collect();
+        Ok(Fields::none().with("chatRooms", rooms))
+    }
+}
+
+call! {
+    /// Returns the state of a chatroom. `createTime` is in milliseconds since 1970, `destroyTime` in minutes. `ban` and `isBan` tell
+    /// whether it is muted.
+    Room("chatroom/get") {
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{"chatroomId":"live-1","createTime":1764000000000,"memberCount":2,"destroyType":0,"destroyTime":60,"ban":false,"isBan":0}"#
+}
+
+impl Room {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let key = room(self.room);
+        let (total, _) = context.room_members(&key, 0, false).await?;
+        let of = key.clone();
+        let found = context.hub.read(move |view| {
+            let setting = |which| read::group_setting(view, &of, which);
+            let Some(created) = setting(GroupSetting::Created)? else { return Ok(None) };
+            // Older settings belong to an earlier room with the same id.
+            let current = |which| setting(which).map(|fact| fact.filter(|fact| fact.at >= created.at));
+            let closes = current(GroupSetting::Closes)?.and_then(|fact| Some(fact.time()?.since(fact.at)));
+            let idle = current(GroupSetting::ClosesIdle)?.and_then(|fact| fact.value);
+            let (kind, minutes) = match (closes, idle) {
+                (Some(duration), _) => (1, (duration + MINUTE / 2) / MINUTE),
+                (None, Some(FactValue::Number(minutes))) => (0, minutes),
+                _ => (0, 60),
+            };
+            Ok::<_, StoreError>(Some((created, kind, minutes, setting(GroupSetting::Muted)?.is_some())))
+        });
+        let Some((created, kind, minutes, muted)) = found.await? else {
+            return Err(ApiError::parameter("chatroomId", "is not a chatroom"));
+        };
+        Ok(Fields::none()
+            .with("chatroomId", key.key.id())
+            .with("createTime", created.at.millis())
+            .with("memberCount", total)
+            .with("destroyType", kind)
+            .with("destroyTime", minutes)
+            .with("ban", muted)
+            .with("isBan", u8::from(muted)))
+    }
+}
+
+call! {
+    /// Lists the members of a chatroom by the time when they joined. `total` counts all of them.
+    Members("chatroom/user/query") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// Maximum number of members. Default: 500.
+        count: Option<Number<0, 100_000>> = "count",
+        /// 1: those who joined first come first. 2: those who joined last. Default: 1.
+        order: Option<Number<1, 2>> = "order",
+    }
+    response: r#"{"total":1,"users":[{"id":"ann","time":"2026-01-31 08:00:00"}]}"#
+}
+
+impl Members {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let newest = self.order.is_some_and(|order| order.0 == 2);
+        let limit = self.count.map_or(500, |count| count.0) as usize;
+        let (total, members) = context.room_members(&room(self.room), limit, newest).await?;
+        let offset = context.options.utc_offset;
+        let users: Vec<Value> =
+            members.iter().map(|(id, at)| json!({"id": &**id, "time": datetime(*at, offset)})).collect();
+        Ok(Fields::none().with("total", total).with("users", users))
+    }
+}
+
+call! {
+    /// Tells for each of these users whether the user is in the chatroom (`isInChrm` 1).
+    AreMembers("chatroom/users/exist") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// The users.
+        users: Users<1_000> = "userId",
+    }
+    response: r#"{"result":[{"userId":"ann","isInChrm":1},{"userId":"bo","isInChrm":0}]}"#
+}
+
+impl AreMembers {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        Ok(context.in_room(self.room, &self.users.0).await?.1)
+    }
+}
+
+call! {
+    /// Tells whether a user is in the chatroom (`isInChrm`).
+    IsMember("chatroom/user/exist") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// The user. With several users, `isInChrm` tells whether all are in the room, and `result` lists each.
+        users: Users<1_000> = "userId",
+    }
+    response: r#"{"result":[{"userId":"ann","isInChrm":1}],"isInChrm":true}"#
+}
+
+impl IsMember {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let (all, fields) = context.in_room(self.room, &self.users.0).await?;
+        Ok(fields.with("isInChrm", all))
+    }
+}
+
+call! {
+    /// Lets users who are connected enter a chatroom. Their clients receive its messages from now on. If one of the users is banned from the room, the call is refused.
+    Join("chatroom/join") {
+        /// The users.
+        users: Users<50> = "userId",
+        /// The room. It is created if it does not exist.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl Join {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let room = room(self.room);
+        let (key, users, now) = (room.clone(), self.users.0.clone(), context.hub.now());
+        let banned = context.hub.read(move |view| {
+            for user in users {
+                let ban = read::member_setting(view, &key, MemberSetting::Banned, user.id())?;
+                if ban.and_then(|ban| ban.time()).is_some_and(|until| until > now) {
+                    return Ok(true);
+                }
+            }
+            Ok(false)
+        });
+        if banned.await? {
+            return Err(ApiError::parameter("userId", "contains a user who is banned from the chatroom"));
+        }
+        context.create_room(&room, None).await?;
+        for user in self.users.0 {
+            context.call(user, Request::EnterRoomEverywhere(room.clone())).await?;
+        }
+        Ok(Fields::none())
+    }
+}
+
+impl Context {
+    /// Creates a chatroom, unless it exists, and sets its name.
+    pub(crate) async fn create_room(&self, room: &GroupKey, name: Option<Arc<str>>) -> Outcome {
+        let key = room.clone();
+        let created =
+            self.hub.read(move |view| read::group_setting(view, &key, GroupSetting::Created)).await?;
+        let fact = |which, value| (FactKey::Group(which, room.clone()), value);
+        let created = created.is_none().then(|| fact(GroupSetting::Created, self.since_now()));
+        let name = name.map(|name| fact(GroupSetting::Name, Some(FactValue::Text(name))));
+        self.set(created.into_iter().chain(name).collect()).await
+    }
+
+    /// Whether all of these users are in a chatroom, and the field `result`, which lists each.
+    async fn in_room(&self, key: UserKey, users: &[UserKey]) -> Result<(bool, Fields), ApiError> {
+        let ids: Vec<Arc<str>> = users.iter().map(|user| user.id().into()).collect();
+        let request = Request::InRoom(room(key.clone()), ids.clone());
+        let Answer::Online(members) = self.call(key, request).await? else {
+            return Err(ApiError::internal());
+        };
+        let state = |id: &Arc<str>| json!({"userId": &**id, "isInChrm": u8::from(members.contains(id))});
+        Ok((
+            members.len() == ids.len(),
+            Fields::none().with("result", ids.iter().map(state).collect::<Vec<_>>()),
+        ))
+    }
+
+    /// The number of members of a chatroom, and some of them.
+    async fn room_members(
+        &self,
+        room: &GroupKey,
+        limit: usize,
+        newest: bool,
+    ) -> Result<(usize, Vec<Member>), ApiError> {
+        let request = Request::RoomMembers { room: room.clone(), limit, newest };
+        match self.call(room.key.clone(), request).await? {
+            Answer::Room { total, members } => Ok((total, members)),
+            _ => Err(ApiError::internal()),
+        }
+    }
+}

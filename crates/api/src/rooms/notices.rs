@@ -1,0 +1,96 @@
+//! `needNotify`: status messages that tell connected users about mutes and bans in chatrooms.
+//!
+//! Classes and contents are those that RongCloud's web SDK reads (`@rongcloud/engine` 5.38).
+
+use crate::context::Context;
+use hongyan_core::model::{Content, Kind, UserKey};
+use hongyan_server::api::{
+    call::{Outcome, parameters},
+    error::ApiError,
+    parameter::Text,
+    reply::Fields,
+    sending::batch::Batch,
+};
+use serde_json::json;
+
+/// What the reference page says about notices.
+pub const DOC: &str = "With `needNotify`, connected users get a status message from `__system__`: \
+    `RC:ChrmBlockMsg` for bans, `RC:ChrmBanMsg` for mutes. The members of the room get it there. Users who are banned, unbanned, \
+    or muted or unmuted in all rooms get it as a system message.\n\n\
+    The content has `chatroomId`, `userList`, `operateTime` and `durationTime` in milliseconds, `extra`, and `operateType`. For bans, \
+    that is 1, or 0 when they are removed. For mutes, it is 1 for users, 3 for the room, 5 for an exemption and 7 for all rooms, or \
+    one less when they are removed.";
+
+parameters! {
+    /// Whether a change is announced.
+    pub(crate) Notice {
+        /// Whether connected users get a notice of the change. Default: 0.
+        notify: Option<bool> = "needNotify",
+        /// A text that the notice contains.
+        extra: Option<Text<8_192>> = "extra",
+    }
+}
+
+/// A change of mutes or bans. The numbers are minutes.
+#[derive(Clone, Copy, Debug)]
+pub(crate) enum Change {
+    Muted(u64),
+    Unmuted,
+    RoomMuted,
+    RoomUnmuted,
+    Exempted,
+    ExemptionEnded,
+    MutedEverywhere(u64),
+    UnmutedEverywhere,
+    Banned(u64),
+    Unbanned,
+}
+
+impl Notice {
+    /// Announces a change that concerns `users` in `room`, or in all rooms.
+    pub async fn send(
+        &self,
+        context: &Context,
+        change: Change,
+        room: Option<&UserKey>,
+        users: &[UserKey],
+    ) -> Outcome {
+        if self.notify != Some(true) {
+            return Ok(Fields::none());
+        }
+        const MUTE: &str = "RC:ChrmBanMsg";
+        const BAN: &str = "RC:ChrmBlockMsg";
+        let (class, number, minutes) = match change {
+            Change::Unmuted => (MUTE, 0, 0),
+            Change::Muted(minutes) => (MUTE, 1, minutes),
+            Change::RoomUnmuted => (MUTE, 2, 0),
+            Change::RoomMuted => (MUTE, 3, 0),
+            Change::ExemptionEnded => (MUTE, 4, 0),
+            Change::Exempted => (MUTE, 5, 0),
+            Change::UnmutedEverywhere => (MUTE, 6, 0),
+            Change::MutedEverywhere(minutes) => (MUTE, 7, minutes),
+            Change::Unbanned => (BAN, 0, 0),
+            Change::Banned(minutes) => (BAN, 1, minutes),
+        };
+        let content = json!({
+            "chatroomId": room.map_or("", UserKey::id),
+            "operateType": number,
+            "operateTime": context.hub.now().millis(),
+            "durationTime": minutes * 60_000,
+            "userList": users.iter().map(UserKey::id).collect::<Vec<_>>(),
+            "extra": self.extra.as_ref().map_or("", |extra| &*extra.0),
+        });
+        let content = Content::trusted(content.to_string().into());
+        let from = UserKey::new(&context.app.key, "__system__")
+            .map_err(|why| ApiError::bad_id("the app key", why))?;
+        let notice = |kind, to| Batch::status(kind, from.clone(), to, class.into(), content.clone());
+        if let Some(room) = room {
+            notice(Kind::Chatroom, vec![room.clone()]).send(context).await?;
+        }
+        // A banned user is not in the room.
+        if room.is_none() || class == BAN {
+            notice(Kind::System, users.to_vec()).send(context).await?;
+        }
+        Ok(Fields::none())
+    }
+}

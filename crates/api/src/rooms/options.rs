@@ -1,0 +1,268 @@
+//! Chatrooms: who stays in them, whether they close, and the treatment of messages.
+
+use super::room;
+use crate::{context::Context, settings::ids};
+use hongyan_core::{
+    log::{FactKey, GroupSetting, MemberSetting, Priority},
+    model::{Kind, UserKey},
+    read,
+};
+use hongyan_server::api::{
+    call::{Outcome, call},
+    error::{ApiError, Code},
+    parameter::{Parameter, Schema, Users},
+    params::Params,
+    reply::Fields,
+};
+
+call! {
+    /// Keeps users on the member list of a chatroom while they are offline. Otherwise, they leave it after 30 s.
+    Keep("chatroom/user/whitelist/add") {
+        /// The users.
+        users: Users<5> = "userId",
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl Keep {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let since = context.since_now();
+        context.set_members(MemberSetting::Stays, &room(self.room), &self.users.0, since).await
+    }
+}
+
+call! {
+    /// Lets users leave a chatroom again when they are offline.
+    EndKeep("chatroom/user/whitelist/remove") {
+        /// The users.
+        users: Users<5> = "userId",
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl EndKeep {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set_members(MemberSetting::Stays, &room(self.room), &self.users.0, None).await
+    }
+}
+
+call! {
+    /// Lists the users who stay members of a chatroom while they are offline.
+    Kept("chatroom/user/whitelist/query") {
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{"users":["ann"]}"#
+}
+
+impl Kept {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let kept = context.members_with(MemberSetting::Stays, room(self.room)).await?;
+        Ok(Fields::none().with("users", ids(&kept)))
+    }
+}
+
+call! {
+    /// Discards the messages of a chatroom's members. Their clients get no error. Messages of the server API are delivered.
+    Stop("chatroom/message/stopDistribution") {
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl Stop {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set_groups(GroupSetting::Stopped, Kind::Chatroom, vec![self.room], context.since_now()).await
+    }
+}
+
+call! {
+    /// Delivers the messages of a chatroom's members again.
+    Resume("chatroom/message/resumeDistribution") {
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl Resume {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set_groups(GroupSetting::Stopped, Kind::Chatroom, vec![self.room], None).await
+    }
+}
+
+call! {
+    /// Keeps a chatroom open until `chatroom/destroy`, even without members.
+    KeepOpen("chatroom/keepalive/add") {
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl KeepOpen {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context
+            .set_groups(GroupSetting::KeptAlive, Kind::Chatroom, vec![self.room], context.since_now())
+            .await
+    }
+}
+
+call! {
+    /// Lets a chatroom close by itself again.
+    EndKeepOpen("chatroom/keepalive/remove") {
+        /// The room.
+        room: UserKey = "chatroomId",
+    }
+    response: r#"{}"#
+}
+
+impl EndKeepOpen {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let key = room(self.room.clone());
+        let kept =
+            context.hub.read(move |view| read::group_setting(view, &key, GroupSetting::KeptAlive)).await?;
+        if kept.is_none() {
+            return Err(ApiError::new(Code::NotKeptOpen, "chatroomId is not a chatroom that is kept open."));
+        }
+        context.set_groups(GroupSetting::KeptAlive, Kind::Chatroom, vec![self.room], None).await
+    }
+}
+
+call! {
+    /// Lists the chatrooms that are kept open.
+    KeptOpen("chatroom/keepalive/query") {}
+    response: r#"{"chatroomIds":["live-1"]}"#
+}
+
+impl KeptOpen {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let kept = context.groups_with(GroupSetting::KeptAlive, Kind::Chatroom).await?;
+        Ok(Fields::none().with("chatroomIds", kept.iter().map(|room| room.key.id()).collect::<Vec<_>>()))
+    }
+}
+
+// Classes of messages.
+
+/// Message classes. Some SDKs write `objectnames`, others `objectName`.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Classes(Users<20>);
+
+impl Parameter for Classes {
+    fn schema() -> Schema {
+        Schema::Texts(20)
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let classes = match Users::find(params, app, name)? {
+            None => {
+                Users::find(params, app, if name == "objectName" { "objectnames" } else { "objectName" })?
+            }
+            found => found,
+        };
+        Ok(classes.map(Self))
+    }
+}
+
+impl Context {
+    async fn set_classes(&self, priority: Priority, classes: Classes, on: bool) -> Outcome {
+        let value = on.then(|| self.since_now()).flatten();
+        let fact = |class| (FactKey::Class(priority, class), value.clone());
+        self.set(classes.0.0.into_iter().map(fact).collect()).await
+    }
+
+    async fn classes(&self, priority: Priority, field: &'static str) -> Outcome {
+        let app = self.app.key.clone();
+        let classes = self.hub.read(move |view| read::classes(view, &app, priority)).await?;
+        Ok(Fields::none().with(field, classes.iter().map(UserKey::id).collect::<Vec<_>>()))
+    }
+}
+
+call! {
+    /// Gives message classes a low priority: if a chatroom has too many messages, theirs are discarded first.
+    AddLow("chatroom/message/priority/add") {
+        /// The message classes.
+        classes: Classes = "objectName",
+    }
+    response: r#"{}"#
+}
+
+impl AddLow {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set_classes(Priority::Low, self.classes, true).await
+    }
+}
+
+call! {
+    /// Gives message classes the normal priority again.
+    RemoveLow("chatroom/message/priority/remove") {
+        /// The message classes.
+        classes: Classes = "objectName",
+    }
+    response: r#"{}"#
+}
+
+impl RemoveLow {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set_classes(Priority::Low, self.classes, false).await
+    }
+}
+
+call! {
+    /// Lists the message classes with a low priority.
+    Low("chatroom/message/priority/query") {}
+    response: r#"{"objectNames":["app:like"]}"#
+}
+
+impl Low {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.classes(Priority::Low, "objectNames").await
+    }
+}
+
+call! {
+    /// Protects message classes: chatrooms never discard their messages.
+    AddHigh("chatroom/whitelist/add") {
+        /// The message classes.
+        classes: Classes = "objectnames",
+    }
+    response: r#"{}"#
+}
+
+impl AddHigh {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set_classes(Priority::High, self.classes, true).await
+    }
+}
+
+call! {
+    /// Ends the protection of message classes.
+    RemoveHigh("chatroom/whitelist/delete") {
+        /// The message classes.
+        classes: Classes = "objectnames",
+    }
+    response: r#"{}"#
+}
+
+impl RemoveHigh {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.set_classes(Priority::High, self.classes, false).await
+    }
+}
+
+call! {
+    /// Lists the protected message classes. The unusual name of the field is RongCloud's.
+    High("chatroom/whitelist/query") {}
+    response: r#"{"whitlistMsgType":["app:gift"]}"#
+}
+
+impl High {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.classes(Priority::High, "whitlistMsgType").await
+    }
+}

@@ -1,0 +1,59 @@
+//! Export and erasure of a user.
+
+use crate::{
+    context::Context,
+    users::export::{self, NotExported, Place},
+};
+use hongyan_core::model::UserKey;
+use hongyan_server::api::{
+    call::{Outcome, call},
+    error::ApiError,
+    parameter::Text,
+    reply::Fields,
+};
+
+call! {
+    /// Returns a page of a user's data: the account, the uploaded files with their links, all that the user has written, and the private
+    /// and system messages to the user. Each of `items` has a `type`. A page can be empty although there are more.
+    Export("user/export") {
+        /// The user.
+        user: UserKey = "userId",
+        /// `pageToken` of the previous page, from the same node. The last page has none.
+        token: Option<Text<128>> = "pageToken",
+    }
+    response: r#"{"items":[{"type":"account","userId":"ann","name":"Ann"}],"pageToken":"f-"}"#
+}
+
+impl Export {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let place = self.token.map_or(Some(Place::Account), |token| Place::parse(&token.0));
+        let place =
+            place.ok_or_else(|| ApiError::parameter("pageToken", "is not that of an earlier page"))?;
+        let (items, next) =
+            export::page(&context.hub, &*context.services.files, &self.user, place, context.base.as_str())
+                .await
+                .map_err(|error| match error {
+                    NotExported::OtherNode => ApiError::parameter("pageToken", error),
+                    NotExported::Store(error) => error.into(),
+                })?;
+        let fields = Fields::none().with("items", items);
+        Ok(next.into_iter().fold(fields, |fields, next| fields.with("pageToken", next.token())))
+    }
+}
+
+call! {
+    /// Erases a user: messages, reactions, uploaded files, name, settings and push registrations. The user leaves all groups, and all tokens
+    /// are revoked. Others keep the messages that they have sent to the user. This cannot be undone.
+    Erase("user/erase") {
+        /// The user.
+        user: UserKey = "userId",
+    }
+    response: r#"{}"#
+}
+
+impl Erase {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.retry(|| context.services.erasure.erase(std::slice::from_ref(&self.user))).await?;
+        Ok(Fields::none())
+    }
+}

@@ -1,0 +1,198 @@
+//! Erases users, and removes their items from the store in the background. `crates/core/src/log/erasure.rs` says what an erasure covers.
+
+use hongyan_core::{
+    log::{Amend, FactKey, FactValue, GroupKey, GroupSetting, Table},
+    model::{Conversation, MessageId, Timestamp, UserId, UserKey},
+    read::{self, View, names, records},
+    replica::{Refused, Request},
+    store::{GroupOf, Note, Result as StoreResult, Seq, StoreError},
+};
+use hongyan_hub::{Hub, NotRegistered, follow};
+use hongyan_interfaces::files::FileStore;
+use serde::de::IgnoredAny;
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
+use tokio::sync::Mutex;
+
+/// Items that a step of the sweep reads.
+const STEP: usize = 4_000;
+/// Requests or facts that are written at a time.
+const BATCH: usize = 500;
+/// A sweep begins this long after an erasure. One sweep serves all erasures until then, and nodes that share the store have read them.
+const DELAY: Duration = Duration::from_secs(3);
+/// Time until a sweep that has failed is repeated.
+const RETRY: Duration = Duration::from_secs(30);
+
+/// See the module documentation.
+pub struct Erasure {
+    hub: Hub,
+    files: Arc<dyn FileStore>,
+    /// Held during a sweep.
+    sweeping: Mutex<()>,
+}
+
+/// The personal facts of a user that can be found without reading the log.
+fn personal_facts(view: View<'_>, user: &UserKey) -> StoreResult<Vec<FactKey>> {
+    let mut keys =
+        [FactKey::Name, FactKey::Portrait, FactKey::Registered].map(|key| key(user.clone())).to_vec();
+    keys.extend(read::blocks(view, user)?.into_iter().map(|other| FactKey::Blocked(user.clone(), other)));
+    for (table, _) in Table::personal() {
+        keys.extend(
+            records::of::<IgnoredAny>(view, table, user)?
+                .into_iter()
+                .map(|of| FactKey::Record(table, of.owner, of.name)),
+        );
+    }
+    Ok(keys)
+}
+
+impl Erasure {
+    /// Nothing is swept until [`Self::run`].
+    #[must_use]
+    pub fn new(hub: &Hub, files: Arc<dyn FileStore>) -> Arc<Self> {
+        Arc::new(Self { hub: hub.clone(), files, sweeping: Mutex::new(()) })
+    }
+
+    /// Erases users. When it returns, this node shows nothing that they have written. It can be repeated after an error.
+    ///
+    /// # Errors
+    /// If the store fails, or a node of the cluster is too old.
+    pub async fn erase(&self, users: &[UserKey]) -> Result<(), NotRegistered> {
+        self.hub.call(UserKey::of_cluster(), Request::Level { level: 2, without: Vec::new() }).await?;
+        // A node accepts messages until it has stored the erasure, which ends the sessions. The second erasure covers these messages.
+        self.write_erasures(users).await?;
+        self.hub.settle().await;
+        self.write_erasures(users).await?;
+        for user in users {
+            self.remove_data(user).await?;
+        }
+        Ok(())
+    }
+
+    async fn write_erasures(&self, users: &[UserKey]) -> Result<(), NotRegistered> {
+        let facts = |user: &UserKey| {
+            [
+                (FactKey::TokensBefore(user.clone()), Some(FactValue::Time(self.hub.now()))),
+                (FactKey::erasure(UserId::of(user)), Some(FactValue::Text("true".into()))),
+            ]
+        };
+        self.hub.set(users.iter().flat_map(facts).collect()).await
+    }
+
+    /// Removes what the erasure does not hide by itself.
+    async fn remove_data(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        let (hub, key) = (&self.hub, user.clone());
+        let found = hub.read(move |view| {
+            Ok((
+                names::named_by(view, &key, Timestamp::MAX)?,
+                personal_facts(view, &key)?,
+                view.store.groups(&key, usize::MAX)?,
+                read::all_summaries(view, &key)?,
+            ))
+        });
+        let (named, facts, groups, conversations) = found.await?;
+        self.remove_names(&named).await?;
+        self.remove(facts).await?;
+        let leave = |of: &GroupOf| Request::Member { kind: of.kind, group: of.group.clone(), joined: false };
+        let mut requests: Vec<_> = groups.iter().filter(|of| of.changes.is_member()).map(leave).collect();
+        let mut conversations: BTreeSet<_> = conversations.into_iter().collect();
+        conversations.extend(groups.into_iter().map(|of| Conversation { kind: of.kind, target: of.group }));
+        // Others keep what they have written to the user. These conversations must not be in the list of a new user with the same id.
+        let (id, upto) =
+            (MessageId::last_at(hub.new_id().time()), hub.read(|view| Ok((*view.end.vector).clone())).await?);
+        for conversation in conversations {
+            requests.push(Request::Amend { conversation: conversation.clone(), id, change: Amend::Clear });
+            requests.push(Request::Read { conversation, upto: upto.clone(), newest: None, removed: true });
+        }
+        self.call_all(user, &requests).await?;
+        self.files.delete_all_of(user).await.map_err(|error| {
+            tracing::error!(%error, "cannot delete the files of an erased user. Erase the user again");
+            Refused::Failed
+        })?;
+        Ok(())
+    }
+
+    /// Removes the memberships and names of groups that the erasure has missed, because only a node that was away had them.
+    async fn remove_from_groups(&self, user: &UserKey, erased: Timestamp) -> Result<(), NotRegistered> {
+        let key = user.clone();
+        let found = self.hub.read(move |view| {
+            Ok((names::named_by(view, &key, erased)?, view.store.groups(&key, usize::MAX)?))
+        });
+        let (named, groups) = found.await?;
+        self.remove_names(&named).await?;
+        let missed = groups.iter().filter(|of| of.changes.joined().is_some_and(|joined| joined <= erased));
+        let leave = |of: &GroupOf| {
+            Some(Request::LeaveAt(GroupKey::new(of.kind, user.sibling(&of.group).ok()?), erased.plus(1)))
+        };
+        self.call_all(user, &missed.filter_map(leave).collect::<Vec<_>>()).await
+    }
+
+    async fn remove_names(&self, groups: &[GroupKey]) -> Result<(), NotRegistered> {
+        for groups in groups.chunks(BATCH) {
+            // The name becomes empty, because a group without this fact would not exist.
+            let unnamed =
+                |group| (FactKey::Group(GroupSetting::Name, group), Some(FactValue::Text("".into())));
+            self.hub.set(groups.iter().cloned().map(unnamed).collect()).await?;
+        }
+        Ok(())
+    }
+
+    async fn call_all(&self, user: &UserKey, requests: &[Request]) -> Result<(), NotRegistered> {
+        for requests in requests.chunks(BATCH) {
+            let answers = self
+                .hub
+                .call_all(requests.iter().map(|request| (user.clone(), request.clone())).collect())
+                .await;
+            answers.into_iter().collect::<Result<Vec<_>, Refused>>()?;
+        }
+        Ok(())
+    }
+
+    async fn remove(&self, facts: Vec<FactKey>) -> Result<(), NotRegistered> {
+        for keys in facts.chunks(BATCH) {
+            self.hub.set(keys.iter().map(|key| (key.clone(), None)).collect()).await?;
+        }
+        Ok(())
+    }
+
+    /// Removes the items of erased users from the store. Reads the whole log, unless all erasures have been swept.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn sweep(&self) -> Result<(), NotRegistered> {
+        let _alone = self.sweeping.lock().await;
+        let store = self.hub.erasing();
+        let (open, end) = self
+            .hub
+            .read(move |view| Ok::<_, StoreError>((store.unswept()?, view.store.state()?.seq)))
+            .await?;
+        let mut next: Option<Seq> = (!open.is_empty()).then_some(0);
+        let mut unchecked: BTreeSet<_> = open.iter().cloned().collect();
+        while let Some(after) = next {
+            let store = self.hub.erasing();
+            let swept = self.hub.read(move |_| store.sweep(after, end, STEP)).await?;
+            for (user, erased) in swept.members {
+                if unchecked.remove(&Note::swept(UserId::of(&user), erased)) {
+                    self.remove_from_groups(&user, erased).await?;
+                }
+            }
+            self.remove(swept.facts).await?;
+            next = swept.next;
+        }
+        let store = self.hub.erasing();
+        Ok(self.hub.read(move |_| store.swept(&open)).await?)
+    }
+
+    /// Sweeps after the start and after each erasure. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        let mut watch = self.hub.watch(&[Table::ERASURES], DELAY);
+        loop {
+            watch.next().await;
+            follow::ready(&self.hub).await;
+            let swept = self.sweep().await;
+            if swept.is_err() {
+                tokio::time::sleep(RETRY).await;
+            }
+            watch.done("remove the data of erased users", swept);
+        }
+    }
+}

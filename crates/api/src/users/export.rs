@@ -1,0 +1,192 @@
+//! Exports the data of a user, page by page: the account, the uploaded files, then all that the user has written or received in private.
+
+use hongyan_core::{
+    log::{Amend, Body, Item, Table},
+    model::{Content, Conversation, UserKey},
+    read::{self, Shown, View, records},
+    store::{Result as StoreResult, Seq, StoreError},
+};
+use hongyan_hub::Hub;
+use hongyan_interfaces::files::{FileId, FileStore};
+use serde_json::{Map, Value, json};
+
+/// Files on a page.
+const FILES: usize = 1_000;
+/// A page of messages ends after this many of them, or after this many bytes.
+const MESSAGES: usize = 1_000;
+const BYTES: usize = 2 << 20;
+/// It also ends after this many items of the log, so it can be empty.
+const SCANNED: usize = 100_000;
+const STEP: usize = 2_000;
+
+/// Where a page begins.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Place {
+    /// At the beginning.
+    Account,
+    /// After this file.
+    Files(Option<FileId>),
+    /// After this position in the log of the store with this id.
+    Log(u64, Seq),
+}
+
+impl Place {
+    /// Parses the result of [`Self::token`].
+    #[must_use]
+    pub fn parse(token: &str) -> Option<Self> {
+        match token.split_once('-')? {
+            ("f", "") => Some(Self::Files(None)),
+            ("f", id) => Some(Self::Files(Some(id.parse().ok()?))),
+            (store, seq) => Some(Self::Log(store.parse().ok()?, seq.parse().ok()?)),
+        }
+    }
+
+    /// As a text.
+    #[must_use]
+    pub fn token(self) -> String {
+        match self {
+            Self::Account => String::new(),
+            Self::Files(after) => format!("f-{}", after.map(|id| id.to_string()).unwrap_or_default()),
+            Self::Log(store, seq) => format!("{store}-{seq}"),
+        }
+    }
+}
+
+/// Why a page cannot be read.
+#[derive(Debug, thiserror::Error)]
+pub enum NotExported {
+    /// Positions in the log differ between nodes.
+    #[error("belongs to another node. Request all pages from the same node")]
+    OtherNode,
+    /// The store has failed.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+}
+
+/// A page of JSON objects, each with a `type`, and where the next one begins. `base` is the node's public address.
+///
+/// # Errors
+/// If the store cannot be read, or `place` comes from another node.
+pub async fn page(
+    hub: &Hub,
+    files: &dyn FileStore,
+    user: &UserKey,
+    place: Place,
+    base: &str,
+) -> Result<(Vec<Value>, Option<Place>), NotExported> {
+    let (key, store) = (user.clone(), u64::from(hub.node().0));
+    match place {
+        Place::Account => {
+            Ok((vec![hub.read(move |view| account(view, &key)).await?], Some(Place::Files(None))))
+        }
+        Place::Files(after) => {
+            let page = files
+                .of_user(user, after, FILES)
+                .await
+                .map_err(|error| StoreError::Failed(error.to_string()))?;
+            let files = page.files.iter().map(|file| {
+                let url = files.link(file.id, base);
+                json!({"type": "file", "name": file.name, "size": file.size, "mediaType": file.media_type, "time": file.at, "url": url})
+            });
+            Ok((
+                files.collect(),
+                Some(page.next.map_or(Place::Log(store, 0), |next| Place::Files(Some(next)))),
+            ))
+        }
+        Place::Log(other, _) if other != store => Err(NotExported::OtherNode),
+        Place::Log(_, after) => {
+            let (items, next) = hub.read(move |view| written(view, &key, after)).await?;
+            Ok((items, next.map(|seq| Place::Log(store, seq))))
+        }
+    }
+}
+
+fn named(conversation: &Conversation) -> Value {
+    json!({"conversationType": conversation.kind.number(), "targetId": conversation.target})
+}
+
+fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
+    let (profile, settings) = (read::profile(view, user)?, read::settings(view, user)?);
+    let groups = read::groups(view, user)?.into_iter();
+    let groups = groups.map(|(group, name)| json!({"conversationType": group.kind.number(), "targetId": group.target, "name": name}));
+    let mut others = Map::new();
+    for (table, name) in Table::personal() {
+        let all: Map<_, _> = records::of::<hongyan_core::model::json::Plain>(view, table, user)?
+            .into_iter()
+            .map(|of| (of.name.to_string(), of.value.0))
+            .collect();
+        others.extend((!all.is_empty()).then(|| (name.to_owned(), all.into())));
+    }
+    Ok(json!({
+        "type": "account",
+        "userId": user.id(),
+        "name": profile.name,
+        "portraitUri": profile.portrait,
+        "registered": profile.registered.map(hongyan_core::model::Timestamp::millis),
+        "groups": groups.collect::<Vec<_>>(),
+        "blocked": read::blocks(view, user)?,
+        "pinned": settings.pinned.iter().map(named).collect::<Vec<_>>(),
+        "doNotDisturb": settings.do_not_disturb.iter().map(named).collect::<Vec<_>>(),
+        "settings": others,
+    }))
+}
+
+fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<Value>, Option<Seq>)> {
+    let (reader, mut found, mut bytes) = (view.reader(user)?, Vec::new(), 0);
+    for _ in 0..SCANNED / STEP {
+        let page = view.store.log(after, view.end.seq, STEP, BYTES)?;
+        if page.is_empty() {
+            return Ok((found, None));
+        }
+        let mut shown = Shown::new(view);
+        for (seq, item) in page {
+            after = seq;
+            let about = item.concerned();
+            // Others still see what the user has written, so that is exported even if the user has deleted it.
+            let is_exported = about.user == reader.id()
+                || about.other == Some(reader.id())
+                    && reader.sees(&item)
+                    && !shown.is_deleted(reader, &item)?;
+            if let Some(value) = is_exported.then(|| exported(&item)).flatten() {
+                found.push(value);
+                bytes += item.weight();
+                if found.len() >= MESSAGES || bytes >= BYTES {
+                    return Ok((found, Some(after)));
+                }
+            }
+        }
+    }
+    Ok((found, Some(after)))
+}
+
+fn exported(item: &Item) -> Option<Value> {
+    let content = |content: &Content| {
+        // A content with a number such as 1e999 is exported as its text.
+        hongyan_core::model::json::parse(content.json())
+            .unwrap_or_else(|_| String::from_utf8_lossy(content.json()).into())
+    };
+    let (id, time) = (item.concerned().message.to_string(), item.at().millis());
+    match &item.body {
+        Body::Message(of) => Some(json!({
+            "type": "message", "messageUID": id, "time": time, "conversationType": of.kind.number(), "fromUserId": of.from.id(),
+            "targetId": of.to, "objectName": of.class, "content": content(&of.content),
+        })),
+        Body::Recall(of) => Some(
+            json!({"type": "recall", "messageUID": id, "time": time, "userId": of.from.id(), "extra": of.extra}),
+        ),
+        Body::Amendment(of) => {
+            let (kind, value) = match &of.change {
+                Amend::Edit(new) => ("edit", content(new)),
+                Amend::Reaction(emoji, on) => ("reaction", json!({"emoji": emoji, "on": on})),
+                Amend::Expansion(keys) => {
+                    ("expansion", keys.iter().map(|(key, value)| (key.to_string(), json!(value))).collect())
+                }
+                Amend::Hide | Amend::Clear | Amend::Erased => return None,
+            };
+            Some(
+                json!({"type": kind, "messageUID": id, "time": time, "userId": of.by.id(), "content": value}),
+            )
+        }
+        _ => None,
+    }
+}

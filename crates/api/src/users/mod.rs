@@ -1,0 +1,225 @@
+//! Users: tokens, profiles, presence.
+
+pub(crate) mod accounts;
+pub(crate) mod bans;
+pub(crate) mod data;
+pub(crate) mod erasure;
+pub mod export;
+pub(crate) mod private_rules;
+pub(crate) mod registrations;
+
+use super::context::Context;
+use hongyan_core::{
+    log::{FactKey, FactValue},
+    model::{Timestamp, UserKey},
+    read::{self, Profile},
+    replica::{Answer, Request},
+    token::{self, Claims},
+};
+use hongyan_server::api::{
+    call::{Outcome, call},
+    error::{ApiError, Code},
+    parameter::{Number, Text, Users},
+    reply::Fields,
+    time::datetime,
+};
+
+type Name = Text<128>;
+type Portrait = Text<1_024>;
+
+call! {
+    /// Registers a user, or updates the profile of a registered one, and returns a new token.
+    ///
+    /// Your back end calls this when one of your users logs in, and passes the token to the client, which connects with it. A user can have
+    /// several tokens. They are valid until they expire (`tokens.lifetime`) or are revoked.
+    GetToken("user/getToken") {
+        /// The id of the user in your application.
+        user: UserKey = "userId",
+        /// The name that other users see.
+        name: Name = "name",
+        /// The address of the user's picture.
+        portrait: Option<Portrait> = "portraitUri",
+    }
+    response: r#"{"userId":"ann","token":"dG9rZW4…"}"#
+}
+
+impl GetToken {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        context.check_active(&self.user).await?;
+        let portrait = self.portrait.map(|portrait| portrait.0);
+        context.hub.register(&self.user, Some(self.name.0), portrait).await?;
+        let issued = context.hub.now();
+        let expires = context.options.token_lifetime.map(|lifetime| {
+            let micros = u64::try_from(lifetime.as_micros()).unwrap_or(u64::MAX);
+            Timestamp(issued.0.saturating_add(micros))
+        });
+        let claims = Claims { user: self.user, issued, expires };
+        let token = token::issue(context.app.secret.reveal(), &claims);
+        Ok(Fields::none().with("userId", claims.user.id()).with("token", token))
+    }
+}
+
+call! {
+    /// Changes the profile of a user. A missing parameter leaves its field unchanged.
+    Update("user/refresh") {
+        /// The user.
+        user: UserKey = "userId",
+        /// The name that other users see.
+        name: Option<Name> = "name",
+        /// The address of the user's picture.
+        portrait: Option<Portrait> = "portraitUri",
+    }
+    response: r#"{}"#
+}
+
+impl Update {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let user = || self.user.clone();
+        let name = self.name.map(|name| (FactKey::Name(user()), Some(FactValue::Text(name.0))));
+        let portrait =
+            self.portrait.map(|portrait| (FactKey::Portrait(user()), Some(FactValue::Text(portrait.0))));
+        context.set(name.into_iter().chain(portrait).collect()).await
+    }
+}
+
+call! {
+    /// Returns the profile of a registered user. `createTime` is the time of the registration, in the time zone of `api.timezone` (default:
+    /// UTC+8).
+    Info("user/info") {
+        /// The user.
+        user: UserKey = "userId",
+    }
+    response: r#"{"userName":"Ann","userPortrait":"https://example.com/ann.png","createTime":"2026-01-31 08:00:00"}"#
+}
+
+impl Info {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let profile = context.hub.read(move |view| read::profile(view, &self.user)).await?;
+        info(&profile, context.options.utc_offset)
+    }
+}
+
+fn info(profile: &Profile, offset: i32) -> Outcome {
+    let registered =
+        profile.registered.ok_or_else(|| ApiError::new(Code::Parameter, "userId is not registered."))?;
+    Ok(Fields::none()
+        .with("userName", &*profile.name)
+        .with("userPortrait", &*profile.portrait)
+        .with("createTime", datetime(registered, offset)))
+}
+
+call! {
+    /// Returns whether a user is connected with at least one device: `"1"` or `"0"`.
+    IsOnline("user/checkOnline") {
+        /// The user.
+        user: UserKey = "userId",
+    }
+    response: r#"{"status":"1"}"#
+}
+
+impl IsOnline {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let request = Request::Online(vec![self.user.clone()]);
+        status(&context.call(self.user, request).await?)
+    }
+}
+
+/// The status is a text, because existing applications compare it with `'0'`.
+fn status(answer: &Answer) -> Outcome {
+    match answer {
+        Answer::Online(online) => {
+            Ok(Fields::none().with("status", if online.is_empty() { "0" } else { "1" }))
+        }
+        _ => Err(ApiError::internal()),
+    }
+}
+
+call! {
+    /// Revokes all tokens of some users that were issued before `time`. Existing sessions continue.
+    RevokeTokens("user/token/expire") {
+        /// The users.
+        users: Users<20> = "userId",
+        /// The time, in milliseconds since 1970. A time in the future counts as now.
+        before: Number<0, { Timestamp::MAX.millis() }> = "time",
+    }
+    response: r#"{}"#
+}
+
+impl RevokeTokens {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let before = Timestamp::from_millis(self.before.0).min(context.hub.now());
+        // An earlier time would make revoked tokens valid again.
+        let facts = context.hub.read(move |view| {
+            let mut facts = Vec::with_capacity(self.users.0.len());
+            for key in self.users.0.into_iter().map(FactKey::TokensBefore) {
+                let known = view.store.fact(&key)?.and_then(|fact| fact.time());
+                if known.is_none_or(|known| known < before) {
+                    facts.push((key, Some(FactValue::Time(before))));
+                }
+            }
+            Ok(facts)
+        });
+        context.set(facts.await?).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use hongyan_server::api::{
+        body::{Encoding, decode},
+        call::Parameters,
+    };
+
+    fn parse<C: Parameters>(body: &str) -> Result<C, ApiError> {
+        C::read(&decode(Encoding::Form, body.as_bytes()).unwrap(), "app")
+    }
+
+    fn code<C: Parameters>(body: &str) -> Code {
+        parse::<C>(body).err().unwrap().code
+    }
+
+    #[test]
+    fn a_token_needs_user_and_name_within_their_limits() {
+        let call: GetToken = parse("userId=u1&name=Ann&portraitUri=").unwrap();
+        assert_eq!((call.user.id(), &*call.name.0, call.portrait), ("u1", "Ann", None));
+        assert_eq!(code::<GetToken>("userId=u1"), Code::Missing);
+        assert_eq!(code::<GetToken>("name=Ann"), Code::Missing);
+        let long = |n| "x".repeat(n);
+        assert!(parse::<GetToken>(&format!("userId={}&name={}", long(64), long(128))).is_ok());
+        assert_eq!(code::<GetToken>(&format!("userId={}&name=a", long(6_600))), Code::TooLong);
+        assert_eq!(code::<GetToken>(&format!("userId=a&name={}", long(129))), Code::TooLong);
+        assert!(parse::<GetToken>(&format!("userId=a&name={}", "雁".repeat(128))).is_ok());
+        assert!(parse::<Update>(&format!("userId=a&portraitUri={}", long(1_024))).is_ok());
+        assert_eq!(code::<Update>(&format!("userId=a&portraitUri={}", long(1_025))), Code::TooLong);
+        assert_eq!(code::<Update>(&format!("userId={}", long(65))), Code::TooLong);
+    }
+
+    #[test]
+    fn the_status_is_a_text() {
+        let zero = status(&Answer::Online(vec![])).unwrap();
+        assert_eq!(zero.get("status"), Some(&"0".into()));
+        let one = status(&Answer::Online(vec!["u".into()])).unwrap();
+        assert_eq!(one.get("status"), Some(&"1".into()));
+        assert_eq!(status(&Answer::Done).unwrap_err().code, Code::Internal);
+    }
+
+    #[test]
+    fn a_user_who_never_registered_is_an_error() {
+        assert_eq!(info(&Profile::default(), 480).unwrap_err().code, Code::Parameter);
+        let profile = Profile { name: "Ann".into(), portrait: "".into(), registered: Some(Timestamp(0)) };
+        let fields = info(&profile, 480).unwrap();
+        assert_eq!(fields.get("createTime"), Some(&"1970-01-01 08:00:00".into()));
+        assert_eq!(fields.get("userPortrait"), Some(&"".into()));
+    }
+
+    #[test]
+    fn revocation_accepts_up_to_twenty_users_and_a_time() {
+        let call: RevokeTokens = parse("userId=a&userId=b&time=1700000000000").unwrap();
+        assert_eq!((call.users.0.len(), call.before.0), (2, 1_700_000_000_000));
+        assert_eq!(code::<RevokeTokens>("userId=a"), Code::Missing);
+        assert_eq!(code::<RevokeTokens>("userId=a&time=soon"), Code::Parameter);
+        let many = "userId=a&".repeat(21) + "time=1";
+        assert_eq!(code::<RevokeTokens>(&many), Code::Parameter);
+    }
+}

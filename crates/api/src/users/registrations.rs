@@ -1,0 +1,118 @@
+//! The users of an app in the order of their registration, for `user/query`.
+//!
+//! The store has them in the order of their ids. The first page therefore reads all of them. The sorted list stays in memory while it is
+//! used, and further pages read only the registrations that have changed.
+
+use hongyan_core::{
+    log::FactKey,
+    model::{Timestamp, UserKey},
+    store::StoreError,
+};
+use hongyan_hub::{Change, Changes, Hub};
+use parking_lot::Mutex;
+use std::{
+    collections::{HashMap, HashSet},
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// Registrations that are read at a time.
+const ROWS: usize = 5_000;
+/// How long a list that is not used is kept, at least.
+const KEEP: Duration = Duration::from_secs(300);
+
+/// When a user was registered, and the user.
+type Entry = (Timestamp, UserKey);
+
+struct List {
+    /// Oldest first.
+    users: Vec<Entry>,
+    /// The changes that `users` may lack.
+    changes: Changes,
+}
+
+/// Empty before the first call, and after one that has failed.
+type Slot = Arc<tokio::sync::Mutex<Option<List>>>;
+
+/// The list of each app, and when it was last used.
+#[derive(Default)]
+pub struct Registrations(Mutex<HashMap<Arc<str>, (Instant, Slot)>>);
+
+impl Registrations {
+    /// The number of an app's users, and up to `size` of them after the first `skip`.
+    pub(crate) async fn page(
+        &self,
+        hub: &Hub,
+        app: &Arc<str>,
+        newest_first: bool,
+        (skip, size): (usize, usize),
+    ) -> Result<(usize, Vec<Entry>), StoreError> {
+        let slot = {
+            let mut all = self.0.lock();
+            let (used, slot) = all.entry(app.clone()).or_insert_with(|| (Instant::now(), Slot::default()));
+            *used = Instant::now();
+            slot.clone()
+        };
+        let mut slot = slot.lock().await;
+        let list = match slot.take() {
+            Some(list) => update(hub, app, list).await?,
+            None => load(hub, app).await?,
+        };
+        let users = &slot.insert(list).users;
+        let page = if newest_first {
+            users.iter().rev().skip(skip).take(size).cloned().collect()
+        } else {
+            users.iter().skip(skip).take(size).cloned().collect()
+        };
+        Ok((users.len(), page))
+    }
+
+    /// Drops the lists that are not used. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        loop {
+            tokio::time::sleep(KEEP).await;
+            self.0.lock().retain(|_, (used, _)| used.elapsed() < KEEP);
+        }
+    }
+}
+
+/// Other reads of the app can run between the steps.
+async fn load(hub: &Hub, app: &str) -> Result<List, StoreError> {
+    let changes = hub.registrations();
+    let (mut users, mut after) = (Vec::new(), Some(FactKey::Registered(UserKey::before_all(app))));
+    while let Some(first) = after {
+        let mut facts = hub.read(move |view| view.store.facts(&first, ROWS)).await?;
+        facts.retain(|(key, _)| matches!(key, FactKey::Registered(user) if user.app() == app));
+        after = facts.last().filter(|_| facts.len() == ROWS).map(|(key, _)| key.clone());
+        users.extend(facts.iter().filter_map(|(key, fact)| Some((fact.time()?, key.user().clone()))));
+    }
+    let sorted = hub.read(move |_| {
+        users.sort_unstable();
+        Ok(users)
+    });
+    Ok(List { users: sorted.await?, changes })
+}
+
+async fn update(hub: &Hub, app: &str, List { mut users, mut changes }: List) -> Result<List, StoreError> {
+    let mut changed = HashSet::new();
+    while let Some(change) = changes.try_next() {
+        match change {
+            Change::Record(user, _) => changed.extend((user.app() == app).then_some(user)),
+            Change::Unknown => return load(hub, app).await,
+        }
+    }
+    if changed.is_empty() {
+        return Ok(List { users, changes });
+    }
+    let updated = hub.read(move |view| {
+        users.retain(|(_, user)| !changed.contains(user));
+        let keys: Vec<_> = changed.into_iter().map(FactKey::Registered).collect();
+        for (key, fact) in keys.iter().zip(view.store.facts_of(&keys)?) {
+            users.extend(fact.and_then(|fact| fact.time()).map(|at| (at, key.user().clone())));
+        }
+        // This sort is fast for a list that is almost sorted.
+        users.sort();
+        Ok(users)
+    });
+    Ok(List { users: updated.await?, changes })
+}

@@ -1,0 +1,124 @@
+//! Apps in the configuration, and their validation.
+
+pub use hongyan_support::names::is_name;
+
+use super::{Origin, Problem};
+use crate::sign_in::{Editable, Oidc};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, fmt};
+
+/// An app: a tenant with its own users.
+#[derive(Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub struct App {
+    /// Public key: 1 to 64 letters, digits, `-`, `_`, `.`.
+    pub key: String,
+    /// Signs tokens and requests to the server API. 8 to 128 printable ASCII characters without spaces.
+    pub secret: String,
+    /// Display name. At most 64 bytes without control characters.
+    pub name: String,
+    /// Whether its users and back ends are refused.
+    pub disabled: bool,
+    /// Where its events are sent.
+    pub webhooks: crate::webhooks::Settings,
+    /// Its OpenID Connect provider.
+    pub oidc: Oidc,
+    /// What its users may change.
+    pub profile: Editable,
+}
+
+impl fmt::Debug for App {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("App")
+            .field("key", &self.key)
+            .field("name", &self.name)
+            .field("disabled", &self.disabled)
+            .finish_non_exhaustive()
+    }
+}
+
+impl App {
+    /// All invalid fields and the reasons. The reasons never contain the secret.
+    #[must_use]
+    pub fn problems(&self) -> Vec<(&'static str, &'static str)> {
+        let mut problems = Vec::new();
+        if !is_name(&self.key) {
+            problems.push(("key", "must be 1 to 64 letters, digits or - _ ."));
+        }
+        if !(8..=128).contains(&self.secret.len()) || !self.secret.bytes().all(|b| b.is_ascii_graphic()) {
+            problems.push(("secret", "must be 8 to 128 printable ASCII characters without spaces"));
+        }
+        if self.name.len() > 64 || self.name.chars().any(char::is_control) {
+            problems.push(("name", "must be at most 64 bytes without control characters"));
+        }
+        problems.extend(self.webhooks.problems());
+        problems.extend(self.oidc.problems());
+        problems
+    }
+}
+
+/// All problems of a list of apps.
+pub(super) fn problems<'a>(apps: impl IntoIterator<Item = (&'a App, Origin)>) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    let mut seen: BTreeMap<&str, Origin> = BTreeMap::new();
+    for (number, (app, origin)) in apps.into_iter().enumerate() {
+        // In a file, the line identifies the app. Otherwise, its number does.
+        let full_name = |field: &str| match origin {
+            Origin::File { .. } => format!("apps.{field}"),
+            _ => format!("apps[{number}].{field}"),
+        };
+        for (field, why) in app.problems() {
+            let value = match field {
+                "key" => Some(toml::Value::String(app.key.clone())),
+                "name" => Some(toml::Value::String(app.name.clone())),
+                _ => None,
+            };
+            problems.push(Problem::new(full_name(field), value.as_ref(), why).with_origin(origin.clone()));
+        }
+        if let Some(first) = seen.insert(&app.key, origin.clone()).filter(|_| !app.key.is_empty()) {
+            let value = toml::Value::String(app.key.clone());
+            let why = match first {
+                Origin::File { .. } => format!("the app at {first} has the same key"),
+                _ => "another app has the same key".into(),
+            };
+            problems.push(Problem::new(full_name("key"), Some(&value), why).with_origin(origin));
+        }
+    }
+    problems
+}
+
+/// Combines the apps of the configuration with those of `apps.toml`. The configuration takes precedence.
+#[must_use]
+pub fn merged(configured: &[App], file: Vec<App>) -> Vec<App> {
+    let mut all = configured.to_vec();
+    all.extend(file.into_iter().filter(|app| configured.iter().all(|other| other.key != app.key)));
+    all
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn app(key: &str, secret: &str) -> App {
+        App { key: key.into(), secret: secret.into(), ..App::default() }
+    }
+
+    #[test]
+    fn all_problems_are_reported_without_secrets() {
+        let list =
+            [app("a b", "long-enough"), app("a", "short"), app("b", "long-enough"), app("b", "long-enough")];
+        let found = problems(list.iter().map(|app| (app, Origin::Default)));
+        let text: Vec<_> = found.iter().map(ToString::to_string).collect();
+        assert_eq!(text.len(), 3, "{text:?}");
+        assert!(text[0].starts_with("apps[0].key = \"a b\": "));
+        assert!(text[1].starts_with("apps[1].secret: "));
+        assert!(text[2].starts_with("apps[3].key = \"b\": another app has the same key"));
+        assert!(!format!("{text:?}{list:?}").contains("short"));
+    }
+
+    #[test]
+    fn the_configuration_takes_precedence_over_the_file() {
+        let both = merged(&[app("a", "configured")], vec![app("a", "file"), app("b", "file")]);
+        assert_eq!(both, [app("a", "configured"), app("b", "file")]);
+    }
+}

@@ -1,0 +1,279 @@
+//! Parses the configuration file, environment variables and arguments.
+
+use super::{
+    App, Origin, Problem,
+    keys::{KEYS, Key, similar},
+    load::Setting,
+    secret_files, syntax,
+};
+use crate::{sign_in::from_table, webhooks::Settings};
+use serde::Deserialize as _;
+use std::{ffi::OsString, ops::Range, path::Path};
+use toml::{
+    Spanned, Value,
+    de::{DeTable, DeValue},
+};
+
+const PREFIX: &str = "HONGYAN_";
+/// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
+const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
+const APP_FIELDS: [&str; 7] = ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile"];
+
+/// A value and its origin.
+pub(super) struct Entry {
+    pub(super) key: String,
+    pub(super) value: Value,
+    pub(super) origin: Origin,
+}
+
+/// The content of a source.
+#[derive(Default)]
+pub(super) struct Parsed {
+    pub(super) entries: Vec<Entry>,
+    /// `None` if the source does not configure apps.
+    pub(super) apps: Option<Vec<(App, Origin)>>,
+    pub(super) problems: Vec<Problem>,
+}
+
+/// Parses the configuration file.
+pub(super) fn file(path: &Path) -> Parsed {
+    let at_line = |line| Origin::File { path: path.to_owned(), line };
+    let mut parsed = Parsed::default();
+    let text = match hongyan_pem::read_text(path) {
+        Ok(text) => text,
+        Err(e) => {
+            parsed.problems.push(Problem::of_source(at_line(0), e.to_string()));
+            return parsed;
+        }
+    };
+    let origin_of = |span: Range<usize>| at_line(line_number(&text, span.start));
+    let (table, errors) = DeTable::parse_recoverable(&text);
+    if !errors.is_empty() {
+        // The parser guesses values after a syntax error, so they are not validated.
+        for error in &errors {
+            let Some(span) = error.span() else {
+                parsed.problems.push(Problem::of_source(at_line(0), error.message().trim()));
+                continue;
+            };
+            // Further errors of a line are usually consequences of the first one.
+            let why = syntax::explain(&text, span.start, error.message());
+            let problem = Problem::of_source(origin_of(span), why);
+            if parsed.problems.last().is_none_or(|last| last.origin != problem.origin) {
+                parsed.problems.push(problem);
+            }
+        }
+        return parsed;
+    }
+    for (name, value) in table.into_inner() {
+        let (name, span) = (name.get_ref().to_string(), name.span());
+        match value.get_ref() {
+            DeValue::Array(list) if name == "apps" => {
+                let apps = list.iter().filter_map(|item| app(item, &origin_of, &mut parsed.problems));
+                parsed.apps = Some(apps.collect());
+            }
+            _ if name == "apps" => {
+                let why = "must be a list of tables. Write each app below its own [[apps]]";
+                parsed.problems.push(Problem::new(name, None, why).with_origin(origin_of(span)));
+            }
+            DeValue::Table(table) if !table.is_empty() && Key::find(&name).is_none() => {
+                for (key, value) in table.clone() {
+                    let full_name = format!("{name}.{}", key.get_ref());
+                    parsed.add(full_name, value, origin_of(key.span()));
+                }
+            }
+            DeValue::Table(_) if KEYS.iter().any(|key| key.name.starts_with(&format!("{name}."))) => {}
+            _ => parsed.add(name, value, origin_of(span)),
+        }
+    }
+    parsed
+}
+
+impl Parsed {
+    fn add(&mut self, key: String, value: Spanned<DeValue<'_>>, origin: Origin) {
+        match to_value(value) {
+            Ok(value) => self.entries.push(Entry { key, value, origin }),
+            Err(why) => self.problems.push(Problem::new(key, None, why).with_origin(origin)),
+        }
+    }
+}
+
+fn to_value(value: Spanned<DeValue<'_>>) -> Result<Value, String> {
+    Value::deserialize(toml::de::ValueDeserializer::from(value)).map_err(|e| e.message().to_owned())
+}
+
+/// The line that contains the byte at `offset`.
+fn line_number(text: &str, offset: usize) -> usize {
+    1 + text.bytes().take(offset).filter(|&b| b == b'\n').count()
+}
+
+/// Parses an `[[apps]]` table. Adds all unknown fields and wrong types to `problems`.
+fn app(
+    item: &Spanned<DeValue<'_>>,
+    origin_of: &impl Fn(Range<usize>) -> Origin,
+    problems: &mut Vec<Problem>,
+) -> Option<(App, Origin)> {
+    let origin = origin_of(item.span());
+    let DeValue::Table(fields) = item.get_ref() else {
+        let why = "must be a table with key and secret";
+        problems.push(Problem::new("apps", None, why).with_origin(origin));
+        return None;
+    };
+    let mut app = App::default();
+    let before = problems.len();
+    for (name, value) in fields {
+        let why = match (name.get_ref().as_ref(), value.get_ref()) {
+            ("key", DeValue::String(text)) => {
+                app.key = text.to_string();
+                continue;
+            }
+            ("secret", DeValue::String(text)) => {
+                app.secret = text.to_string();
+                continue;
+            }
+            ("name", DeValue::String(text)) => {
+                app.name = text.to_string();
+                continue;
+            }
+            ("disabled", DeValue::Boolean(yes)) => {
+                app.disabled = *yes;
+                continue;
+            }
+            ("webhooks", _) => {
+                match Settings::deserialize(toml::de::ValueDeserializer::from(value.clone())) {
+                    Ok(webhooks) => {
+                        app.webhooks = webhooks;
+                        continue;
+                    }
+                    // The message would repeat the value, and a URL can contain a secret.
+                    Err(_) if value.get_ref().is_str() => {
+                        "must be a table such as { messages = \"https://example.com/hook\" }".into()
+                    }
+                    Err(error) => error.message().to_owned(),
+                }
+            }
+            ("oidc", _) => match to_value(value.clone()).and_then(from_table) {
+                Ok(oidc) => {
+                    app.oidc = oidc;
+                    continue;
+                }
+                Err(why) => why,
+            },
+            ("profile", _) => match to_value(value.clone()).and_then(from_table) {
+                Ok(profile) => {
+                    app.profile = profile;
+                    continue;
+                }
+                Err(why) => why,
+            },
+            ("disabled", _) => "must be true or false".into(),
+            ("key" | "secret" | "name", _) => "must be a string in quotes".into(),
+            (unknown, _) => match similar(unknown, APP_FIELDS) {
+                Some(known) => format!("unknown key, did you mean apps.{known}?"),
+                None => format!("unknown key. The keys of an app are {}", APP_FIELDS.join(", ")),
+            },
+        };
+        let key = format!("apps.{}", name.get_ref());
+        problems.push(Problem::new(key, None, why).with_origin(origin_of(name.span())));
+    }
+    // Without this, a misspelt field would also be reported as missing.
+    (problems.len() == before).then_some((app, origin))
+}
+
+/// Parses the environment variables with the prefix `HONGYAN_`.
+pub(super) fn environment(variables: &[(OsString, OsString)]) -> Parsed {
+    let mut parsed = Parsed::default();
+    let variables = variables.iter().filter_map(|(name, value)| Some((name.to_str()?, value)));
+    let mut variables: Vec<_> = variables.filter(|(name, _)| name.starts_with(PREFIX)).collect();
+    // HONGYAN_LOG comes first, because HONGYAN_LOG_FILTER overrides it.
+    variables.sort_unstable_by_key(|(name, _)| (*name != "HONGYAN_LOG", *name));
+    for &(name, value) in &variables {
+        let origin = Origin::Variable(name.to_owned());
+        let Some(value) = value.to_str() else {
+            parsed.problems.push(Problem::of_source(origin, "is not UTF-8"));
+            continue;
+        };
+        let content;
+        let (name, value) = match secret_files::target(name).filter(|_| !value.is_empty()) {
+            None => (name, value),
+            Some(target) => {
+                content = secret_files::read(name, value, &variables);
+                match &content {
+                    Ok(value) => (target, value.as_str()),
+                    Err(problem) => {
+                        parsed.problems.push(problem.clone());
+                        continue;
+                    }
+                }
+            }
+        };
+        let key = match name {
+            "HONGYAN_LOG" => Key::find("log.filter"),
+            name => KEYS.iter().find(|key| key.variable() == name),
+        };
+        match key {
+            // `${NAME:-}` in a compose file sets an empty variable.
+            _ if value.is_empty() => {}
+            Some(key) => {
+                parsed.entries.push(Entry { key: key.name.to_owned(), value: key.kind.parse(value), origin });
+            }
+            None if name == "HONGYAN_APPS" => {
+                let (apps, problems) = app_list(value, &origin);
+                parsed.apps = Some(apps);
+                parsed.problems.extend(problems);
+            }
+            None if SPECIAL.contains(&name) || is_kubernetes_variable(name) => {}
+            None => {
+                let known: Vec<_> = KEYS.iter().map(Key::variable).collect();
+                let why = match similar(name, known.iter().map(String::as_str).chain(SPECIAL)) {
+                    Some(known) => format!("unknown variable, did you mean {known}?"),
+                    None => "unknown variable".into(),
+                };
+                parsed.problems.push(Problem::of_source(origin, why));
+            }
+        }
+    }
+    parsed
+}
+
+/// Parses apps in the format `key:secret,key2:secret2`.
+fn app_list(text: &str, origin: &Origin) -> (Vec<(App, Origin)>, Vec<Problem>) {
+    let mut apps = Vec::new();
+    let mut problems = Vec::new();
+    for (number, part) in text.split(',').map(str::trim).enumerate() {
+        match part.split_once(':') {
+            Some((key, secret)) => {
+                let app = App { key: key.into(), secret: secret.into(), ..App::default() };
+                apps.push((app, origin.clone()));
+            }
+            None => {
+                // The message must not contain the text, which can be a secret.
+                let why = "must have the format key:secret,key2:secret2";
+                problems.push(Problem::new(format!("apps[{number}]"), None, why).with_origin(origin.clone()));
+            }
+        }
+    }
+    (apps, problems)
+}
+
+/// Whether Kubernetes has set this variable. It does so in every pod for services whose names begin with `hongyan`, for example
+/// `HONGYAN_SERVICE_HOST`, `HONGYAN_PORT` and `HONGYAN_EAST_PORT_8080_TCP_ADDR`.
+fn is_kubernetes_variable(name: &str) -> bool {
+    let port_of = |rest: &str| rest.is_empty() || rest.starts_with(|c: char| c.is_ascii_digit());
+    name.ends_with("_SERVICE_HOST")
+        || name.contains("_SERVICE_PORT")
+        || name.ends_with("_PORT")
+        || name.split_once("_PORT_").is_some_and(|(_, rest)| port_of(rest))
+}
+
+/// Parses the settings of the command line.
+pub(super) fn flags(settings: &[Setting]) -> Parsed {
+    let entry = |setting: &Setting| Entry {
+        key: setting.key.clone(),
+        value: match Key::find(&setting.key) {
+            Some(key) => key.kind.parse(&setting.value),
+            None => Value::String(setting.value.clone()),
+        },
+        origin: Origin::Flag(setting.flag.clone()),
+    };
+    Parsed { entries: settings.iter().map(entry).collect(), ..Parsed::default() }
+}

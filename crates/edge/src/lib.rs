@@ -1,0 +1,251 @@
+//! Serves clients: the client protocol (`docs/protocol.md`) over WebSocket and long polling.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `transport` | HTTP routes, WebSocket and polling |
+//! | `protocol` | frames, errors and their encodings |
+//! | `session` | one session with its outbox and its quota; all sessions: limits, timeouts, shutdown |
+//! | `requests` | processes the frames of clients, and checks their texts |
+//! | `peers` | the other nodes |
+//! | `adapter` | how another client protocol joins |
+//! | `local` | the login by name and the sample group |
+//!
+//! If a client violates the protocol, its session ends. Others are not affected. All queues are bounded.
+
+mod adapter;
+pub mod local;
+pub mod peers;
+pub mod protocol;
+pub mod requests;
+pub mod session;
+pub mod transport;
+
+pub use adapter::{Adapter, Tap};
+pub use protocol::codec::json::polling::is_poll;
+pub use transport::http::PeerAddress;
+
+use hongyan_config::Config;
+use hongyan_core::model::NodeId;
+use hongyan_hub::{
+    Hub,
+    apps::{Apps, SharedApps},
+    refusals::Refusals,
+};
+use hongyan_interfaces::{
+    files::FileStore, push::Notifier, search::Searcher, sign_in::SignIns, webhooks::BackEnds,
+    words::WordFilter,
+};
+use protocol::errors::Code;
+use session::{End, drain, idle, open, rate, registry::SessionRegistry};
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, AtomicUsize, Ordering},
+    },
+    time::{Duration, Instant},
+};
+use tokio_util::task::TaskTracker;
+use transport::{http, polling};
+
+/// The features that sessions use.
+pub struct Features {
+    /// For pictures of users, and uploads of the vendor's clients.
+    pub files: Arc<dyn FileStore>,
+    /// Push notifications.
+    pub push: Arc<dyn Notifier>,
+    /// The search for messages.
+    pub search: Arc<dyn Searcher>,
+    /// Invitations and OpenID Connect.
+    pub sign_in: Arc<dyn SignIns>,
+    /// Checks of texts by back ends, and their events of sessions.
+    pub webhooks: Arc<dyn BackEnds>,
+    /// Sensitive words.
+    pub words: Arc<dyn WordFilter>,
+}
+
+/// The parts of a node on which an edge is built.
+pub struct Parts {
+    /// Requests and reads.
+    pub hub: Hub,
+    /// The apps.
+    pub apps: SharedApps,
+    /// Takes the refusals of requests, for operators.
+    pub refusals: Arc<Refusals>,
+    /// The features.
+    pub features: Features,
+    /// Serves the clients of another protocol.
+    pub adapter: Arc<dyn Adapter>,
+    /// `None` if there are no other nodes.
+    pub links: Option<Arc<dyn peers::PeerLinks>>,
+}
+
+/// The state that all sessions of a node share.
+pub struct Edge {
+    /// Requests and reads.
+    pub hub: Hub,
+    /// The apps.
+    pub apps: SharedApps,
+    refusals: Arc<Refusals>,
+    /// The features.
+    pub features: Features,
+    /// The configuration of the node.
+    pub config: Config,
+    /// Runs the tasks of sessions.
+    pub tracker: TaskTracker,
+    registry: SessionRegistry,
+    quotas: rate::Quotas,
+    /// Size of all large outboxes.
+    outgoing: Arc<AtomicUsize>,
+    peers: peers::Peers,
+    polls: polling::PollSessions,
+    /// Held while the invitations of a user are checked and counted, by a hash of the user.
+    inviting: Vec<tokio::sync::Mutex<()>>,
+    adapter: Arc<dyn Adapter>,
+    started: Instant,
+    draining: AtomicBool,
+    /// WebSockets whose session has ended, but which are still sending the close reason. A drain waits for them.
+    pub closing: AtomicUsize,
+}
+
+impl Edge {
+    /// An edge without sessions. Its tasks run in `tracker`.
+    #[must_use]
+    pub fn new(parts: Parts, config: Config, tracker: TaskTracker) -> Arc<Self> {
+        let Parts { hub, apps, refusals, features, adapter, links } = parts;
+        let registry = SessionRegistry::new(&config.limits);
+        Arc::new(Self {
+            hub,
+            apps,
+            refusals,
+            features,
+            config,
+            tracker,
+            registry,
+            quotas: rate::Quotas::default(),
+            outgoing: Arc::default(),
+            peers: peers::Peers::new(links),
+            polls: polling::PollSessions::default(),
+            inviting: (0..=u8::MAX).map(|_| tokio::sync::Mutex::default()).collect(),
+            adapter,
+            started: Instant::now(),
+            draining: AtomicBool::new(false),
+            closing: AtomicUsize::new(0),
+        })
+    }
+
+    /// The HTTP routes.
+    pub fn router(self: &Arc<Self>) -> axum::Router {
+        http::router(self)
+    }
+
+    /// Decides which pages may use this node.
+    #[must_use]
+    pub fn origin_rule(self: &Arc<Self>) -> hongyan_server::public::AllowsOrigin {
+        let edge = self.clone();
+        Arc::new(move |origin: &axum::http::HeaderValue, request: &axum::http::request::Parts| {
+            http::allows(
+                &edge,
+                origin,
+                &request.headers,
+                &hongyan_server::public::Caller::of(&request.extensions).base,
+            )
+        })
+    }
+
+    /// Lets the pages that may use this node use these routes.
+    pub fn with_cors<S: Clone + Send + Sync + 'static>(
+        self: &Arc<Self>,
+        routes: axum::Router<S>,
+    ) -> axum::Router<S> {
+        routes.layer(axum::middleware::from_fn_with_state(self.clone(), http::cors))
+    }
+
+    /// Seconds since the edge started.
+    pub fn seconds(&self) -> u32 {
+        self.started.elapsed().as_secs() as u32
+    }
+
+    /// The id of this node.
+    pub fn node(&self) -> NodeId {
+        self.hub.node()
+    }
+
+    /// Whether this node accepts no new sessions, because it is shutting down.
+    pub fn is_draining(&self) -> bool {
+        self.draining.load(Ordering::Relaxed)
+    }
+
+    /// The other nodes and their latest reports.
+    #[must_use]
+    pub const fn peers(&self) -> &peers::Peers {
+        &self.peers
+    }
+
+    /// Replaces all apps, and ends the sessions whose tokens are no longer valid: their secret has ended, or their app was disabled or
+    /// removed.
+    pub fn replace_apps(&self, apps: Apps) {
+        let old = self.apps.now();
+        self.apps.replace(apps);
+        let new = self.apps.now();
+        for session in self.registry.all() {
+            let app = session.client.user.app();
+            let secret = session.secret.get().or_else(|| Some(&old.get(app)?.secret));
+            if !secret.is_some_and(|secret| new.accepts(app, secret)) {
+                session.end(End::Code(Code::BadToken), "the app has a new secret or was disabled");
+            }
+        }
+    }
+
+    /// Ends the sessions whose tokens are signed out.
+    pub fn end_signed_out_sessions(&self) {
+        for session in self.registry.all().iter().filter(|session| session.is_signed_out()) {
+            session.end(End::Code(Code::TokenExpired), open::SIGNED_OUT);
+        }
+    }
+
+    /// The node's push notifications.
+    fn push(&self) -> &dyn Notifier {
+        &*self.features.push
+    }
+
+    /// The number of sessions.
+    #[must_use]
+    pub fn sessions(&self) -> usize {
+        self.registry.len()
+    }
+
+    /// The name and the transport of each device of a user that is connected to this node.
+    #[must_use]
+    pub fn devices(&self, user: &hongyan_core::model::UserKey) -> Vec<String> {
+        let own = self.registry.all().into_iter().filter(|session| session.client.user == *user);
+        own.map(|of| {
+            format!("{} ({}, silent for {} s)", of.client.device, of.client.transport.word(), of.idle().0)
+        })
+        .collect()
+    }
+
+    /// The app for logins by name. `None` if there is none.
+    #[must_use]
+    pub fn local_app(&self) -> Option<Arc<str>> {
+        local::login::first_app(self).map(|(key, _)| key)
+    }
+
+    /// Ends sessions whose clients have disappeared. Never returns.
+    pub async fn end_idle_sessions(self: Arc<Self>) {
+        idle::run(self).await;
+    }
+
+    /// Stops accepting new sessions. Existing ones continue.
+    pub fn close(&self) {
+        self.draining.store(true, Ordering::Relaxed);
+    }
+
+    /// Asks all clients to connect to another node, and serves them until they do, at most for `deadline`. Returns how many were
+    /// still connected at the deadline.
+    pub async fn drain(&self, deadline: Duration) -> usize {
+        self.close();
+        let left = drain::run(self, deadline).await;
+        self.polls.clear();
+        left
+    }
+}

@@ -1,0 +1,203 @@
+//! The login by name, for local mode.
+//!
+//! Anybody can log in as any user, so the configuration must enable it, which requires a loopback address. It accepts
+//! only requests from this machine, to a loopback name, from the node's own page. Pages of other hosts in the same browser cannot
+//! use it, even if their host name resolves to this machine (DNS rebinding). Requests that a reverse proxy has forwarded are refused,
+//! because they can come from anywhere.
+
+use crate::{
+    Edge,
+    local::guide,
+    protocol::errors::{ClientError, Code},
+    transport::http::ClientAddress,
+};
+use axum::{
+    Json,
+    body::Bytes,
+    extract::State,
+    http::{HeaderMap, header},
+    response::{IntoResponse, Response},
+};
+use hongyan_core::{
+    model::UserKey,
+    read,
+    replica::{Answer, Request},
+    token::{self, Claims},
+};
+use hongyan_support::listen::is_loopback_host;
+use serde::Deserialize;
+use serde_json::json;
+use std::{
+    net::IpAddr,
+    sync::{Arc, Once},
+};
+
+/// Maximum number of users in the list.
+const MAX_USERS: usize = 200;
+
+/// `GET /v1/mode`
+pub async fn mode(
+    State(edge): State<Arc<Edge>>,
+    ClientAddress(address): ClientAddress,
+    headers: HeaderMap,
+) -> Response {
+    let providers = edge.features.sign_in.providers();
+    if check(&edge, address, &headers).is_err() {
+        let proxy = edge.config.dev_login_on() && is_forwarded(&headers);
+        return Json(json!({ "dev_login": false, "proxy": proxy, "providers": providers })).into_response();
+    }
+    let app = first_app(&edge).map(|(key, _)| key.to_string()).unwrap_or_default();
+    Json(json!({ "dev_login": true, "app": app, "providers": providers })).into_response()
+}
+
+#[derive(Deserialize)]
+struct Login {
+    name: String,
+}
+
+/// `POST /v1/dev/login`
+pub async fn login(
+    State(edge): State<Arc<Edge>>,
+    ClientAddress(address): ClientAddress,
+    headers: HeaderMap,
+    body: Bytes,
+) -> Result<Response, ClientError> {
+    check(&edge, address, &headers)?;
+    let Login { name } = serde_json::from_slice(&body)
+        .map_err(|_| ClientError::new(Code::BadFrame, "the body must be {\"name\":\"…\"}"))?;
+    let name = name.trim();
+    let id = name.to_lowercase();
+    let (app, secret) = first_app(&edge).ok_or_else(|| {
+        ClientError::new(Code::NotFound, "there is no app; create one with `hongyan app create`")
+    })?;
+    let user = UserKey::new(&app, &id).map_err(|bad| ClientError::field("the name", bad))?;
+    edge.hub.register(&user, Some(name.into()), None).await?;
+    if edge.config.sample_group_on() {
+        let languages = headers.get(header::ACCEPT_LANGUAGE).and_then(|value| value.to_str().ok());
+        let is_chinese = languages.is_some_and(|languages| languages.starts_with("zh"));
+        guide::add_member(&edge.hub, &user, name, is_chinese).await;
+    }
+    let token = token::issue(&secret, &Claims { user, issued: edge.hub.now(), expires: None });
+    Ok(Json(json!({ "userId": id, "name": name, "token": token })).into_response())
+}
+
+/// `GET /v1/dev/users`
+pub async fn users(
+    State(edge): State<Arc<Edge>>,
+    ClientAddress(address): ClientAddress,
+    headers: HeaderMap,
+) -> Result<Response, ClientError> {
+    check(&edge, address, &headers)?;
+    let Some((app, _)) = first_app(&edge) else { return Ok(Json(json!({ "users": [] })).into_response()) };
+    let profiles = edge.hub.read(move |view| {
+        let profile = |user: UserKey| read::profile(view, &user).map(|profile| (user, profile));
+        read::users(view, &app, "", MAX_USERS)?.into_iter().map(profile).collect::<Result<Vec<_>, _>>()
+    });
+    let profiles = profiles.await?;
+    let mut online = Vec::new();
+    if let Some((first, _)) = profiles.first() {
+        let all = profiles.iter().map(|(user, _)| user.clone()).collect();
+        if let Ok(Answer::Online(users)) = edge.hub.call(first.clone(), Request::Online(all)).await {
+            online = users;
+        }
+    }
+    let user = |(user, profile): &(UserKey, read::Profile)| {
+        let online = online.iter().any(|id| **id == *user.id());
+        json!({ "id": user.id(), "name": &*profile.name, "portrait": &*profile.portrait, "online": online })
+    };
+    Ok(Json(json!({ "users": profiles.iter().map(user).collect::<Vec<_>>() })).into_response())
+}
+
+/// Checks that the login is enabled and that the request comes from the node's own page.
+fn check(edge: &Edge, address: IpAddr, headers: &HeaderMap) -> Result<(), ClientError> {
+    let disabled =
+        || ClientError::new(Code::NotFound, "the login by name is disabled; open the page with a token");
+    if !edge.config.dev_login_on() {
+        return Err(disabled());
+    }
+    if is_forwarded(headers) {
+        static WARN: Once = Once::new();
+        WARN.call_once(|| {
+            tracing::warn!(
+                "a login by name was refused, because it came through a reverse proxy. To serve other machines, add an app to a \
+                 configuration file and set dev_login = false"
+            );
+        });
+        return Err(ClientError::new(
+            Code::NotAllowed,
+            "the login by name does not work through a reverse proxy; scripts can use `hongyan token`",
+        ));
+    }
+    if is_own_page(address, headers) { Ok(()) } else { Err(disabled()) }
+}
+
+/// Whether a reverse proxy has forwarded the request. By default, nginx adds no header, but always sends `Connection: close`.
+/// Browsers never do.
+fn is_forwarded(headers: &HeaderMap) -> bool {
+    const ADDED: [&str; 6] =
+        ["forwarded", "via", "x-real-ip", "x-client-ip", "cf-connecting-ip", "true-client-ip"];
+    let is_added = |name: &str| name.starts_with("x-forwarded") || ADDED.contains(&name);
+    headers.keys().any(|name| is_added(name.as_str()))
+        || headers
+            .get(header::CONNECTION)
+            .is_some_and(|value| !value.as_bytes().eq_ignore_ascii_case(b"keep-alive"))
+}
+
+/// The app for logins by name: the first enabled one, by key.
+pub(crate) fn first_app(edge: &Edge) -> Option<(Arc<str>, Arc<str>)> {
+    let apps = edge.apps.now();
+    let app = apps.iter().filter(|app| !app.disabled).min_by(|a, b| a.key.cmp(&b.key))?;
+    Some((app.key.clone(), app.secret.reveal().clone()))
+}
+
+/// Whether a request comes from this machine, to a loopback name, and not from a page of another host.
+fn is_own_page(address: IpAddr, headers: &HeaderMap) -> bool {
+    let text = |name| headers.get(name).and_then(|value: &header::HeaderValue| value.to_str().ok());
+    let Some(host) = text(header::HOST) else { return false };
+    let own =
+        text(header::ORIGIN).is_none_or(|origin| origin.split_once("://").is_some_and(|(_, of)| of == host));
+    address.to_canonical().is_loopback() && is_loopback_host(host) && own
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn headers(pairs: &[(&'static str, &'static str)]) -> HeaderMap {
+        pairs
+            .iter()
+            .map(|(name, value)| (name.parse::<header::HeaderName>().unwrap(), value.parse().unwrap()))
+            .collect()
+    }
+
+    #[test]
+    fn forwarded_requests_are_recognised() {
+        for proxy in [
+            ("forwarded", "for=192.0.2.1"),
+            ("x-forwarded-proto", "https"),
+            ("via", "1.1 proxy"),
+            ("x-real-ip", "192.0.2.1"),
+            ("connection", "close"),
+            ("connection", "upgrade"),
+        ] {
+            assert!(is_forwarded(&headers(&[("host", "localhost"), proxy])), "{proxy:?}");
+        }
+        assert!(!is_forwarded(&headers(&[("host", "localhost"), ("connection", "Keep-Alive")])));
+        assert!(!is_forwarded(&headers(&[("host", "localhost")])));
+    }
+
+    #[test]
+    fn only_the_nodes_own_page_on_this_machine_may_log_in_by_name() {
+        let here: IpAddr = "127.0.0.1".parse().unwrap();
+        for host in ["127.0.0.1:8080", "localhost:8080", "[::1]:8080", "localhost"] {
+            assert!(is_own_page(here, &headers(&[("host", host)])), "{host}");
+        }
+        let own = [("host", "localhost:8080"), ("origin", "http://localhost:8080")];
+        assert!(is_own_page(here, &headers(&own)));
+        let foreign = [("host", "localhost:8080"), ("origin", "http://evil.example")];
+        assert!(!is_own_page(here, &headers(&foreign)));
+        assert!(!is_own_page(here, &headers(&[("host", "rebound.example:8080")])));
+        assert!(!is_own_page("192.0.2.1".parse().unwrap(), &headers(&[("host", "localhost:8080")])));
+        assert!(!is_own_page(here, &headers(&[])));
+    }
+}

@@ -1,0 +1,49 @@
+//! The nodes to which clients can connect (`docs/protocol.md`, section 7).
+
+use crate::Edge;
+use std::sync::Arc;
+
+/// Maximum number of nodes in the list.
+const MAX_NODES: usize = 16;
+
+/// A node, as clients see it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Node {
+    /// Its name.
+    pub name: Arc<str>,
+    /// Its region.
+    pub region: Arc<str>,
+    /// Its address for clients. Empty if the node does not know it.
+    pub url: Arc<str>,
+    /// Sessions in thousandths of the limit: 0 (idle) to 1,000 (full).
+    pub load: u64,
+    /// Whether it is shutting down.
+    pub draining: bool,
+}
+
+/// This node, and the others that accept clients.
+pub fn list(edge: &Edge) -> Vec<Node> {
+    let config = &edge.config;
+    let load = |sessions: u64, max: u64| (sessions * 1_000).checked_div(max).unwrap_or(1_000).min(1_000);
+    let mut all = vec![Node {
+        name: (*config.node).into(),
+        region: (*config.region).into(),
+        url: (*config.mesh.public_url).into(),
+        load: load(edge.sessions() as u64, config.limits.connections as u64),
+        draining: edge.is_draining(),
+    }];
+    for peer in edge.peers.nodes() {
+        let Some(report) = edge.peers.report(peer.id) else { continue };
+        if peer.url.is_empty()
+            || report.draining
+            || !report.ready
+            || report.max_sessions == 0
+            || all.len() >= MAX_NODES
+        {
+            continue;
+        }
+        let load = load(report.sessions.into(), report.max_sessions.into());
+        all.push(Node { name: peer.name, region: peer.region, url: peer.url, load, draining: false });
+    }
+    all
+}

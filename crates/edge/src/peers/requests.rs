@@ -1,0 +1,130 @@
+//! Forwards requests of polling clients to the node of their session.
+
+use super::frame::{Frame, PART};
+use crate::{
+    Edge,
+    protocol::errors::{ClientError, Code},
+    transport::polling::{self, PollRequest, PollResponse},
+};
+use hongyan_core::model::NodeId;
+use parking_lot::Mutex;
+use std::{
+    collections::HashMap,
+    sync::{
+        Arc,
+        atomic::{AtomicU64, AtomicUsize, Ordering},
+    },
+    time::Duration,
+};
+use tokio::sync::oneshot;
+
+/// Maximum number of forwarded requests that this node processes concurrently.
+const MAX_RUNNING: usize = 10_000;
+/// Time for the network and the other node, in addition to the `wait` of the request.
+const MARGIN: Duration = Duration::from_secs(5);
+/// Largest response, in bytes. A session's outbox holds at most four times `limits.outbox`, and 64 MiB is the largest value of
+/// that setting.
+const MAX_RESPONSE: usize = 300 << 20;
+
+/// The response of a node.
+type Outcome = Result<PollResponse, ClientError>;
+
+struct Pending {
+    to: NodeId,
+    received: Vec<u8>,
+    caller: oneshot::Sender<Outcome>,
+}
+
+/// Requests that were forwarded to other nodes.
+#[derive(Default)]
+pub(super) struct Requests {
+    last: AtomicU64,
+    pending: Mutex<HashMap<u64, Pending>>,
+    /// Requests of other nodes that are running here.
+    running: AtomicUsize,
+}
+
+impl Requests {
+    /// Adds a part of a response. The last part completes the request.
+    pub fn responded(&self, from: NodeId, number: u64, last: bool, part: &[u8]) {
+        let mut pending = self.pending.lock();
+        let Some(request) = pending.get_mut(&number).filter(|request| request.to == from) else { return };
+        if request.received.len() + part.len() > MAX_RESPONSE {
+            pending.remove(&number);
+            return;
+        }
+        request.received.extend_from_slice(part);
+        if last
+            && let Some(request) = pending.remove(&number)
+            && let Ok(outcome) = postcard::from_bytes(&request.received)
+        {
+            // If this fails, the client has disconnected.
+            let _ = request.caller.send(outcome);
+        }
+    }
+
+    pub fn unlinked(&self, peer: NodeId) {
+        self.pending.lock().retain(|_, request| request.to != peer);
+    }
+}
+
+/// Forwards a request to the node with the session. `None` if that is this node, or if it does not respond.
+pub(crate) async fn forward(edge: &Arc<Edge>, request: &PollRequest) -> Option<Outcome> {
+    let to = polling::node_of(request.sid()).filter(|node| *node != edge.node())?;
+    if !polling::is_genuine(request.sid(), &edge.apps.now()) {
+        return Some(Err(polling::no_session()));
+    }
+    let requests = &edge.peers.requests;
+    let number = requests.last.fetch_add(1, Ordering::Relaxed) + 1;
+    let wait = Duration::from_secs(if let PollRequest::Receive { wait, .. } = request { *wait } else { 0 });
+    let (caller, response) = oneshot::channel();
+    requests.pending.lock().insert(number, Pending { to, received: Vec::new(), caller });
+    let _guard = RemoveOnDrop { edge, number };
+    if !edge.peers.send(to, &Frame::Request { number, request: request.clone() }) {
+        return None;
+    }
+    let wait = wait.min(edge.config.sessions.poll_timeout) + MARGIN;
+    tokio::time::timeout(wait, response).await.ok()?.ok()
+}
+
+/// Removes a pending request when its future ends or is cancelled.
+struct RemoveOnDrop<'a> {
+    edge: &'a Edge,
+    number: u64,
+}
+
+impl Drop for RemoveOnDrop<'_> {
+    fn drop(&mut self) {
+        self.edge.peers.requests.pending.lock().remove(&self.number);
+    }
+}
+
+/// Processes a request that another node has forwarded.
+pub(super) fn requested(edge: &Arc<Edge>, from: NodeId, number: u64, request: PollRequest) {
+    let running = &edge.peers.requests.running;
+    if running.fetch_add(1, Ordering::AcqRel) >= MAX_RUNNING {
+        running.fetch_sub(1, Ordering::AcqRel);
+        let busy = ClientError::new(Code::Busy, "too many concurrent requests");
+        return respond(edge, from, number, &Err(busy.retry_after(1_000)));
+    }
+    let edge = edge.clone();
+    edge.tracker.clone().spawn(async move {
+        let outcome = polling::request_here(&edge, request).await;
+        respond(&edge, from, number, &outcome);
+        edge.peers.requests.running.fetch_sub(1, Ordering::AcqRel);
+    });
+}
+
+fn respond(edge: &Edge, to: NodeId, number: u64, outcome: &Outcome) {
+    let Ok(bytes) = postcard::to_stdvec(outcome) else { return };
+    let mut rest = &bytes[..];
+    loop {
+        let (part, more) = rest.split_at(rest.len().min(PART));
+        rest = more;
+        let last = rest.is_empty();
+        let sent = edge.peers.send(to, &Frame::Response { number, last, part: part.to_vec() });
+        if last || !sent {
+            return;
+        }
+    }
+}

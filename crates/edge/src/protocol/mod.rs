@@ -1,0 +1,463 @@
+//! The client protocol (`docs/protocol.md`), independent of its encoding.
+//!
+//! A [`Codec`](codec::Codec) decodes what clients send into [`ClientFrame`]s and encodes [`ServerFrame`]s.
+
+pub mod codec;
+pub mod errors;
+
+use super::peers::nodes::Node;
+use errors::ClientError;
+use hongyan_core::{
+    log::{Amend, ConversationSetting, Item, RecallMarks, Vector},
+    model::{Content, Conversation, DeviceId, Message, MessageId, Push, Timestamp, UserKey},
+    notification::Level,
+    read::{
+        Attribute, Entry, FindFrom, HistoryPage, ListPage, Listed, Member, Named, NotResumed, Profile,
+        Unread, UsersPage,
+    },
+    replica::{Answer, Piece, RoomEnd},
+};
+use hongyan_interfaces::{
+    push::{Ended, Registration, Removal},
+    search::{Found, SearchRequest},
+};
+use std::sync::Arc;
+
+/// The first frame of a client.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Hello {
+    /// The user's token.
+    pub token: String,
+    /// The device.
+    pub device: DeviceId,
+    /// The last cursor that the device has stored. `None` if it has no valid one.
+    pub cursor: Option<Vector>,
+    /// Maximum number of unacknowledged entries. `None`: `limits.window`.
+    pub window: Option<u32>,
+    /// Whether the client has requested delivery receipts.
+    pub delivered: bool,
+    /// Whether it has asked for only the changes of its cursor.
+    pub cursor_deltas: bool,
+    /// Whether a WebSocket sends large messages in parts.
+    pub parts: bool,
+    /// Whether the client gets amendments.
+    pub amendments: bool,
+    /// Whether it gets the pieces of streamed messages.
+    pub streams: bool,
+}
+
+/// A later frame of a client.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ClientFrame {
+    /// The client has processed all entries up to this number.
+    Ack(u64),
+    /// Asks for a `Pong`.
+    Ping(Option<u64>),
+    /// Ends the session.
+    Bye,
+    /// The page was shown or hidden. Only a request with a number gets a response.
+    Visibility(Option<u64>, bool),
+    /// A request, with the number that the client has chosen for it.
+    Request(u64, ClientRequest),
+}
+
+/// A frame, or the error that is its response.
+pub type Decoded = Result<ClientFrame, InvalidFrame>;
+
+/// A frame that cannot be processed. The session continues.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InvalidFrame {
+    /// The number of the request, if it could be read.
+    pub r: Option<u64>,
+    /// What is wrong.
+    pub error: ClientError,
+}
+
+/// A request of a client.
+#[derive(Clone, Debug, PartialEq)]
+pub enum ClientRequest {
+    /// Send a message.
+    Send(NewMessage),
+    /// Mark a conversation as read.
+    Read {
+        /// The conversation.
+        conversation: Conversation,
+        /// Covers the messages that were read.
+        upto: Vector,
+        /// The newest message that was read.
+        newest: Option<MessageId>,
+        /// Whether the conversation is also removed from the list.
+        removed: bool,
+    },
+    /// Recall one of the user's messages.
+    Recall {
+        /// Its conversation.
+        conversation: Conversation,
+        /// The id that the client has given to it.
+        cid: MessageId,
+        /// An explanation.
+        extra: Arc<str>,
+    },
+    /// Change a message. Without an id, [`Amend::Clear`] applies to all messages so far.
+    Amend(Conversation, Option<MessageId>, Amend),
+    /// Append text to a streamed message.
+    Piece {
+        /// The message without its text.
+        message: NewMessage,
+        /// Counts the pieces from 1.
+        seq: u32,
+        /// The text.
+        text: Arc<str>,
+        /// Whether it replaces the text so far.
+        whole: bool,
+    },
+    /// [`Self::Recall`] with its three fields, and how clients show it.
+    MarkedRecall(Conversation, MessageId, Arc<str>, RecallMarks),
+    /// Receive `Presence` for these users.
+    Watch(Vec<Arc<str>>),
+    /// Accept no private messages from this user.
+    Block(Arc<str>),
+    /// Accept private messages from this user again.
+    Unblock(Arc<str>),
+    /// List the blocked users.
+    Blocks,
+    /// Whether this user is blocked.
+    IsBlocked(Arc<str>),
+    /// A page of a conversation's history.
+    History {
+        /// The conversation.
+        conversation: Conversation,
+        /// Return older messages than this one. Excludes `after`.
+        before: Option<MessageId>,
+        /// Return newer messages than this one.
+        after: Option<MessageId>,
+        /// Maximum number of messages.
+        limit: Option<u64>,
+    },
+    /// Reads a page of messages that begins at a time.
+    HistoryAt {
+        /// The conversation.
+        conversation: Conversation,
+        /// The time. A message with exactly this time is not returned.
+        time: hongyan_core::model::Timestamp,
+        /// Whether to return older messages instead of newer ones.
+        before: bool,
+        /// Maximum number of messages.
+        limit: Option<u64>,
+    },
+    /// A page of the conversation list.
+    Conversations {
+        /// Return conversations whose newest message is older than this one.
+        before: Option<MessageId>,
+        /// Maximum number of conversations.
+        limit: Option<u64>,
+        /// Whether large contents are shortened.
+        preview: bool,
+    },
+    /// One conversation, and whether a large content is shortened.
+    Conversation(Conversation, bool),
+    /// The number of unread messages.
+    Unread,
+    /// Names and portraits.
+    Users(Vec<Arc<str>>),
+    /// The groups of which the user is a member.
+    Groups {
+        /// Return groups after this one.
+        after: Option<Conversation>,
+        /// Maximum number of groups. `None`: all.
+        limit: Option<u64>,
+    },
+    /// A page of a group's members.
+    Members {
+        /// The group.
+        group: Conversation,
+        /// Return members after this one, in the order of their ids.
+        after: Arc<str>,
+        /// Maximum number of members.
+        limit: Option<u64>,
+    },
+    /// Create a discussion.
+    CreateGroup {
+        /// Chosen by the client. A second request with the same id returns the same discussion.
+        cid: Option<MessageId>,
+        /// The name.
+        name: Arc<str>,
+        /// The other members.
+        users: Vec<Arc<str>>,
+    },
+    /// Add members to a group.
+    AddMembers {
+        /// The group.
+        group: Conversation,
+        /// The new members.
+        users: Vec<Arc<str>>,
+        /// The name of the group, if it has none.
+        name: Option<Arc<str>>,
+    },
+    /// Remove members from a group.
+    RemoveMembers(Conversation, Vec<Arc<str>>),
+    /// Change a discussion.
+    SetGroup {
+        /// The discussion.
+        group: Conversation,
+        /// The new name.
+        name: Option<Arc<str>>,
+        /// Whether all members can invite others.
+        open: Option<bool>,
+    },
+    /// Change settings of a conversation.
+    Setting {
+        /// The conversation.
+        conversation: Conversation,
+        /// Which messages cause notifications.
+        level: Option<Level>,
+        /// Whether it is listed before others.
+        pinned: Option<bool>,
+    },
+    /// Who has read one of the user's messages in a group.
+    Readers(Conversation, MessageId),
+    /// About push notifications.
+    Push(PushRequest),
+    /// The user's own name and picture.
+    Profile,
+    /// Change the user's name and picture, as far as they are given.
+    SetProfile(Option<Arc<str>>, Option<Arc<str>>),
+    /// Find users by name.
+    Find(Arc<str>, FindFrom, Option<u64>),
+    /// Find messages.
+    Search(Box<SearchRequest>),
+    /// Enter a chatroom.
+    EnterRoom {
+        /// The room.
+        room: Arc<str>,
+        /// How many of the newest messages to return.
+        count: Option<u64>,
+        /// Whether the room is created if it does not exist.
+        create: bool,
+    },
+    /// Leave a chatroom.
+    LeaveRoom(Arc<str>),
+    /// Members and attributes of a chatroom.
+    RoomInfo {
+        /// The room.
+        room: Arc<str>,
+        /// Maximum number of members.
+        limit: Option<u64>,
+        /// Whether those who joined last come first.
+        newest: bool,
+    },
+    /// Set or remove an attribute of a chatroom.
+    SetAttribute {
+        /// The room.
+        room: Arc<str>,
+        /// The key.
+        key: Arc<str>,
+        /// The value. `None` removes it.
+        value: Option<Arc<str>>,
+        /// Whether to replace the value of another user.
+        force: bool,
+        /// Whether it is removed when the user leaves the room.
+        auto_delete: bool,
+    },
+}
+
+/// A request about push notifications.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PushRequest {
+    /// The public key for subscriptions of Web Push.
+    Key,
+    /// Register the device.
+    Register(Box<Registration>),
+    /// Remove registrations.
+    Unregister(Removal),
+}
+
+/// A message to be sent.
+#[derive(Clone, Debug, PartialEq)]
+pub struct NewMessage {
+    /// Chosen by the client. A second message with the same id is ignored.
+    pub cid: MessageId,
+    /// The conversation.
+    pub conversation: Conversation,
+    /// Its class, such as `RC:TxtMsg`. Determines the default of the next three fields.
+    pub class: Arc<str>,
+    /// Whether it counts as unread.
+    pub counted: Option<bool>,
+    /// Whether it appears in history.
+    pub stored: Option<bool>,
+    /// Whether only connected devices receive it.
+    pub status: Option<bool>,
+    /// Whether it mentions somebody.
+    pub mentioned: bool,
+    /// Its content.
+    pub content: Content,
+    /// The push notification.
+    pub push: Option<Box<Push>>,
+    /// If it is not empty, only these members of the group receive the message.
+    pub only: Vec<Arc<str>>,
+    /// Whether it may have been sent before.
+    pub again: bool,
+    /// The request number of the session's previous message, which this one must not overtake.
+    pub follows: Option<u64>,
+}
+
+/// A frame for a client.
+#[derive(Debug)]
+pub enum ServerFrame<'a> {
+    /// The session has begun.
+    Welcome(Welcome<'a>),
+    /// An entry.
+    Entry(&'a Entry),
+    /// The number of entries that were sent so far, and the cursor that covers them.
+    Cursor(u64, &'a Vector),
+    /// The same with only the entries of the cursor that have changed.
+    CursorDelta(u64, &'a Vector),
+    /// The device has received everything that it had missed.
+    Live,
+    /// A message that is not stored.
+    Status(&'a Message),
+    /// A piece of a streamed message.
+    Piece(&'a Piece),
+    /// A device of the conversation's other user has received this message.
+    Delivered(&'a Conversation, MessageId),
+    /// A watched user has come online or gone offline.
+    Presence(&'a str, bool),
+    /// A message of a chatroom, or its recall.
+    RoomItem(&'a Item),
+    /// An attribute of this chatroom has changed.
+    RoomAttribute(&'a str, &'a Attribute),
+    /// The user is no longer in this chatroom.
+    RoomEnded(&'a str, RoomEnd),
+    /// Messages of this chatroom are dropped, because the client reads too slowly.
+    RoomMissed(&'a str),
+    /// The user has changed a setting of a conversation.
+    Setting(&'a Conversation, ConversationSetting, bool),
+    /// A push service has declared a registration of the user dead.
+    PushEnded(&'a Ended),
+    /// The client should connect to another node after this many milliseconds.
+    Move(u64),
+    /// The session has ended.
+    Kick(&'a ClientError),
+    /// The response to `Ping`, with the time.
+    Pong(Option<u64>, Timestamp),
+    /// The response to a request.
+    Response(u64, &'a Response),
+    /// The response to a request that failed, or to a frame without a number.
+    Error(Option<u64>, &'a ClientError),
+}
+
+/// What a client learns when its session begins.
+#[derive(Debug)]
+pub struct Welcome<'a> {
+    /// Identifies the session in logs.
+    pub session: &'a str,
+    /// The user's name.
+    pub name: &'a str,
+    /// The address of the user's picture.
+    pub portrait: &'a str,
+    /// The name of the node.
+    pub node: &'a str,
+    /// The time.
+    pub time: Timestamp,
+    /// Why the device does not receive everything that it has missed.
+    pub why: Option<NotResumed>,
+    /// Seconds after which a client that has sent nothing else sends `Ping`.
+    pub ping: u64,
+    /// Largest content, in bytes.
+    pub max_content: usize,
+    /// Largest transport message, in bytes.
+    pub max_frame: usize,
+    /// See [`Hello::window`].
+    pub window: u32,
+    /// The nodes to which the client can connect. Empty if there is only this one.
+    pub nodes: &'a [Node],
+}
+
+/// The response to a request.
+#[derive(Clone, Debug)]
+pub enum Response {
+    /// An answer of the state machine.
+    Answer(Answer),
+    /// The answer to a send whose content was changed by a word list or by `before_send`, and the new content.
+    Replaced(Answer, Content),
+    /// To [`PushRequest::Key`].
+    PushKey(String),
+    /// To [`ClientRequest::Profile`] and [`ClientRequest::SetProfile`], and what the user may change.
+    Profile(Profile, hongyan_config::sign_in::Editable),
+    /// To [`ClientRequest::Blocks`].
+    Blocks(Vec<Arc<str>>),
+    /// To [`ClientRequest::IsBlocked`].
+    IsBlocked(bool),
+    /// To [`ClientRequest::History`].
+    History(HistoryPage),
+    /// To [`ClientRequest::Conversations`].
+    Conversations(ListPage),
+    /// To [`ClientRequest::Conversation`].
+    Conversation(Option<Listed>),
+    /// To [`ClientRequest::Unread`].
+    Unread(Unread),
+    /// To [`ClientRequest::Users`].
+    Users(Vec<(UserKey, Profile)>),
+    /// To [`ClientRequest::Find`].
+    Found(UsersPage),
+    /// To [`ClientRequest::Search`].
+    Searched(Found),
+    /// To [`ClientRequest::Groups`], and whether there are more.
+    Groups(Vec<Named>, bool),
+    /// To [`ClientRequest::Members`].
+    Members {
+        /// Their ids.
+        users: Vec<Arc<str>>,
+        /// Whether there are more.
+        more: bool,
+        /// Number of all members. Counting stops at 10,000.
+        total: usize,
+        /// Whether counting has stopped.
+        total_capped: bool,
+        /// The name of the group.
+        name: Arc<str>,
+        /// The admin of a discussion, and whether all members can invite others.
+        admin: Option<(Arc<str>, bool)>,
+    },
+    /// To [`ClientRequest::CreateGroup`]: the id of the discussion.
+    Created(Arc<str>),
+    /// To [`ClientRequest::Readers`], and the number of members who could have read the message.
+    Readers(Vec<Arc<str>>, usize),
+    /// To [`ClientRequest::EnterRoom`].
+    RoomEntered {
+        /// The newest messages.
+        messages: Vec<Arc<Item>>,
+        /// Whether there are fewer than requested, although the history may have more.
+        more: bool,
+        /// Number of members.
+        total: usize,
+        /// The attributes.
+        attributes: Vec<Attribute>,
+    },
+    /// To [`ClientRequest::RoomInfo`].
+    RoomInfo {
+        /// Number of members.
+        total: usize,
+        /// Members, and when they joined.
+        members: Vec<Member>,
+        /// The attributes.
+        attributes: Vec<Attribute>,
+    },
+}
+
+impl Response {
+    /// The [weight](Item::weight) of the messages that it contains.
+    #[must_use]
+    pub fn weight(&self) -> usize {
+        let of_all = |items: &[Arc<Item>]| items.iter().map(|item| item.weight()).sum();
+        let of_last = |listed: &Listed| listed.last.as_ref().map_or(0, |item| item.weight());
+        match self {
+            Self::History(HistoryPage { messages, .. })
+            | Self::Searched(Found { messages, .. })
+            | Self::RoomEntered { messages, .. } => of_all(messages),
+            Self::Conversations(page) => page.listed.iter().map(of_last).sum(),
+            Self::Conversation(listed) => listed.as_ref().map_or(0, of_last),
+            _ => 0,
+        }
+    }
+}

@@ -1,0 +1,143 @@
+//! Holds the messages of a session while the webhook `before_send` checks them.
+//!
+//! Several messages are checked at a time, but the state machine gets the session's requests in their order: each waits for its predecessor.
+
+use crate::{
+    protocol::errors::{ClientError, Code},
+    session::Session,
+};
+use hongyan_core::{
+    log::Item,
+    model::{ConversationId, Flags, MessageId},
+    read,
+    replica::{Caller, Input, Outgoing, Request},
+};
+use hongyan_interfaces::webhooks::Rejected;
+use parking_lot::Mutex;
+use std::sync::{
+    Arc,
+    atomic::{AtomicUsize, Ordering},
+};
+use tokio::sync::{Semaphore, oneshot};
+
+/// Maximum number of held requests per session, and of its checks at a time.
+const MAX_HELD: usize = 256;
+const PARALLEL: usize = 32;
+/// Milliseconds after which a client repeats a message that could not be checked.
+const RETRY_AFTER: u64 = 200;
+
+/// The request number of the last refused message, and that of its predecessor. The state machine has never seen the former, so the next
+/// message follows the latter.
+type Skipped = Option<(u64, Option<u64>)>;
+
+/// The held requests of a session.
+pub(crate) struct Held {
+    count: AtomicUsize,
+    checks: Semaphore,
+    /// Resolves when the latest one has left.
+    last: Mutex<Option<oneshot::Receiver<Skipped>>>,
+}
+
+impl Default for Held {
+    fn default() -> Self {
+        Self { count: AtomicUsize::new(0), checks: Semaphore::new(PARALLEL), last: Mutex::new(None) }
+    }
+}
+
+/// Takes the messages that have to be checked, and the requests behind them. Returns the inputs that need not wait.
+pub(crate) fn hold(session: &Arc<Session>, inputs: Vec<Input>) -> Vec<Input> {
+    let is_message = |input: &Input| matches!(input, Input::Request(_, _, Request::Send(_)));
+    let is_waiting = || session.held.get().is_some_and(|held| held.count.load(Ordering::Acquire) > 0);
+    let is_checked = inputs.iter().any(is_message)
+        && session.edge.features.webhooks.checks_messages(session.client.user.app());
+    if !is_checked && !is_waiting() {
+        return inputs;
+    }
+    let mut free = Vec::new();
+    for input in inputs {
+        let waits = (is_checked && is_message(&input)) || is_waiting();
+        match input {
+            Input::Request(Caller::Session(_, r), _, request) if waits => start(session, r, request),
+            input => free.push(input),
+        }
+    }
+    free
+}
+
+fn start(session: &Arc<Session>, r: u64, mut request: Request) {
+    let held = session.held.get_or_init(Arc::default).clone();
+    if held.count.load(Ordering::Acquire) >= MAX_HELD {
+        return session.refuse(r, &refusal(&Rejected::Busy));
+    }
+    held.count.fetch_add(1, Ordering::AcqRel);
+    let (leave, left) = oneshot::channel();
+    let previous = held.last.lock().replace(left);
+    let of = session.clone();
+    session.edge.tracker.spawn(async move {
+        let mut checked = Ok(());
+        if let Request::Send(message) = &mut request {
+            // The semaphore is never closed.
+            let _permit = held.checks.acquire().await;
+            checked = check(&of, r, message).await;
+        }
+        let mut skipped = match previous {
+            Some(previous) => previous.await.unwrap_or_default(),
+            None => None,
+        };
+        if let Request::Send(message) = &mut request {
+            if let Some((_, earlier)) = skipped.filter(|(refused, _)| message.follows == Some(*refused)) {
+                message.follows = earlier;
+            }
+            // A message that is refused only for the moment must not be overtaken.
+            skipped = matches!(checked, Err(Rejected::Refused(_))).then_some((r, message.follows));
+        }
+        match checked {
+            Ok(()) if of.ended().is_some() => {}
+            Ok(()) => {
+                let input = Input::Request(Caller::Session(of.id, r), of.client.user.clone(), request);
+                // An error means that the node is shutting down. The client repeats the request.
+                let _ = of.hub.submit(vec![input]).await;
+            }
+            Err(why) => of.refuse(r, &refusal(&why)),
+        }
+        held.count.fetch_sub(1, Ordering::AcqRel);
+        // An error means that the session is gone.
+        let _ = leave.send(skipped);
+    });
+}
+
+async fn check(session: &Session, r: u64, message: &mut Outgoing) -> Result<(), Rejected> {
+    if session.ended().is_some() {
+        return Err(Rejected::Busy);
+    }
+    let (user, webhooks) = (&session.client.user, &session.edge.features.webhooks);
+    let original = message.content.clone();
+    let checked = webhooks.before_send(user, session.client.address, message).await;
+    if checked.is_ok() && message.content != original {
+        session.replaced(r, &message.content);
+    }
+    if checked.is_ok() || !message.again || message.flags.has(Flags::STATUS) {
+        return checked;
+    }
+    // A retry of a stored message is acknowledged, even if the check now refuses it.
+    let conversation = ConversationId::of(message.kind, user.app(), user.id(), &message.to);
+    let id = MessageId::of(user, message.cid);
+    let stored = session.hub.read(move |view| read::message(view, conversation, id, |_| true)).await;
+    let stored = stored.ok().flatten();
+    let Some(stored) = stored.as_deref().and_then(Item::message).filter(|of| !of.is_interrupted()) else {
+        return checked;
+    };
+    // The stored copy can be deleted before the state machine looks for it. The refused text must not be sent then.
+    message.class = stored.class.clone();
+    message.content = stored.content.clone();
+    message.push = stored.push.clone();
+    message.only = stored.only.clone();
+    Ok(())
+}
+
+pub(crate) fn refusal(why: &Rejected) -> ClientError {
+    match why {
+        Rejected::Refused(reason) => ClientError::new(Code::NotAllowed, reason),
+        Rejected::Busy => ClientError::new(Code::Busy, why.to_string()).retry_after(RETRY_AFTER),
+    }
+}

@@ -1,0 +1,357 @@
+//! Requests about groups, discussions, and settings of conversations.
+
+use super::{reads::not_member, texts};
+use crate::{
+    protocol::{
+        Response,
+        errors::{ClientError, Code},
+    },
+    session::Session,
+};
+use hongyan_core::{
+    discussion::{self, Change, Discussion},
+    log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
+    model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
+    notification::{Level, Levels},
+    read::{self, FindFrom, names},
+    replica::{Answer, Refused, Request},
+};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// Longest name of a group, in bytes.
+pub(crate) const MAX_NAME: usize = 256;
+/// Maximum number of conversations that a user can pin, and for which a user can turn off notifications.
+const MAX_PINNED: usize = 50;
+const MAX_SILENT: usize = 1_000;
+/// Largest group whose members can see who has read a message.
+const MAX_READERS: usize = 3_000;
+/// Members are counted up to this number.
+const MAX_COUNTED: usize = 10_000;
+/// Size of a group in a list without its id and name, in bytes.
+const GROUP_BYTES: usize = 40;
+
+type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
+
+/// The key of a group or discussion.
+fn key(session: &Session, group: &Conversation) -> Result<GroupKey> {
+    let key = session.client.user.sibling(&group.target).map_err(|bad| ClientError::field("target", bad))?;
+    Ok(GroupKey::new(group.kind, key))
+}
+
+async fn call(session: &Session, requests: Vec<(UserKey, Request)>) -> Result {
+    for answer in session.hub.call_all(requests).await {
+        answer.map_err(|why| ClientError::from(&why))?;
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
+pub(crate) async fn create(
+    session: Arc<Session>,
+    cid: Option<MessageId>,
+    name: Arc<str>,
+    users: Vec<UserKey>,
+) -> Result {
+    let (hub, user) = (&session.hub, &session.client.user);
+    let notice = hub.new_id();
+    let id = cid.map_or(notice, |cid| MessageId::of(user, cid));
+    let target: Arc<str> = format!("d-{id}").into();
+    let key = key(&session, &Conversation { kind: Kind::Discussion, target: target.clone() })?;
+    if cid.is_some() {
+        let key = key.clone();
+        if hub.read(move |view| read::group_name(view, &key)).await?.is_some() {
+            // The client repeats its request, because it has not received the answer.
+            return Ok(Response::Created(target));
+        }
+    }
+    let discussion = Discussion::new(key, name);
+    let others = discussion.new_members(users).into_iter().filter(|other| other != user).collect::<Vec<_>>();
+    let requests = discussion.create(user, others.clone(), notice).map_err(|why| ClientError::from(&why))?;
+    call(&session, vec![(user.clone(), Request::MayJoin)]).await?;
+    invite(&session, &discussion, others, 1).await?;
+    call_naming(&session, &discussion.key, &discussion.name, requests).await?;
+    Ok(Response::Created(target))
+}
+
+async fn check_unmuted(session: &Session, group: &GroupKey) -> Result<()> {
+    let (key, user, now) = (group.clone(), session.client.user.clone(), session.hub.now());
+    if session.hub.read(move |view| read::is_muted(view, &key, &user, now)).await? {
+        return Err((&Refused::Muted { group: group.key.id().into() }).into());
+    }
+    Ok(())
+}
+
+/// Submits `requests` together with a record that the user has chosen this name. An erasure uses the record to find the name.
+///
+/// One call contains both. Otherwise, a refused rename would overwrite the record of the current name.
+async fn call_naming(
+    session: &Session,
+    group: &GroupKey,
+    name: &str,
+    mut requests: Vec<(UserKey, Request)>,
+) -> Result {
+    let user = &session.client.user;
+    let (key, value) = names::authorship(user, group, name);
+    requests.insert(0, (user.clone(), Request::Set { key, value, replaces: Timestamp::ZERO }));
+    for (index, answer) in session.hub.call_all(requests).await.into_iter().enumerate() {
+        // A cluster without records has no erasures either.
+        if index > 0 || !matches!(answer, Err(Refused::Outdated(_))) {
+            answer.map_err(|why| ClientError::from(&why))?;
+        }
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
+/// Applies a change and sends its notice to the members.
+///
+/// A full node accepts removals but refuses messages, so a notice that is refused as busy is not an error.
+async fn call_with_notice(session: &Session, requests: Vec<(UserKey, Request)>) -> Result {
+    let notices: Vec<_> = requests.iter().map(|(_, request)| matches!(request, Request::Send(_))).collect();
+    for (is_notice, answer) in notices.into_iter().zip(session.hub.call_all(requests).await) {
+        if !(is_notice && matches!(answer, Err(Refused::Busy(_)))) {
+            answer.map_err(|why| ClientError::from(&why))?;
+        }
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
+/// Checks the rules and limits for inviting `users` to a discussion of `members` members, and counts the invitations.
+async fn invite(
+    session: &Session,
+    discussion: &Discussion,
+    users: Vec<UserKey>,
+    members: usize,
+) -> Result<()> {
+    let (hub, max) = (&session.hub, session.edge.config.groups.max_members);
+    if users.is_empty() {
+        return Ok(());
+    }
+    if members + users.len() > max {
+        return Err((&Refused::Full { what: "members in a group (groups.max_members)", max }).into());
+    }
+    let (discussion, by, now) = (discussion.clone(), session.client.user.clone(), hub.now());
+    let locks = &session.edge.inviting;
+    // Members see the ids in the notice, and anybody can invent one.
+    let invited = users.clone();
+    let unregistered = hub.read(move |view| discussion::unregistered(view, &invited)).await?;
+    let conversation = Conversation { kind: Kind::Discussion, target: discussion.key.key.id().into() };
+    texts::check_ids(session, &conversation, unregistered.iter().map(UserKey::id).collect()).await?;
+    let _alone = locks[UserId::of(&by).short() as usize % locks.len()].lock().await;
+    let requests = hub.read(move |view| Ok(discussion.invitations(view, &by, &users, now))).await?;
+    for answer in hub.call_all(requests.map_err(|why| ClientError::from(&why))?).await {
+        match answer {
+            // During an upgrade, invitations are not counted.
+            Ok(_) | Err(Refused::Outdated(_)) => {}
+            Err(why) => return Err((&why).into()),
+        }
+    }
+    Ok(())
+}
+
+/// Changes a discussion.
+pub(crate) async fn change(session: Arc<Session>, group: Conversation, changes: Vec<Change>) -> Result {
+    let key = key(&session, &group)?;
+    if group.kind != Kind::Discussion {
+        return match &changes[..] {
+            [Change::Remove(users)] => join_or_leave(&session, &key, users, false).await,
+            _ => Err(managed_by_application()),
+        };
+    }
+    // The first change must not take effect if a later one is refused.
+    for change in changes.iter().skip(1) {
+        decide(&session, &key, change).await?;
+    }
+    for change in changes {
+        let (discussion, mut requests) = decide(&session, &key, &change).await?;
+        if let Change::Add(users) = &change {
+            invite(&session, &discussion, discussion.new_members(users.clone()), discussion.members.len())
+                .await?;
+            // The user may have lost the right to invite while the back end checked the ids.
+            requests = decide(&session, &key, &change).await?.1;
+        }
+        if let Change::Rename(name) = &change {
+            check_unmuted(&session, &key).await?;
+            call_naming(&session, &key, name, requests).await?;
+        } else {
+            call_with_notice(&session, requests).await?;
+        }
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
+/// Reads a discussion, and returns it with the requests that apply `change`. Fails if the user may not make the change.
+async fn decide(
+    session: &Session,
+    key: &GroupKey,
+    change: &Change,
+) -> Result<(Discussion, Vec<(UserKey, Request)>)> {
+    let key = key.clone();
+    let discussion = session.hub.read(move |view| Discussion::read(view, key)).await?;
+    let requests = discussion.change(&session.client.user, change.clone(), session.hub.new_id());
+    Ok((discussion, requests.map_err(|why| ClientError::from(&why))?))
+}
+
+fn managed_by_application() -> ClientError {
+    ClientError::new(Code::NotAllowed, "only the application can change this group")
+}
+
+/// Joins a group that the application manages. If it has no name, it gets this one.
+pub(crate) async fn join(
+    session: Arc<Session>,
+    group: Conversation,
+    users: Vec<UserKey>,
+    name: Option<Arc<str>>,
+) -> Result {
+    let key = key(&session, &group)?;
+    let joined = join_or_leave(&session, &key, &users, true).await?;
+    if let Some(name) = name {
+        let of = key.clone();
+        if session.hub.read(move |view| read::group_name(view, &of)).await?.is_none() {
+            call_naming(&session, &key, &name, Vec::new()).await?;
+            let fact = (FactKey::Group(GroupSetting::Name, key), Some(FactValue::Text(name)));
+            session.hub.set(vec![fact]).await?;
+        }
+    }
+    Ok(joined)
+}
+
+/// The application can allow users to join and leave its groups themselves.
+async fn join_or_leave(session: &Session, key: &GroupKey, users: &[UserKey], joined: bool) -> Result {
+    let user = &session.client.user;
+    if users != [user.clone()] {
+        return Err(managed_by_application());
+    }
+    if !session.edge.config.groups.client_join {
+        let why = "users cannot join or leave groups themselves (groups.client_join)";
+        return Err(ClientError::new(Code::NotAllowed, why));
+    }
+    if joined {
+        call(session, vec![(user.clone(), Request::MayJoin)]).await?;
+        session.hub.add_members(key, users.to_vec(), session.edge.config.groups.max_members).await?;
+    } else {
+        session.hub.remove_members(key, users.to_vec()).await?;
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
+/// A page of the user's groups, or all of them without a `limit`.
+pub(crate) async fn groups(
+    session: Arc<Session>,
+    after: Option<Conversation>,
+    limit: Option<usize>,
+) -> Result {
+    let user = session.client.user.clone();
+    let page = session.hub.read(move |view| match limit {
+        Some(limit) => read::groups_after(view, &user, after.as_ref(), limit),
+        None => Ok((read::groups(view, &user)?, false)),
+    });
+    let (mut groups, mut more) = page.await?;
+    // A larger response could end the session.
+    let mut room = session.edge.config.limits.outbox.saturating_mul(if limit.is_some() { 1 } else { 3 });
+    let too_many = groups.iter().position(|(group, name)| {
+        room = room.saturating_sub(GROUP_BYTES + group.target.len() + name.len());
+        room == 0
+    });
+    if let Some(count) = too_many {
+        if limit.is_none() {
+            let why = "the list of groups exceeds three times limits.outbox. Read it in pages, with limit and after";
+            return Err(ClientError::new(Code::TooLarge, why));
+        }
+        groups.truncate(count);
+        more = true;
+    }
+    Ok(Response::Groups(groups, more))
+}
+
+pub(crate) async fn members(
+    session: Arc<Session>,
+    group: Conversation,
+    after: Arc<str>,
+    limit: usize,
+) -> Result {
+    let (user, key) = (session.client.user.clone(), key(&session, &group)?);
+    let page = session.hub.read(move |view| {
+        if !view.store.member(key.conversation(), user.id())?.is_member() {
+            return Ok(None);
+        }
+        let (members, more) = read::members(view, &key, &after, limit)?;
+        let discussion =
+            (key.kind == Kind::Discussion).then(|| Discussion::read(view, key.clone())).transpose()?;
+        let (total, total_capped) = match &discussion {
+            Some(discussion) => (discussion.members.len(), false),
+            None if after.is_empty() && !more => (members.len(), false),
+            None => {
+                read::members(view, &key, "", MAX_COUNTED).map(|(counted, more)| (counted.len(), more))?
+            }
+        };
+        let name = read::group_name(view, &key)?.unwrap_or_default();
+        let admin = discussion.map(|of| (of.admin().cloned().unwrap_or_default(), of.open));
+        let users = members.into_iter().map(|(user, _)| user).collect();
+        Ok(Some(Response::Members { users, more, total, total_capped, name, admin }))
+    });
+    page.await?.ok_or_else(not_member)
+}
+
+/// Changes settings of a conversation. `None`: stays as it is.
+pub(crate) async fn set(
+    session: Arc<Session>,
+    conversation: Conversation,
+    level: Option<Level>,
+    pinned: Option<bool>,
+) -> Result {
+    let (user, hub) = (&session.client.user, &session.hub);
+    let (of, which) = (user.clone(), conversation.clone());
+    let (known, levels) =
+        hub.read(move |view| Ok((read::settings(view, &of)?, Levels::read(view, &of, &which)?))).await?;
+    let check = |on: Option<bool>, all: &BTreeSet<Conversation>, max: usize, what| {
+        let is_new = on == Some(true) && !all.contains(&conversation);
+        if is_new && all.len() >= max { Err(ClientError::from(&Refused::Full { what, max })) } else { Ok(()) }
+    };
+    check(
+        level.map(Level::is_muted),
+        &known.do_not_disturb,
+        MAX_SILENT,
+        "conversations without notifications",
+    )?;
+    check(pinned, &known.pinned, MAX_PINNED, "pinned conversations")?;
+    let mut facts =
+        level.map(|level| levels.change(user, &conversation, level, hub.now())).unwrap_or_default();
+    let Conversation { kind, target } = conversation;
+    let pin = FactKey::Conversation(ConversationSetting::Pinned, user.clone(), kind, target);
+    facts.extend(pinned.map(|on| (pin, on.then(|| FactValue::Time(hub.now())))));
+    hub.set(facts).await?;
+    Ok(Response::Answer(Answer::Done))
+}
+
+/// Who has read one of the user's messages.
+pub(crate) async fn readers(session: Arc<Session>, group: Conversation, id: MessageId) -> Result {
+    let (user, key) = (session.client.user.clone(), key(&session, &group)?);
+    let readers =
+        session.hub.read(move |view| match read::message(view, key.conversation(), id, |_| true)? {
+            None => Ok(Err(Code::NotFound)),
+            Some(item) if item.message().is_some_and(|message| message.from == user) => {
+                Ok(read::readers(view, &key, &item, MAX_READERS)?.ok_or(Code::NotSupported))
+            }
+            _ => Ok(Err(Code::NotAllowed)),
+        });
+    match readers.await? {
+        Ok((users, total)) => Ok(Response::Readers(users, total)),
+        Err(Code::NotSupported) => {
+            let why =
+                format!("groups with more than {MAX_READERS} members do not show who has read a message");
+            Err(ClientError::new(Code::NotSupported, why))
+        }
+        Err(Code::NotFound) => Err(ClientError::new(Code::NotFound, "there is no such message")),
+        Err(code) => Err(ClientError::new(code, "only the sender can see who has read a message")),
+    }
+}
+
+/// Finds users by name.
+pub(crate) async fn find(session: Arc<Session>, text: Arc<str>, from: FindFrom, limit: usize) -> Result {
+    if !session.edge.config.user_search_on() {
+        let why = "users cannot search for others on this server (groups.user_search)";
+        return Err(ClientError::new(Code::NotAllowed, why));
+    }
+    let app = session.client.user.app().to_owned();
+    let found = session.hub.read(move |view| read::find_users(view, &app, text.trim(), from, limit));
+    Ok(Response::Found(found.await?))
+}

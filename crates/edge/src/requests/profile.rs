@@ -1,0 +1,100 @@
+//! The frames with which users read and change their own name and picture.
+
+use crate::{
+    protocol::{
+        Response,
+        errors::{ClientError, Code},
+    },
+    session::Session,
+};
+use hongyan_config::{BaseUrl, sign_in::Editable};
+use hongyan_core::read;
+use hongyan_interfaces::{
+    files::{self, FileError, FileId},
+    sign_in::MAX_NAME,
+};
+use std::sync::Arc;
+
+/// Largest picture, in bytes. Everybody who sees the user loads it.
+const MAX_PICTURE: u64 = 2 << 20;
+const PICTURE_TYPES: [&str; 4] = ["image/jpeg", "image/png", "image/gif", "image/webp"];
+
+fn editable(session: &Session) -> Editable {
+    session.edge.apps.now().get(session.client.user.app()).map(|app| app.profile).unwrap_or_default()
+}
+
+async fn stored(session: &Session) -> Result<read::Profile, ClientError> {
+    let user = session.client.user.clone();
+    Ok(session.hub.read(move |view| read::profile(view, &user)).await?)
+}
+
+pub(crate) async fn get(session: Arc<Session>) -> Result<Response, ClientError> {
+    Ok(Response::Profile(stored(&session).await?, editable(&session)))
+}
+
+/// Changes what is given. An empty `portrait` removes the picture.
+pub(crate) async fn set(
+    session: Arc<Session>,
+    name: Option<Arc<str>>,
+    portrait: Option<Arc<str>>,
+) -> Result<Response, ClientError> {
+    let (may, user, files) = (editable(&session), &session.client.user, &session.edge.features.files);
+    for (field, is_refused) in
+        [("name", name.is_some() && !may.name), ("portrait", portrait.is_some() && !may.portrait)]
+    {
+        if is_refused {
+            let why = format!("this app does not let users change their {field} (apps.profile)");
+            return Err(ClientError::new(Code::NotAllowed, why));
+        }
+    }
+    let name = name.map(|name| checked_name(&name)).transpose()?;
+    let portrait = match portrait {
+        Some(link) if !link.is_empty() => Some(keep_picture(&session, &link).await?),
+        other => other,
+    };
+    let old = FileId::in_link(&stored(&session).await?.portrait);
+    let replaced = old.filter(|old| portrait.as_ref().is_some_and(|new| FileId::in_link(new) != Some(*old)));
+    session.hub.register(user, name, portrait).await?;
+    if let Some(old) = replaced {
+        // An error usually means that the file is deleted, or not one of the user's.
+        let _ = files.keep(old, user, false).await;
+    }
+    get(session.clone()).await
+}
+
+fn checked_name(name: &str) -> Result<Arc<str>, ClientError> {
+    let name: Arc<str> = name.trim().into();
+    if name.is_empty() || name.len() > MAX_NAME || name.chars().any(char::is_control) {
+        return Err(ClientError::field(
+            "name",
+            format_args!("must be 1 to {MAX_NAME} bytes without control characters"),
+        ));
+    }
+    Ok(name)
+}
+
+/// Checks an uploaded picture, and exempts it from `files.retention`. Returns its link.
+async fn keep_picture(session: &Session, link: &str) -> Result<Arc<str>, ClientError> {
+    let (user, files) = (&session.client.user, &session.edge.features.files);
+    let foreign = || ClientError::field("portrait", "must be the link to a file that this user has uploaded");
+    let refusal = |error: FileError| match error.code {
+        files::Code::NotFound | files::Code::Gone => foreign(),
+        _ => ClientError::new(Code::Busy, error.to_string()).retry_after(1_000),
+    };
+    let id = FileId::in_link(link).ok_or_else(foreign)?;
+    // A configured address replaces the one that the client names.
+    let given = || BaseUrl::parse(link.rsplit_once("/v1/files/")?.0);
+    let base = BaseUrl::configured(&session.edge.config).or_else(given).ok_or_else(foreign)?;
+    let file = files.info(id).await.map_err(refusal)?;
+    if file.owner != *user {
+        return Err(foreign());
+    }
+    if !PICTURE_TYPES.contains(&file.media_type.as_str()) {
+        return Err(ClientError::field("portrait", "must be a JPEG, PNG, GIF or WebP image"));
+    }
+    if file.size > MAX_PICTURE {
+        return Err(ClientError::new(Code::TooLarge, format!("a portrait can have {MAX_PICTURE} bytes")));
+    }
+    files.keep(id, user, true).await.map_err(refusal)?;
+    Ok(files.link(id, base.as_str()).into())
+}

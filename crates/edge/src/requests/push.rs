@@ -1,0 +1,50 @@
+//! The frames for push notifications.
+
+use crate::{
+    protocol::{
+        PushRequest, Response, ServerFrame,
+        errors::{ClientError, Code},
+    },
+    session::Session,
+};
+use hongyan_core::replica::Answer;
+use hongyan_interfaces::push::{Invalid, Registration};
+use std::sync::Arc;
+
+pub(crate) async fn answer(session: Arc<Session>, request: PushRequest) -> Result<Response, ClientError> {
+    let (push, user, device) = (&session.edge.features.push, &session.client.user, &session.client.device);
+    match request {
+        PushRequest::Key => return Ok(Response::PushKey(push.public_key().await?)),
+        PushRequest::Register(given) => {
+            session.check_token().await?;
+            let given =
+                Registration { device: device.clone(), token_issued: Some(session.issued()), ..*given };
+            let valid = push.validate(user.app(), given).await;
+            let valid = valid.map_err(|invalid| match invalid {
+                Invalid::Field(name, why) => ClientError::field(name, why),
+                Invalid::NotConfigured(_) => ClientError::new(Code::NotSupported, invalid.to_string()),
+                Invalid::Store(error) => error.into(),
+            })?;
+            push.register(&session.hub, user, valid).await?;
+        }
+        PushRequest::Unregister(which) => push.unregister(user, device, which).await?,
+    }
+    Ok(Response::Answer(Answer::Done))
+}
+
+impl Session {
+    /// Tells a session that has begun of its device's dead registrations.
+    pub(crate) fn report_ended_registrations(&self) {
+        if !self.edge.features.push.may_have_ended(&self.client.user) {
+            return;
+        }
+        let Some(session) = self.edge.registry.get(self.id) else { return };
+        self.edge.tracker.spawn(async move {
+            let ended = session.edge.push().ended_for(&session.client.user, &session.client.device).await;
+            // After a failure, the next session is told.
+            for ended in ended.unwrap_or_default() {
+                session.send(&ServerFrame::PushEnded(&ended));
+            }
+        });
+    }
+}

@@ -1,0 +1,188 @@
+//! Requests that are answered from the store.
+
+use crate::{
+    protocol::{
+        Response,
+        errors::{ClientError, Code},
+    },
+    session::Session,
+};
+use hongyan_core::{
+    log::{FactKey, FactValue, GroupKey},
+    model::{Conversation, MessageId, UserKey},
+    read::{self, Direction, ListRequest, Order},
+    replica::{Answer, Caller, Input, Request},
+};
+use std::{sync::Arc, time::Duration};
+use tokio_util::task::AbortOnDropHandle;
+
+/// Maximum number of users that a user can block.
+const MAX_BLOCKS: usize = 3_000;
+/// Soft limit for the size of a page, in bytes: the page ends with the message that exceeds it. `limits.outbox` can lower it.
+pub(crate) const PAGE_BYTES: usize = 256 << 10;
+/// How long a session keeps the order of its conversation list for the next page.
+const KEEP_ORDER: Duration = Duration::from_secs(10);
+
+type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
+
+/// The rest of a conversation list, and the task that drops it after [`KEEP_ORDER`].
+pub(crate) struct KeptOrder {
+    order: Order,
+    _expiry: AbortOnDropHandle<()>,
+}
+
+pub(crate) async fn block(session: Arc<Session>, other: Arc<str>, block: bool) -> Result {
+    let known = blocked_users(&session, Some(&other)).await?;
+    if block && known.len() >= MAX_BLOCKS && !known.contains(&other) {
+        let why = format!("a user can block at most {MAX_BLOCKS} others");
+        return Err(ClientError::new(Code::NotAllowed, why));
+    }
+    let hub = &session.hub;
+    let value = block.then(|| FactValue::Time(hub.now()));
+    hub.set(vec![(FactKey::Blocked(session.client.user.clone(), other), value)]).await?;
+    Ok(Response::Answer(Answer::Done))
+}
+
+pub(crate) async fn blocks(session: Arc<Session>) -> Result {
+    Ok(Response::Blocks(blocked_users(&session, None).await?))
+}
+
+pub(crate) async fn is_blocked(session: Arc<Session>, other: Arc<str>) -> Result {
+    Ok(Response::IsBlocked(blocked_users(&session, Some(&other)).await?.contains(&other)))
+}
+
+/// The users whom the session's user has blocked. Checks first that `other` is a valid id.
+async fn blocked_users(session: &Session, other: Option<&str>) -> Result<Vec<Arc<str>>> {
+    if let Some(other) = other {
+        session.client.user.sibling(other).map_err(|bad| ClientError::field("user", bad))?;
+    }
+    let user = session.client.user.clone();
+    Ok(session.hub.read(move |view| read::blocks(view, &user)).await?)
+}
+
+/// Subscribes to the presence of users, except for those who have blocked the session's user. The state machine responds.
+///
+/// * `turn`: number of the request among those of this type.
+pub(crate) async fn watch(
+    session: Arc<Session>,
+    r: u64,
+    turn: u32,
+    users: Vec<UserKey>,
+) -> Result<Option<Response>> {
+    let user = session.client.user.clone();
+    let visible = session.hub.read(move |view| {
+        let mut visible = Vec::with_capacity(users.len());
+        for other in users {
+            let block = view.store.fact(&FactKey::Blocked(other.clone(), user.id().into()))?;
+            if block.is_none_or(|block| block.value.is_none()) {
+                visible.push(other);
+            }
+        }
+        Ok(visible)
+    });
+    let visible = visible.await?;
+    // Held until the request is queued, so that a newer subscription follows this one.
+    let newest = session.watches.lock();
+    let request = if *newest == turn { Request::Watch(visible) } else { Request::Online(visible) };
+    let input = Input::Request(Caller::Session(session.id, r), session.client.user.clone(), request);
+    if session.edge.hub.submit_now(vec![input]) {
+        return Ok(None);
+    }
+    Err(ClientError::new(Code::Busy, "the server is busy").retry_after(200))
+}
+
+pub(crate) async fn history(
+    session: Arc<Session>,
+    conversation: Conversation,
+    direction: Direction,
+    limit: usize,
+) -> Result {
+    let user = session.client.user.clone();
+    let bytes = PAGE_BYTES.min(session.edge.config.limits.outbox);
+    let now = session.hub.now();
+    let page = session.hub.read(move |view| {
+        let id = conversation.id(&user);
+        let member = match (conversation.kind.is_between_two(), user.sibling(&conversation.target)) {
+            (true, _) => None,
+            (false, Ok(key)) => {
+                let group = GroupKey::new(conversation.kind, key);
+                let Some(member) = read::readable(view, &group, user.id(), now)? else { return Ok(None) };
+                Some(member)
+            }
+            (false, Err(_)) => return Ok(None),
+        };
+        read::history(view, id, view.reader(&user)?.within(member.as_ref()), direction, limit, bytes)
+            .map(Some)
+    });
+    page.await?.map(Response::History).ok_or_else(not_member)
+}
+
+pub(crate) async fn history_at(
+    session: Arc<Session>,
+    conversation: Conversation,
+    time: hongyan_core::model::Timestamp,
+    before: bool,
+    limit: usize,
+) -> Result {
+    let id = conversation.id(&session.client.user);
+    let direction = session.hub.read(move |view| read::direction_at(view, id, time, before)).await?;
+    history(session, conversation, direction, limit).await
+}
+
+pub(crate) fn not_member() -> ClientError {
+    ClientError::new(Code::NotMember, "the user is not a member of the group")
+}
+
+pub(crate) async fn conversations(
+    session: Arc<Session>,
+    before: MessageId,
+    limit: usize,
+    preview: bool,
+) -> Result {
+    let user = session.client.user.clone();
+    let request =
+        ListRequest { before, limit, bytes: PAGE_BYTES.min(session.edge.config.limits.outbox), preview };
+    let mut order = session.order.lock().take().map(|kept| kept.order);
+    let page =
+        session.hub.read(move |view| Ok((read::conversation_page(view, &user, request, &mut order)?, order)));
+    let (page, order) = page.await?;
+    // Most clients read only the first page.
+    if let Some(order) = order.filter(|_| before != MessageId::MAX) {
+        let owner = Arc::downgrade(&session);
+        let expiry = session.edge.tracker.spawn(async move {
+            tokio::time::sleep(KEEP_ORDER).await;
+            owner.upgrade().inspect(|session| *session.order.lock() = None);
+        });
+        *session.order.lock() = Some(Box::new(KeptOrder { order, _expiry: AbortOnDropHandle::new(expiry) }));
+    }
+    Ok(Response::Conversations(page))
+}
+
+pub(crate) async fn conversation(session: Arc<Session>, which: Conversation, preview: bool) -> Result {
+    let user = session.client.user.clone();
+    let listed = session.hub.read(move |view| {
+        let mut listed = read::conversation(view, &user, &which)?;
+        listed.iter_mut().filter(|_| preview).for_each(read::Listed::shorten);
+        Ok(listed)
+    });
+    Ok(Response::Conversation(listed.await?))
+}
+
+pub(crate) async fn unread(session: Arc<Session>) -> Result {
+    let user = session.client.user.clone();
+    Ok(Response::Unread(session.hub.read(move |view| read::all_unread(view, &user)).await?))
+}
+
+pub(crate) async fn users(session: Arc<Session>, users: Vec<UserKey>) -> Result {
+    let profiles = session.hub.read(move |view| {
+        let mut profiles = Vec::with_capacity(users.len());
+        for user in users {
+            let profile = read::profile(view, &user)?;
+            profiles.push((user, profile));
+        }
+        Ok(profiles)
+    });
+    let mut profiles = profiles.await?;
+    profiles.retain(|(_, profile)| profile.registered.is_some());
+    Ok(Response::Users(profiles))
+}

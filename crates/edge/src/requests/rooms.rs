@@ -1,0 +1,166 @@
+//! Requests about chatrooms.
+
+pub use hongyan_core::attributes::{MAX_ATTRIBUTES, MAX_KEY, MAX_VALUE};
+
+use crate::{
+    protocol::{
+        Response,
+        errors::{ClientError, Code},
+    },
+    session::Session,
+};
+use hongyan_core::{
+    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
+    model::{Kind, MessageId, Timestamp},
+    read::{self, Direction, View},
+    replica::{Answer, Refused, Request},
+    store::StoreError,
+};
+use std::sync::Arc;
+
+/// Soft limit for the size of the messages that a new member gets, in bytes.
+const MESSAGE_BYTES: usize = 256 << 10;
+
+type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
+
+fn key(session: &Session, room: &str) -> Result<GroupKey> {
+    let key = session.client.user.sibling(room).map_err(|bad| ClientError::field("target", bad))?;
+    Ok(GroupKey::new(Kind::Chatroom, key))
+}
+
+async fn call(session: &Session, request: Request) -> Result<Answer> {
+    let answer = session.hub.call(session.client.user.clone(), request).await;
+    answer.map_err(|why| (&why).into())
+}
+
+/// What decides whether a user may enter a room.
+struct Door {
+    exists: bool,
+    banned: bool,
+    stays: bool,
+}
+
+impl Door {
+    fn read(view: View<'_>, room: &GroupKey, user: &str, now: Timestamp) -> Result<Self, StoreError> {
+        Ok(Self {
+            exists: read::group_setting(view, room, GroupSetting::Created)?.is_some(),
+            banned: read::is_banned(view, room, user, now)?,
+            stays: read::member_setting(view, room, MemberSetting::Stays, user)?.is_some(),
+        })
+    }
+}
+
+pub(crate) async fn enter(session: Arc<Session>, room: Arc<str>, count: usize, create: bool) -> Result {
+    let (hub, user, key) = (&session.hub, &session.client.user, key(&session, &room)?);
+    let door = async || {
+        let (key, user, now) = (key.clone(), user.clone(), hub.now());
+        hub.read(move |view| Door::read(view, &key, user.id(), now)).await
+    };
+    let first = door().await?;
+    if !first.exists && !create {
+        return Err(ClientError::new(Code::NotFound, "there is no such chatroom"));
+    }
+    let banned = || ClientError::new(Code::Banned, "the user is banned from this chatroom");
+    if first.banned {
+        return Err(banned());
+    }
+    if !first.exists {
+        let created = FactKey::Group(GroupSetting::Created, key.clone());
+        hub.set(vec![(created, Some(FactValue::Time(hub.now())))]).await?;
+    }
+    let enter = Request::EnterRoom { session: session.id, room: key.clone(), stays: first.stays };
+    call(&session, enter).await?;
+    // Read again: whoever is banned before the session has entered the room is not removed from it.
+    let door = door().await?;
+    if door.banned || !door.exists {
+        call(&session, Request::LeaveRoom(session.id, key)).await?;
+        return Err(match door.banned {
+            true => banned(),
+            false => ClientError::new(Code::NotFound, "there is no such chatroom"),
+        });
+    }
+    let Answer::Room { total, .. } =
+        call(&session, Request::RoomMembers { room: key.clone(), limit: 0, newest: false }).await?
+    else {
+        return Err(ClientError::new(Code::Internal, "wrong answer"));
+    };
+    let (user, now) = (user.clone(), hub.now());
+    let found = hub.read(move |view| {
+        let page = match read::readable(view, &key, user.id(), now)?.filter(|_| count > 0) {
+            None => read::HistoryPage::default(),
+            Some(access) => {
+                let (reader, newest) =
+                    (view.reader(&user)?.in_group(&access), Direction::Before(MessageId::MAX));
+                read::history(view, key.conversation(), reader, newest, count, MESSAGE_BYTES)?
+            }
+        };
+        Ok::<_, StoreError>((page, read::attributes(view, &key)?))
+    });
+    let (read::HistoryPage { messages, next }, attributes) = found.await?;
+    let more = next.is_some() && messages.len() < count;
+    Ok(Response::RoomEntered { messages, more, total, attributes })
+}
+
+pub(crate) async fn leave(session: Arc<Session>, room: Arc<str>) -> Result {
+    let key = key(&session, &room)?;
+    call(&session, Request::LeaveRoom(session.id, key)).await.map(Response::Answer)
+}
+
+/// Fails unless the user is in the room.
+async fn check_member(session: &Session, key: &GroupKey) -> Result<()> {
+    let user: Arc<str> = session.client.user.id().into();
+    match call(session, Request::InRoom(key.clone(), vec![user])).await? {
+        Answer::Online(members) if !members.is_empty() => Ok(()),
+        _ => Err(ClientError::new(Code::NotMember, "the user is not in this chatroom")),
+    }
+}
+
+pub(crate) async fn info(session: Arc<Session>, room: Arc<str>, limit: usize, newest: bool) -> Result {
+    let key = key(&session, &room)?;
+    check_member(&session, &key).await?;
+    let Answer::Room { total, members } =
+        call(&session, Request::RoomMembers { room: key.clone(), limit, newest }).await?
+    else {
+        return Err(ClientError::new(Code::Internal, "wrong answer"));
+    };
+    let attributes = session.hub.read(move |view| read::attributes(view, &key)).await?;
+    Ok(Response::RoomInfo { total, members, attributes })
+}
+
+/// A change of an attribute. Without a value, the attribute is removed.
+pub(crate) struct SetAttribute {
+    pub key: Arc<str>,
+    pub value: Option<Arc<str>>,
+    pub force: bool,
+    pub auto_delete: bool,
+}
+
+pub(crate) async fn set(session: Arc<Session>, room: Arc<str>, change: SetAttribute) -> Result {
+    let (hub, by) = (&session.hub, session.client.user.id());
+    let room = key(&session, &room)?;
+    check_member(&session, &room).await?;
+    let SetAttribute { key, value, force, auto_delete } = change;
+    if key.is_empty() || key.len() > MAX_KEY || key.chars().any(char::is_control) {
+        let why = format_args!("must be 1 to {MAX_KEY} bytes without control characters");
+        return Err(ClientError::field("key", why));
+    }
+    if value.as_ref().is_some_and(|value| value.chars().count() > MAX_VALUE) {
+        return Err(ClientError::new(Code::TooLarge, format!("the value exceeds {MAX_VALUE} characters")));
+    }
+    let of = room.clone();
+    let known = hub.read(move |view| read::attributes(view, &of)).await?;
+    let old = known.iter().find(|attribute| attribute.key == key);
+    match (old, &value) {
+        (None, None) => return Err(ClientError::new(Code::NotFound, "the chatroom has no such attribute")),
+        (None, Some(_)) if known.len() >= MAX_ATTRIBUTES => {
+            return Err((&Refused::Full { what: "attributes", max: MAX_ATTRIBUTES }).into());
+        }
+        (Some(old), _) if !force && *old.by != *by => {
+            return Err(ClientError::new(Code::NotAllowed, "another user has set this attribute"));
+        }
+        _ => {}
+    }
+    let value = value.map(|value| FactValue::Attribute { value, by: by.into(), auto_delete });
+    hub.set(vec![(FactKey::Attribute(room, key), value)]).await?;
+    Ok(Response::Answer(Answer::Done))
+}

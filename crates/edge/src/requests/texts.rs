@@ -1,0 +1,236 @@
+//! Which texts of a request other users can read, and the checks of these texts: sensitive words, and the webhook `before_send`.
+//!
+//! Every request of a client passes [`filter`]. [`texts`] names every kind of request, so a new one has to say which texts it has.
+
+use super::checks;
+use crate::{
+    protocol::{
+        ClientRequest, NewMessage,
+        errors::{ClientError, Code},
+    },
+    session::Session,
+};
+use hongyan_core::{
+    log::Amend,
+    model::{Content, Conversation, Kind},
+};
+use hongyan_interfaces::words::Verdict;
+use std::sync::Arc;
+
+/// A text in a request.
+enum Text<'a> {
+    /// The content and the notification of a message. [`checks`] passes it to `before_send`, in the order of the session's messages.
+    Message(&'a mut NewMessage),
+    /// A text that clients display, and its `msgType` for `before_send`.
+    Plain(&'static str, &'a mut Arc<str>),
+    /// A key that programs compare. A word can block it, but not replace a part of it.
+    Key(&'a str),
+}
+
+/// The texts of a request, and the conversation in which they appear.
+fn texts(request: &mut ClientRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
+    use ClientRequest as Of;
+    let group_name = |name| Text::Plain("hongyan:group_name", name);
+    match request {
+        // `amending::filtered_piece` checks the streamed text, because a word can span pieces.
+        Of::Send(message) | Of::Piece { message, .. } => (None, vec![Text::Message(message)]),
+        Of::Recall { conversation, extra, .. } | Of::MarkedRecall(conversation, _, extra, _) => {
+            (Some(conversation.clone()), vec![Text::Plain("hongyan:recall", extra)])
+        }
+        Of::Amend(conversation, _, change) => (Some(conversation.clone()), of_amendment(change)),
+        Of::CreateGroup { name, .. } => {
+            (Some(Conversation { kind: Kind::Discussion, target: "".into() }), vec![group_name(name)])
+        }
+        Of::AddMembers { group, name, .. } | Of::SetGroup { group, name, .. } => {
+            (Some(group.clone()), name.iter_mut().map(group_name).collect())
+        }
+        Of::SetProfile(name, _) => {
+            (None, name.iter_mut().map(|name| Text::Plain("hongyan:user_name", name)).collect())
+        }
+        Of::SetAttribute { room, key, value: Some(value), .. } => {
+            let room = Conversation { kind: Kind::Chatroom, target: room.clone() };
+            (Some(room), vec![Text::Key(key), Text::Plain("hongyan:attribute", value)])
+        }
+        Of::SetAttribute { value: None, .. }
+        | Of::Read { .. }
+        | Of::Watch(_)
+        | Of::Block(_)
+        | Of::Unblock(_)
+        | Of::Blocks
+        | Of::IsBlocked(_)
+        | Of::History { .. }
+        | Of::HistoryAt { .. }
+        | Of::Conversations { .. }
+        | Of::Conversation(..)
+        | Of::Unread
+        | Of::Users(_)
+        | Of::Groups { .. }
+        | Of::Members { .. }
+        | Of::RemoveMembers(..)
+        | Of::Setting { .. }
+        | Of::Readers(..)
+        | Of::Push(_)
+        | Of::Profile
+        | Of::Find(..)
+        | Of::Search(_)
+        | Of::EnterRoom { .. }
+        | Of::LeaveRoom(_)
+        | Of::RoomInfo { .. } => (None, Vec::new()),
+    }
+}
+
+fn of_amendment(change: &mut Amend) -> Vec<Text<'_>> {
+    match change {
+        Amend::Reaction(emoji, true) => vec![Text::Plain("hongyan:reaction", emoji)],
+        Amend::Reaction(emoji, false) => vec![Text::Key(emoji)],
+        Amend::Expansion(keys) => {
+            let mut texts = Vec::new();
+            for (key, value) in keys {
+                texts.push(Text::Key(key));
+                texts.extend(value.as_mut().map(|value| Text::Plain("hongyan:expansion", value)));
+            }
+            texts
+        }
+        // `amending::edit` checks an edit, because that needs the class of the stored message.
+        Amend::Edit(_) | Amend::Hide | Amend::Clear | Amend::Erased => Vec::new(),
+    }
+}
+
+/// Applies the app's sensitive words to the request `r`.
+pub(crate) fn filter(session: &Session, r: u64, request: &mut ClientRequest) -> Result<(), ClientError> {
+    if !session.edge.features.words.has(session.client.user.app()) {
+        return Ok(());
+    }
+    for text in texts(request).1 {
+        match text {
+            Text::Message(message) => {
+                if let Some(push) = &mut message.push {
+                    plain(session, &mut push.text)?;
+                    plain(session, &mut push.options.title)?;
+                }
+                if content(session, &message.class, &mut message.content)? {
+                    session.replaced(r, &message.content);
+                }
+            }
+            Text::Plain(_, text) => drop(plain(session, text)?),
+            Text::Key(text) => key(session, text)?,
+        }
+    }
+    Ok(())
+}
+
+/// Whether the request has to pass [`ask_back_end`].
+pub(crate) fn needs_back_end(session: &Session, request: &mut ClientRequest) -> bool {
+    !matches!(request, ClientRequest::Send(_))
+        && session.edge.features.webhooks.checks_texts(session.client.user.app())
+        && texts(request).1.iter().any(|text| match text {
+            Text::Plain(_, text) => !text.is_empty(),
+            Text::Key(_) => true,
+            Text::Message(_) => false,
+        })
+}
+
+/// Passes the texts other than messages to `before_send`, and applies its changes.
+pub(crate) async fn ask_back_end(session: &Session, request: &mut ClientRequest) -> Result<(), ClientError> {
+    let (conversation, texts) = texts(request);
+    let mut keys = Vec::new();
+    for text in texts {
+        match text {
+            Text::Plain(class, text) if !text.is_empty() => {
+                *text = ask(session, conversation.as_ref(), class, text).await?;
+            }
+            Text::Key(key) => keys.push(key),
+            Text::Plain(..) | Text::Message(_) => {}
+        }
+    }
+    ask_about_keys(session, conversation.as_ref(), &keys).await
+}
+
+/// Checks ids that a client has invented and others will read.
+pub(crate) async fn check_ids(
+    session: &Session,
+    conversation: &Conversation,
+    ids: Vec<&str>,
+) -> Result<(), ClientError> {
+    ids.iter().try_for_each(|id| key(session, id))?;
+    if !session.edge.features.webhooks.checks_texts(session.client.user.app()) {
+        return Ok(());
+    }
+    ask_about_keys(session, Some(conversation), &ids).await
+}
+
+/// Passes keys to `before_send` as one text. Keys cannot be replaced, so a replacement refuses them.
+async fn ask_about_keys(
+    session: &Session,
+    conversation: Option<&Conversation>,
+    keys: &[&str],
+) -> Result<(), ClientError> {
+    let text = keys.join("\n");
+    if keys.is_empty() || *ask(session, conversation, "hongyan:keys", &text).await? == *text {
+        return Ok(());
+    }
+    Err(ClientError::new(Code::NotAllowed, "the application has refused a key or an id"))
+}
+
+async fn ask(
+    session: &Session,
+    conversation: Option<&Conversation>,
+    class: &str,
+    text: &str,
+) -> Result<Arc<str>, ClientError> {
+    // The limit on checks is per session. Without this, a user could exceed it by closing sessions and opening new ones.
+    if session.ended().is_some() {
+        return Err(ClientError::new(Code::Busy, "the session has ended"));
+    }
+    let (client, webhooks) = (&session.client, &session.edge.features.webhooks);
+    let checked = webhooks.before_text(&client.user, client.address, conversation, class, text).await;
+    // A ban or a logout ends the session, but not a request that waits for the back end.
+    if session.ended().is_some() {
+        session.check_token().await?;
+    }
+    checked.map_err(|why| checks::refusal(&why))
+}
+
+/// Applies the words to a content. Returns whether something was replaced.
+pub(crate) fn content(session: &Session, class: &str, content: &mut Content) -> Result<bool, ClientError> {
+    let verdict = session.edge.features.words.check(session.client.user.app(), class, content);
+    if let Verdict::Replaced(new) = &verdict {
+        charge_growth(session, content.json().len(), new.json().len());
+    }
+    apply(verdict, content)
+}
+
+/// Applies the words to a plain text. Returns whether something was replaced.
+pub(crate) fn plain<T: AsRef<str> + From<String>>(
+    session: &Session,
+    text: &mut T,
+) -> Result<bool, ClientError> {
+    let verdict = session.edge.features.words.check_text(session.client.user.app(), text.as_ref());
+    if let Verdict::Replaced(new) = &verdict {
+        charge_growth(session, text.as_ref().len(), new.len());
+    }
+    apply(verdict, text)
+}
+
+/// A replacement can be much longer than its word. The additional bytes count for the writer's rate limit.
+fn charge_growth(session: &Session, before: usize, after: usize) {
+    session.quota.frames.lock().refill(after.saturating_sub(before));
+}
+
+/// Refuses a key or an id with a blocking word.
+pub fn key(session: &Session, key: &str) -> Result<(), ClientError> {
+    plain(session, &mut key.to_owned()).map(drop)
+}
+
+fn apply<T: Into<U>, U>(verdict: Verdict<T>, checked: &mut U) -> Result<bool, ClientError> {
+    match verdict {
+        Verdict::Pass => Ok(false),
+        Verdict::Replaced(new) => {
+            *checked = new.into();
+            Ok(true)
+        }
+        Verdict::Blocked => {
+            Err(ClientError::new(Code::Sensitive, "the message contains a word that is not allowed"))
+        }
+    }
+}

@@ -1,0 +1,71 @@
+//! Moves all clients to other nodes: before this node shuts down, or while only this node refuses messages.
+
+use super::End;
+use crate::{Edge, peers::nodes};
+use hongyan_core::replica::SessionId;
+use std::{collections::HashSet, sync::atomic::Ordering, time::Duration};
+use tokio::time::Instant;
+
+/// Time between two clients that are asked to move. With many clients, it is shorter: all are asked within `MAX_SPREAD`.
+const BETWEEN: Duration = Duration::from_millis(2);
+const MAX_SPREAD: Duration = Duration::from_secs(5);
+const POLL: Duration = Duration::from_millis(20);
+/// Clients move after only this node has refused messages for this time. When a shared database fails, some nodes notice it up to 5 s after others.
+const REFUSAL: Duration = Duration::from_secs(6);
+
+/// Asks all clients that are not in `asked` to connect to another node. Distributes the requests over up to `max`.
+fn ask(edge: &Edge, asked: &mut HashSet<SessionId>, max: Duration) {
+    let mut sessions = edge.registry.all();
+    sessions.retain(|session| session.ended().is_none() && asked.insert(session.id));
+    let count = sessions.len().max(1) as u32;
+    let spread = max.min(MAX_SPREAD).min(BETWEEN * count);
+    for (i, session) in sessions.iter().enumerate() {
+        session.ask_to_move((spread * i as u32 / count).as_millis() as u64);
+    }
+}
+
+/// Asks all clients to connect to another node, and waits until they have. Returns how many were still connected at the deadline.
+pub(crate) async fn run(edge: &Edge, deadline: Duration) -> usize {
+    let until = Instant::now() + deadline;
+    let mut asked = HashSet::new();
+    loop {
+        // A client may have been connecting when the drain began, so new sessions can appear.
+        // Half of the time is left for clients that need a second attempt.
+        ask(edge, &mut asked, deadline / 2);
+        edge.polls.close_ended();
+        let left = edge.registry.len();
+        if left == 0 && edge.closing.load(Ordering::Acquire) == 0 {
+            return 0;
+        }
+        if Instant::now() >= until {
+            for session in edge.registry.all() {
+                session.end(End::Leaving, "");
+            }
+            return left;
+        }
+        tokio::time::sleep(POLL).await;
+    }
+}
+
+/// Whether this node refuses messages that others accept.
+#[derive(Default)]
+pub(crate) struct Refusal {
+    since: Option<Instant>,
+    asked: HashSet<SessionId>,
+}
+
+impl Refusal {
+    /// Asks the clients to move if this has lasted for [`REFUSAL`]. `refuses`: whether this node refuses messages.
+    pub fn update(&mut self, edge: &Edge, refuses: bool) {
+        if !refuses || nodes::list(edge).len() == 1 {
+            return *self = Self::default();
+        }
+        if self.since.get_or_insert_with(Instant::now).elapsed() < REFUSAL {
+            return;
+        }
+        if self.asked.is_empty() && edge.sessions() > 0 {
+            tracing::warn!("only this node refuses messages, so its clients move to others");
+        }
+        ask(edge, &mut self.asked, MAX_SPREAD);
+    }
+}

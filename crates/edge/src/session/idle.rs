@@ -1,0 +1,134 @@
+//! Ends sessions whose clients have stopped sending or reading.
+//!
+//! One timer checks all sessions, which needs less memory than a timer per session. The transports count every part of a large
+//! message as a sign of life.
+
+use super::{End, Transport};
+use crate::{Edge, protocol::errors::Code};
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// How often all sessions are checked.
+const INTERVAL: Duration = Duration::from_secs(2);
+/// Seconds that a client has to receive the close reason. Then the connection is dropped.
+const CLOSE_WITHIN: u32 = 5;
+
+/// Time that a client has for each byte that was sent to it, before it counts as silent (8 kbit/s). The node cannot see the download,
+/// because proxies and routers buffer it.
+pub(crate) const TIME_PER_BYTE: Duration = Duration::from_millis(1);
+
+/// What a WebSocket has sent and its client may not have received yet.
+///
+/// On a slow line with a large buffer, the acknowledgements of TCP wait behind this data, so the client cannot even send a ping.
+#[derive(Debug)]
+pub(crate) struct Backlog {
+    /// Bytes so far, and their number when the last ping was sent.
+    sent: u64,
+    pinged: u64,
+    /// When the slowest line has delivered everything.
+    until: Instant,
+}
+
+impl Backlog {
+    /// A smaller backlog does not keep a session alive. Otherwise, any steady traffic would.
+    const NOTICEABLE: Duration = Duration::from_secs(4);
+    /// The time for a full send buffer.
+    const MAX: Duration = Duration::from_secs(512);
+    /// Bytes after which a ping finds out whether the line is fast.
+    const PING_AFTER: u64 = 32 * 1_024;
+
+    pub fn new(now: Instant) -> Self {
+        Self { sent: 0, pinged: 0, until: now }
+    }
+
+    pub fn add(&mut self, now: Instant, bytes: usize) {
+        self.sent += bytes as u64;
+        self.until = (self.until.max(now) + TIME_PER_BYTE * bytes as u32).min(now + Self::MAX);
+    }
+
+    /// The payload of a ping, if one is due.
+    pub fn take_ping(&mut self) -> Option<[u8; 8]> {
+        (self.sent - self.pinged >= Self::PING_AFTER).then(|| {
+            self.pinged = self.sent;
+            self.sent.to_be_bytes()
+        })
+    }
+
+    /// The client has everything before the ping with this payload.
+    pub fn pong(&mut self, now: Instant, payload: &[u8]) {
+        let Ok(received) = payload.try_into().map(u64::from_be_bytes) else { return };
+        let rest = u32::try_from(self.sent.saturating_sub(received)).unwrap_or(u32::MAX);
+        self.until = self.until.min(now + TIME_PER_BYTE * rest);
+    }
+
+    /// Whether it explains why the client is silent.
+    pub fn explains_silence(&self, now: Instant) -> bool {
+        now + Self::NOTICEABLE < self.until
+    }
+}
+
+/// Ends idle sessions. Never returns.
+pub(crate) async fn run(edge: Arc<Edge>) {
+    let sessions = &edge.config.sessions;
+    let timeout = sessions.idle_timeout.as_secs_f64().ceil() as u32;
+    // The answer to a ping needs time, even if `ping_interval` is almost `idle_timeout`.
+    let is_close = (sessions.idle_timeout / 2..sessions.idle_timeout).contains(&sessions.ping_interval);
+    let ping =
+        if is_close { sessions.idle_timeout / 2 } else { sessions.ping_interval }.as_secs().max(1) as u32;
+    let mut interval = tokio::time::interval(INTERVAL.min(sessions.idle_timeout / 4));
+    interval.set_missed_tick_behavior(tokio::time::MissedTickBehavior::Delay);
+    loop {
+        interval.tick().await;
+        edge.polls.keep_downloading();
+        for session in edge.registry.all() {
+            // Polling clients read only when they poll, so unread frames do not mean that they have disconnected.
+            let is_socket = session.client.transport == Transport::WebSocket;
+            if session.idle().0 >= ping && session.ended().is_none() && session.pause().is_some() {
+                // The node itself does not read, because the user has sent too many bytes.
+                session.mark_active();
+            }
+            let (silent, unread) = session.idle();
+            if silent > timeout {
+                session.end(End::Code(Code::Timeout), "the client has sent nothing for too long");
+            } else if unread > timeout && is_socket {
+                session.end(End::Code(Code::Timeout), "the client has read nothing for too long");
+            }
+            if silent >= ping && is_socket {
+                session.request_probe();
+            }
+            if session.ended().is_some() && silent.max(unread) > timeout + CLOSE_WITHIN {
+                session.abort();
+            }
+        }
+        edge.polls.close_ended();
+        edge.quotas.forget_unused();
+        edge.adapter.tick(&edge);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backlog_explains_silence_until_it_is_confirmed_or_old() {
+        let start = Instant::now();
+        let after = |seconds| start + Duration::from_secs(seconds);
+        let mut backlog = Backlog::new(start);
+        backlog.add(start, 1_000);
+        assert!(!backlog.explains_silence(start) && backlog.take_ping().is_none());
+        backlog.add(start, 299_000);
+        let ping = backlog.take_ping().unwrap();
+        assert!(backlog.explains_silence(after(290)) && !backlog.explains_silence(after(300)));
+        backlog.add(start, 20_000);
+        assert_eq!(backlog.take_ping(), None);
+        backlog.pong(start, &[]);
+        assert!(backlog.explains_silence(after(290)));
+        backlog.pong(start, &ping);
+        assert!(backlog.explains_silence(after(10)) && !backlog.explains_silence(after(20)));
+        backlog.add(start, 10_000_000);
+        assert!(!backlog.explains_silence(start + Backlog::MAX));
+    }
+}

@@ -1,0 +1,273 @@
+//! Frames that wait to be sent to a client.
+//!
+//! Frames are encoded into chunks, each of which becomes one transport message. An empty outbox uses no memory.
+//!
+//! A single frame can be larger than any limit of the outbox, such as a message with a full expansion. That must not end the receiver's session, so
+//! the limits apply to the [backlog](Outbox::backlog).
+
+use crate::protocol::codec::Delimiters;
+use std::{
+    collections::VecDeque,
+    sync::{
+        Arc,
+        atomic::{AtomicUsize, Ordering},
+    },
+};
+
+/// A chunk of at least this many bytes gets no more frames.
+const CHUNK: usize = 64 * 1_024;
+
+/// Oversized frames that can wait at a time: an entry and a response.
+const OVERSIZED: usize = 2;
+
+/// Smallest capacity of a new chunk, in bytes.
+const FIRST: usize = 1_024;
+
+/// See the module documentation.
+#[derive(Debug, Default)]
+pub struct Outbox {
+    chunks: VecDeque<Chunk>,
+    bytes: usize,
+    /// Entries that were added.
+    entries: u64,
+    /// Entries that were taken by the transport.
+    taken: u64,
+    /// Size of all large outboxes of the node: those with more than one chunk.
+    total: Arc<AtomicUsize>,
+    /// What `total` contains of this outbox.
+    counted: usize,
+    /// See [`Self::expect`].
+    expected: usize,
+    /// See [`Self::release`].
+    ready: bool,
+}
+
+#[derive(Debug)]
+struct Chunk {
+    bytes: Vec<u8>,
+    /// Value of `Outbox::entries` after its last frame.
+    entries: u64,
+}
+
+impl Outbox {
+    /// An empty outbox. `total` is the same for all outboxes of the node.
+    pub fn new(total: Arc<AtomicUsize>) -> Self {
+        let mut outbox = Self::default();
+        outbox.total = total;
+        outbox
+    }
+
+    /// Updates `total`.
+    fn count(&mut self) {
+        let large = if self.bytes > CHUNK { self.bytes } else { 0 };
+        if large != self.counted {
+            self.total.fetch_add(large.wrapping_sub(self.counted), Ordering::Relaxed);
+            self.counted = large;
+        }
+    }
+
+    /// Whether this outbox is large, and all large ones together exceed `limit` bytes. A frame that is larger than that can travel alone.
+    pub fn exceeds_total(&self, limit: usize) -> bool {
+        let total = self.total.load(Ordering::Relaxed);
+        self.counted > 0 && total > limit && total - self.largest().min(total) > limit / 2
+    }
+
+    /// The size of the largest chunk.
+    pub fn largest(&self) -> usize {
+        self.chunks.iter().map(|chunk| chunk.bytes.len()).max().unwrap_or(0)
+    }
+
+    /// Size of all chunks, without the first [`OVERSIZED`] ones of more than `oversized` bytes.
+    pub fn backlog(&self, oversized: usize) -> usize {
+        let sizes = self.chunks.iter().map(|chunk| chunk.bytes.len());
+        self.bytes - sizes.filter(|size| *size > oversized).take(OVERSIZED).sum::<usize>()
+    }
+
+    /// Counts the next frame as an entry. Call it before [`Self::push`].
+    pub const fn count_entry(&mut self) {
+        self.entries += 1;
+    }
+
+    /// How many entries the client can have received.
+    pub const fn taken(&self) -> u64 {
+        self.taken
+    }
+
+    /// Reserves `bytes` for the next frames, at most one chunk. This avoids repeated reallocation.
+    pub fn expect(&mut self, bytes: usize) {
+        match self.chunks.back_mut() {
+            Some(last) => last.bytes.reserve(bytes.min(CHUNK.saturating_sub(last.bytes.len()))),
+            None => self.expected = bytes,
+        }
+    }
+
+    /// Adds a frame, which `encode` appends to the buffer.
+    pub fn push(&mut self, delimiters: Delimiters, encode: impl FnOnce(&mut Vec<u8>)) {
+        let is_open = self.chunks.back().is_some_and(|last| last.bytes.len() < CHUNK);
+        if !is_open {
+            let capacity = std::mem::take(&mut self.expected).clamp(FIRST, CHUNK);
+            self.chunks.push_back(Chunk { bytes: Vec::with_capacity(capacity), entries: 0 });
+        }
+        let Some(chunk) = self.chunks.back_mut() else { return };
+        let before = chunk.bytes.len();
+        chunk.bytes.extend_from_slice(if is_open { delimiters.separator } else { delimiters.begin });
+        chunk.entries = self.entries;
+        encode(&mut chunk.bytes);
+        self.bytes += chunk.bytes.len() - before;
+        self.count();
+    }
+
+    /// Marks the queued frames as ready to be sent. The outbox stays ready until it is empty.
+    pub fn release(&mut self) {
+        self.ready = !self.is_empty();
+    }
+
+    /// Whether it contains frames that were released.
+    pub const fn is_ready(&self) -> bool {
+        self.ready
+    }
+
+    /// Removes the next transport message.
+    pub fn take(&mut self, delimiters: Delimiters) -> Option<Vec<u8>> {
+        let Chunk { mut bytes, entries } = self.chunks.pop_front()?;
+        self.taken = entries;
+        self.bytes -= bytes.len();
+        self.count();
+        if self.chunks.is_empty() {
+            self.chunks = VecDeque::new();
+            self.ready = false;
+        }
+        bytes.extend_from_slice(delimiters.end);
+        Some(bytes)
+    }
+
+    /// Drops all frames.
+    pub fn clear(&mut self) {
+        self.chunks = VecDeque::new();
+        self.ready = false;
+        self.bytes = 0;
+        self.count();
+    }
+
+    /// Size of all chunks.
+    pub const fn bytes(&self) -> usize {
+        self.bytes
+    }
+
+    /// Whether there are no frames.
+    pub fn is_empty(&self) -> bool {
+        self.chunks.is_empty()
+    }
+}
+
+impl Drop for Outbox {
+    fn drop(&mut self) {
+        self.clear();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn large_outboxes_are_counted_together() {
+        let total = Arc::default();
+        let mut outboxes: Vec<_> = (0..3).map(|_| Outbox::new(Arc::clone(&total))).collect();
+        let fill = |outbox: &mut Outbox, bytes| {
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', bytes)));
+        };
+        fill(&mut outboxes[0], CHUNK / 2);
+        fill(&mut outboxes[1], 2 * CHUNK);
+        fill(&mut outboxes[2], 3 * CHUNK);
+        assert!(!outboxes[0].exceeds_total(CHUNK), "a small outbox is never the reason");
+        assert!(outboxes[1].exceeds_total(5 * CHUNK) && !outboxes[1].exceeds_total(5 * CHUNK + 2));
+        outboxes.pop();
+        assert!(!outboxes[1].exceeds_total(2 * CHUNK + 1));
+        outboxes[1].take(JSON);
+        assert_eq!(total.load(Ordering::Relaxed), 0);
+    }
+
+    #[test]
+    fn an_oversized_entry_and_an_oversized_response_are_no_backlog() {
+        let mut outbox = Outbox::default();
+        let mut backlogs = Vec::new();
+        for _ in 0..3 {
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', 5 * CHUNK - 1)));
+            backlogs.push((outbox.backlog(2 * CHUNK), outbox.exceeds_total(4 * CHUNK)));
+        }
+        assert_eq!(backlogs, [(0, false), (0, true), (5 * CHUNK, true)]);
+    }
+
+    const JSON: Delimiters = Delimiters { begin: b"[", separator: b",", end: b"]" };
+
+    #[test]
+    fn frames_are_delimited_and_an_empty_outbox_uses_no_memory() {
+        let mut outbox = Outbox::default();
+        assert_eq!(outbox.take(JSON), None);
+        outbox.push(JSON, |out| out.extend_from_slice(b"{\"a\":1}"));
+        outbox.push(JSON, |out| out.extend_from_slice(b"{}"));
+        assert_eq!(outbox.bytes(), 11);
+        assert_eq!(outbox.take(JSON).unwrap(), b"[{\"a\":1},{}]");
+        assert!(outbox.is_empty() && outbox.bytes() == 0 && outbox.chunks.capacity() == 0);
+    }
+
+    #[test]
+    fn an_outbox_is_ready_from_its_release_until_it_is_empty() {
+        let mut outbox = Outbox::default();
+        let add_chunk =
+            |outbox: &mut Outbox| outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK)));
+        outbox.release();
+        add_chunk(&mut outbox);
+        assert!(!outbox.is_ready(), "releasing an empty outbox has no effect");
+        outbox.release();
+        add_chunk(&mut outbox);
+        outbox.take(JSON);
+        assert!(outbox.is_ready(), "later frames do not delay released ones");
+        outbox.take(JSON);
+        assert!(!outbox.is_ready());
+        add_chunk(&mut outbox);
+        outbox.release();
+        outbox.clear();
+        assert!(!outbox.is_ready());
+    }
+
+    #[test]
+    fn expected_frames_fit_without_growing_up_to_the_size_of_a_chunk() {
+        let mut outbox = Outbox::default();
+        for (expected, capacity) in [(5_000, 5_000), (0, FIRST), (100 * CHUNK, CHUNK)] {
+            outbox.expect(expected);
+            outbox.push(JSON, |out| out.extend_from_slice(b"{}"));
+            assert_eq!(outbox.take(JSON).unwrap().capacity(), capacity);
+        }
+    }
+
+    #[test]
+    fn entries_count_as_taken_with_their_chunk() {
+        let mut outbox = Outbox::default();
+        for _ in 0..2 {
+            outbox.count_entry();
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK)));
+            outbox.push(JSON, |out| out.extend_from_slice(b"{}"));
+        }
+        let mut taken = Vec::new();
+        while outbox.take(JSON).is_some() {
+            taken.push(outbox.taken());
+        }
+        assert_eq!(taken, [1, 2, 2]);
+    }
+
+    #[test]
+    fn long_chunks_end_between_frames() {
+        let mut outbox = Outbox::default();
+        for _ in 0..3 {
+            outbox.push(JSON, |out| out.extend(std::iter::repeat_n(b'1', CHUNK)));
+        }
+        let mut count = 0;
+        while let Some(chunk) = outbox.take(JSON) {
+            assert!(chunk.starts_with(b"[1") && chunk.ends_with(b"1]"));
+            count += 1;
+        }
+        assert_eq!((count, outbox.bytes()), (3, 0));
+    }
+}

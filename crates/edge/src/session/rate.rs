@@ -1,0 +1,255 @@
+//! Limits what a user may cost per second, over all sessions on this node: frames, messages, bytes, time for reads, lookups of other
+//! users, and new sessions.
+//!
+//! Too many frames and messages are refused. Too many bytes slow the user down: the node pauses before it reads more.
+
+use hongyan_config::Limits;
+use hongyan_core::model::UserKey;
+use hongyan_hub::ReadQuota;
+use parking_lot::Mutex;
+use std::{
+    collections::HashMap,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// Holds at most `burst` tokens and gains `rate` per second. A rate of 0 means no limit.
+#[derive(Debug)]
+struct Bucket {
+    rate: f64,
+    burst: f64,
+    tokens: f64,
+}
+
+impl Bucket {
+    fn new(rate: u32, burst: u32) -> Self {
+        let burst = f64::from(burst.max(rate).max(1));
+        Self { rate: rate.into(), burst, tokens: burst }
+    }
+
+    fn refill(&mut self, seconds: f64) {
+        self.tokens = (self.tokens + seconds * self.rate).min(self.burst);
+    }
+
+    /// Takes a token. The error is the number of milliseconds until there is one.
+    fn take(&mut self) -> Result<(), u64> {
+        if self.rate == 0.0 {
+            return Ok(());
+        }
+        if self.tokens >= 1.0 {
+            self.tokens -= 1.0;
+            return Ok(());
+        }
+        Err(((1.0 - self.tokens) / self.rate * 1_000.0).ceil() as u64)
+    }
+
+    /// Takes tokens even if there are not enough. The others are owed.
+    fn charge(&mut self, cost: usize) {
+        if self.rate > 0.0 {
+            self.tokens -= cost as f64;
+        }
+    }
+
+    /// Seconds until nothing is owed.
+    fn owed(&self) -> f64 {
+        if self.tokens < 0.0 { -self.tokens / self.rate } else { 0.0 }
+    }
+
+    fn is_full(&self) -> bool {
+        self.tokens >= self.burst
+    }
+}
+
+/// What a frame costs.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Cost {
+    /// Whether it counts as a message.
+    pub send: bool,
+    /// Bytes that it writes to disk in addition to the frame itself, approximately.
+    pub written: usize,
+    /// Users whose name or presence it requests.
+    pub lookups: usize,
+    /// Whether further bytes may be charged when it is served. It is refused while the user owes more than one pause makes up for.
+    pub is_open_ended: bool,
+}
+
+/// The limits of one user.
+#[derive(Debug)]
+pub struct RateLimiter {
+    sends: Bucket,
+    bytes: Bucket,
+    frames: Bucket,
+    lookups: Bucket,
+    opens: Bucket,
+    /// Frames that were refused since the last accepted one.
+    refused: u32,
+    last: Instant,
+}
+
+/// After a pause, a user can send this many times `limits.bytes_per_second` at once.
+const BURST: u32 = 8;
+/// Longest pause, so that the session does not time out.
+const MAX_PAUSE: Duration = Duration::from_secs(4);
+/// Lookups of users per second, and at once. A member list of a large group needs thousands. Without a limit, one user could try all
+/// short user ids within minutes.
+const LOOKUPS: (u32, u32) = (200, 10_000);
+/// New sessions per second, and at once. Each reads the store and is announced to the other nodes.
+const OPENS: (u32, u32) = (2, 100);
+/// After more refused frames in a row than this, the session ends.
+const MAX_REFUSED: u32 = 2_000;
+
+impl RateLimiter {
+    /// A limiter that accepts a full burst.
+    #[must_use]
+    pub fn new(limits: &Limits) -> Self {
+        let unless_off = |rate| if limits.frames_per_second == 0 { 0 } else { rate };
+        Self {
+            sends: Bucket::new(limits.sends_per_second, limits.sends_burst),
+            bytes: Bucket::new(limits.bytes_per_second, limits.bytes_per_second.saturating_mul(BURST)),
+            frames: Bucket::new(limits.frames_per_second, limits.frames_per_second.saturating_mul(4)),
+            lookups: Bucket::new(unless_off(LOOKUPS.0), LOOKUPS.1),
+            opens: Bucket::new(unless_off(OPENS.0), OPENS.1),
+            refused: 0,
+            last: Instant::now(),
+        }
+    }
+
+    /// Adds tokens for the time since the last call, and charges `received` bytes. Call it once for each transport message.
+    pub fn refill(&mut self, received: usize) {
+        let now = Instant::now();
+        let seconds = now.duration_since(self.last).as_secs_f64();
+        self.last = now;
+        self.sends.refill(seconds);
+        self.bytes.refill(seconds);
+        self.bytes.charge(received);
+        self.frames.refill(seconds);
+        self.lookups.refill(seconds);
+        self.opens.refill(seconds);
+    }
+
+    /// Whether a frame is accepted. The error is the number of milliseconds after which the next one is.
+    pub fn frame(&mut self, cost: Cost) -> Result<(), u64> {
+        let excess = self.bytes.owed() - MAX_PAUSE.as_secs_f64();
+        let taken = if cost.is_open_ended && excess > 0.0 {
+            Err((excess * 1_000.0).ceil() as u64)
+        } else {
+            self.frames.take()
+        };
+        let taken = taken.and_then(|()| if cost.send { self.sends.take() } else { Ok(()) });
+        let taken = taken.and_then(|()| if cost.lookups > 0 { self.lookups.take() } else { Ok(()) });
+        if taken.is_ok() {
+            self.bytes.charge(cost.written);
+            self.lookups.charge(cost.lookups.saturating_sub(1));
+        }
+        self.refused = if taken.is_ok() { 0 } else { self.refused.saturating_add(1) };
+        taken
+    }
+
+    /// Whether a new session is accepted. The error is the same as that of [`Self::frame`].
+    pub fn open(&mut self) -> Result<(), u64> {
+        self.refill(0);
+        self.opens.take()
+    }
+
+    /// Takes back the last [`Self::open`].
+    pub fn refund_open(&mut self) {
+        self.opens.tokens += 1.0;
+    }
+
+    /// How long the node has to wait before it reads more from the user.
+    #[must_use]
+    pub fn pause(&self) -> Option<Duration> {
+        let owed = self.bytes.owed();
+        (owed > 0.0).then(|| Duration::from_secs_f64(owed.min(MAX_PAUSE.as_secs_f64())))
+    }
+
+    /// Whether too many frames in a row were refused, so that the session has to end.
+    #[must_use]
+    pub const fn is_exceeded_for_long(&self) -> bool {
+        self.refused > MAX_REFUSED
+    }
+}
+
+/// Reads of a user that run at a time. The others wait.
+const READS: usize = 1;
+
+/// What a user may cost. All sessions of the user share it.
+#[derive(Clone, Debug)]
+pub struct Quota {
+    /// Limits frames.
+    pub frames: Arc<Mutex<RateLimiter>>,
+    /// Limits reads.
+    pub reads: Arc<ReadQuota>,
+}
+
+/// The quotas of all users who have used something recently.
+#[derive(Debug, Default)]
+pub struct Quotas(Mutex<HashMap<UserKey, Quota>>);
+
+impl Quotas {
+    /// The quota of a user.
+    pub fn of(&self, user: &UserKey, limits: &Limits) -> Quota {
+        let new = || Quota {
+            frames: Arc::new(Mutex::new(RateLimiter::new(limits))),
+            reads: Arc::new(ReadQuota::new(READS, limits.read_time)),
+        };
+        self.0.lock().entry(user.clone()).or_insert_with(new).clone()
+    }
+
+    /// Forgets users without sessions, unless they could use this to get a new burst.
+    pub fn forget_unused(&self) {
+        self.0.lock().retain(|_, Quota { frames, reads }| {
+            let mut of = frames.lock();
+            of.refill(0);
+            let buckets = [&of.sends, &of.bytes, &of.frames, &of.lookups, &of.opens];
+            Arc::strong_count(frames) > 1
+                || !reads.is_full()
+                || !buckets.iter().all(|bucket| bucket.is_full())
+        });
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn new_sessions_do_not_get_a_new_burst() {
+        let (quotas, user) = (Quotas::default(), UserKey::new("app", "ann").unwrap());
+        let limits = Limits { bytes_per_second: 1_000, ..Limits::default() };
+        let large = Cost { send: true, written: 6_000, ..Cost::default() };
+        assert!(quotas.of(&user, &limits).frames.lock().frame(large).is_ok());
+        assert!(quotas.of(&user, &limits).frames.lock().pause().is_none());
+        quotas.forget_unused();
+        let again = quotas.of(&user, &limits).frames;
+        assert!(again.lock().frame(large).is_ok());
+        let pause = again.lock().pause().unwrap();
+        assert!((3.0..=4.0).contains(&pause.as_secs_f64()), "{pause:?}");
+    }
+
+    #[test]
+    fn lookups_and_new_sessions_are_limited() {
+        let mut limiter = RateLimiter::new(&Limits::default());
+        let lookup = Cost { lookups: 100, ..Cost::default() };
+        assert_eq!((0..200).filter(|_| limiter.frame(lookup).is_ok()).count(), 100);
+        assert!(limiter.frame(Cost { send: true, written: 100, ..Cost::default() }).is_ok());
+        assert_eq!((0..200).filter(|_| limiter.open().is_ok()).count(), 100);
+    }
+
+    #[test]
+    fn a_burst_is_accepted_before_the_rate_applies() {
+        let mut bucket = Bucket::new(10, 20);
+        assert_eq!((0..30).filter(|_| bucket.take().is_ok()).count(), 20);
+        assert_eq!(bucket.take(), Err(100));
+        bucket.refill(0.5);
+        assert_eq!((0..30).filter(|_| bucket.take().is_ok()).count(), 5);
+        bucket.refill(1e9);
+        assert_eq!((0..30).filter(|_| bucket.take().is_ok()).count(), 20);
+    }
+
+    #[test]
+    fn a_rate_of_zero_means_no_limit() {
+        let mut bucket = Bucket::new(0, 0);
+        assert!((0..10_000).all(|_| bucket.take().is_ok()));
+    }
+}

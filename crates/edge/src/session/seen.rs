@@ -1,0 +1,78 @@
+//! What the client of a session has seen, so that it causes no push notification.
+
+use hongyan_core::{
+    log::Vector,
+    model::{UserId, UserKey},
+};
+use hongyan_interfaces::push::Notifier;
+use parking_lot::Mutex;
+use std::collections::VecDeque;
+
+/// Unacknowledged cursors that a session keeps. A further one replaces the newest.
+const CURSORS: usize = 32;
+
+/// Follows the cursors and acknowledgements of one session. It is visible until its client says otherwise.
+#[derive(Default)]
+pub struct Watch(Mutex<Option<Box<Watched>>>);
+
+struct Watched {
+    user: UserId,
+    hidden: bool,
+    acknowledged: u64,
+    /// The cursors that do not count as seen yet, each with the number of entries before it.
+    cursors: VecDeque<(u64, Vector)>,
+}
+
+impl Watched {
+    fn new(user: &UserKey) -> Box<Self> {
+        Box::new(Self { user: UserId::of(user), hidden: false, acknowledged: 0, cursors: VecDeque::new() })
+    }
+
+    fn settle(&mut self, push: &dyn Notifier) {
+        let count = self.cursors.iter().take_while(|(n, _)| *n <= self.acknowledged).count();
+        if count == 0 {
+            return;
+        }
+        // The last of them covers the others. A hidden page keeps it until it is shown.
+        self.cursors.drain(..count - 1);
+        if !self.hidden
+            && let Some((_, cursor)) = self.cursors.pop_front()
+        {
+            push.seen(self.user, &cursor);
+        }
+    }
+}
+
+impl Watch {
+    /// The session has sent `cursor` after its first `n` entries.
+    pub fn cursor(&self, push: &dyn Notifier, user: &UserKey, n: u64, cursor: &Vector) {
+        if !push.is_used() {
+            return;
+        }
+        let mut watched = self.0.lock();
+        let watched = watched.get_or_insert_with(|| Watched::new(user));
+        if push.may_notify(watched.user) {
+            if watched.cursors.len() == CURSORS {
+                watched.cursors.pop_back();
+            }
+            watched.cursors.push_back((n, cursor.clone()));
+            watched.settle(push);
+        }
+    }
+
+    /// The client has acknowledged its first `n` entries.
+    pub fn acknowledged(&self, push: &dyn Notifier, n: u64) {
+        if let Some(watched) = &mut *self.0.lock() {
+            watched.acknowledged = watched.acknowledged.max(n);
+            watched.settle(push);
+        }
+    }
+
+    /// The page was shown or hidden.
+    pub fn set_visible(&self, push: &dyn Notifier, user: &UserKey, visible: bool) {
+        let mut watched = self.0.lock();
+        let watched = watched.get_or_insert_with(|| Watched::new(user));
+        watched.hidden = !visible;
+        watched.settle(push);
+    }
+}

@@ -1,0 +1,173 @@
+//! HTTP routes, and which pages may use them.
+
+use super::websocket;
+use crate::{Edge, local::login, peers::nodes, protocol::codec::json};
+use axum::{
+    Extension, Router,
+    extract::{DefaultBodyLimit, FromRequestParts, Request, State, WebSocketUpgrade},
+    http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header, request::Parts},
+    middleware::Next,
+    response::{IntoResponse, Response},
+    routing::{any, get, post},
+};
+use hongyan_config::BaseUrl;
+use hongyan_server::{connections::Connection, public::Caller};
+use std::{
+    convert::Infallible,
+    net::{IpAddr, Ipv4Addr, SocketAddr},
+    sync::Arc,
+};
+
+/// The remote address of a connection. The listener adds it to every request.
+#[derive(Clone, Copy, Debug)]
+pub struct PeerAddress(pub SocketAddr);
+
+/// Extracts the client's address from a request.
+pub struct ClientAddress(pub IpAddr);
+
+impl<S: Sync> FromRequestParts<S> for ClientAddress {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, Infallible> {
+        let peer = || parts.extensions.get::<PeerAddress>().map(|peer| peer.0.ip());
+        let address = parts.extensions.get::<Caller>().map(|caller| caller.address).or_else(peer);
+        Ok(Self(address.unwrap_or(Ipv4Addr::UNSPECIFIED.into())))
+    }
+}
+
+pub(crate) fn router(edge: &Arc<Edge>) -> Router {
+    let clients = Router::new()
+        .route("/v1/ws", any(upgrade))
+        .merge(json::polling::routes())
+        .route("/v1/nodes", get(all_nodes))
+        .route("/v1/relays", get(all_relays))
+        .route("/v1/ping", get(ping))
+        .layer(DefaultBodyLimit::max(edge.config.limits.frame));
+    let own = Router::new()
+        .route("/v1/mode", get(login::mode))
+        .route("/v1/dev/login", post(login::login))
+        .route("/v1/dev/users", get(login::users))
+        .layer(DefaultBodyLimit::max(4_096));
+    edge.with_cors(clients).merge(own).with_state(edge.clone())
+}
+
+async fn upgrade(
+    State(edge): State<Arc<Edge>>,
+    ClientAddress(address): ClientAddress,
+    Caller { base, .. }: Caller,
+    headers: HeaderMap,
+    Extension(connection): Extension<Arc<Connection>>,
+    upgrade: WebSocketUpgrade,
+) -> Response {
+    if let Some(refusal) = refuse_origin(&edge, &headers, &base) {
+        return refusal;
+    }
+    limited(&edge, upgrade)
+        .on_upgrade(move |socket| websocket::run(edge, &json::Json, socket, address, connection))
+}
+
+/// The response to a page that may not connect.
+pub fn refuse_origin(edge: &Edge, headers: &HeaderMap, base: &BaseUrl) -> Option<Response> {
+    let why =
+        "This page is not allowed to connect. Add its origin to `origins` in the server configuration.\n";
+    let is_refused = !allows(edge, headers.get(header::ORIGIN)?, headers, base);
+    is_refused.then(|| (StatusCode::FORBIDDEN, why).into_response())
+}
+
+/// Sets the limits of a WebSocket.
+pub fn limited(edge: &Edge, upgrade: WebSocketUpgrade) -> WebSocketUpgrade {
+    let frame = edge.config.limits.frame;
+    upgrade
+        // Initial size. It grows with longer messages.
+        .read_buffer_size(512)
+        // Messages are large enough to be written one by one.
+        .write_buffer_size(0)
+        .max_write_buffer_size(edge.config.limits.outbox.saturating_mul(8).max(4 << 20))
+        .max_message_size(frame)
+        .max_frame_size(frame)
+}
+
+pub(crate) const JSON: (HeaderName, HeaderValue) =
+    (header::CONTENT_TYPE, HeaderValue::from_static("application/json"));
+pub(crate) const NO_STORE: (HeaderName, HeaderValue) =
+    (header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
+
+/// The nodes to which clients can connect.
+async fn all_nodes(State(edge): State<Arc<Edge>>) -> Response {
+    let body = json::node_list(&edge.config.node, &nodes::list(&edge));
+    ([NO_STORE, JSON], body).into_response()
+}
+
+/// The same, for clients of commit `921edc7`.
+async fn all_relays(State(edge): State<Arc<Edge>>) -> Response {
+    ([NO_STORE, JSON], json::relay_list(&edge.config.node, &nodes::list(&edge))).into_response()
+}
+
+/// Lets clients measure the round trip.
+async fn ping() -> Response {
+    let timing = (HeaderName::from_static("timing-allow-origin"), HeaderValue::from_static("*"));
+    (StatusCode::NO_CONTENT, [NO_STORE, timing]).into_response()
+}
+
+/// Whether pages of `origin` may use this node. Pages that a node of the cluster has served always can.
+pub(crate) fn allows(edge: &Edge, origin: &HeaderValue, headers: &HeaderMap, base: &BaseUrl) -> bool {
+    let Ok(origin) = origin.to_str() else { return false };
+    let own = headers.get(header::HOST).and_then(|host| host.to_str().ok());
+    let host = origin.split_once("://").map(|(_, host)| host);
+    edge.config.origins.iter().any(|allowed| allowed == "*" || allowed == origin)
+        || (host.is_some() && host == own)
+        || base.origin() == origin
+        || edge
+            .peers
+            .nodes()
+            .iter()
+            .any(|node| BaseUrl::parse(&node.url).is_some_and(|url| url.origin() == origin))
+}
+
+pub(crate) async fn cors(State(edge): State<Arc<Edge>>, request: Request, next: Next) -> Response {
+    let origin = allowed_origin(&edge, request.headers(), || Caller::of(request.extensions()).base);
+    if request.method() == Method::OPTIONS {
+        preflight(origin)
+    } else {
+        share(origin, next.run(request).await)
+    }
+}
+
+impl Edge {
+    /// Answers a request whose path [`is_poll`](crate::is_poll) accepts. `base` returns the URL of this node for its headers.
+    pub async fn poll(
+        self: &Arc<Self>,
+        request: Request,
+        connection: &Connection,
+        base: impl FnOnce(&HeaderMap) -> BaseUrl,
+    ) -> Response {
+        let origin = allowed_origin(self, request.headers(), || base(request.headers()));
+        if request.method() == Method::OPTIONS {
+            return preflight(origin);
+        }
+        share(origin, json::polling::serve(self, request, connection).await)
+    }
+}
+
+/// The origin of the page that has sent a request, if it may use this node.
+fn allowed_origin(edge: &Edge, headers: &HeaderMap, base: impl FnOnce() -> BaseUrl) -> Option<HeaderValue> {
+    headers.get(header::ORIGIN).filter(|origin| allows(edge, origin, headers, &base())).cloned()
+}
+
+/// Lets pages of `origin` read a response.
+fn share(origin: Option<HeaderValue>, mut response: Response) -> Response {
+    if let Some(origin) = origin {
+        response.headers_mut().insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin);
+        response.headers_mut().append(header::VARY, HeaderValue::from_static("origin"));
+    }
+    response
+}
+
+fn preflight(origin: Option<HeaderValue>) -> Response {
+    let allowed = origin.is_some().then_some([
+        (header::ACCESS_CONTROL_ALLOW_METHODS, "GET, POST, DELETE"),
+        (header::ACCESS_CONTROL_ALLOW_HEADERS, "content-type"),
+        (header::ACCESS_CONTROL_MAX_AGE, "86400"),
+    ]);
+    share(origin, (StatusCode::NO_CONTENT, allowed, ()).into_response())
+}

@@ -1,0 +1,395 @@
+//! Long polling: sessions over separate HTTP requests.
+//!
+//! Responses are numbered. The server keeps the last one until the client confirms it, and repeats it on request. Any node
+//! accepts the requests of a session and forwards them to the node of the session.
+
+use crate::{
+    Edge,
+    peers::forward,
+    protocol::{
+        codec::Codec,
+        errors::{ClientError, Code},
+    },
+    requests,
+    session::{End, Session, Transport, idle::TIME_PER_BYTE, open},
+};
+use bytes::Bytes;
+use futures_util::future::poll_fn;
+use hongyan_core::{model::NodeId, signature::Purpose};
+use hongyan_hub::apps::{App, Apps};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::HashMap,
+    net::IpAddr,
+    sync::Arc,
+    task::Poll,
+    time::{Duration, Instant},
+};
+use tokio::sync::{Notify, Semaphore};
+
+/// A request of a polling client. `sid` is the session's secret.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PollRequest {
+    /// Waits for frames.
+    Receive {
+        /// The session.
+        sid: String,
+        /// Number of the last response that the client has.
+        seq: u64,
+        /// Longest wait, in seconds.
+        wait: u64,
+    },
+    /// Sends frames.
+    Send {
+        /// The session.
+        sid: String,
+        /// The frames.
+        message: Vec<u8>,
+    },
+    /// Ends the session.
+    End {
+        /// The session.
+        sid: String,
+    },
+}
+
+impl PollRequest {
+    /// The session's secret.
+    #[must_use]
+    pub fn sid(&self) -> &str {
+        match self {
+            Self::Receive { sid, .. } | Self::Send { sid, .. } | Self::End { sid } => sid,
+        }
+    }
+}
+
+/// The response to a [`PollRequest`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PollResponse {
+    /// Its number.
+    pub seq: u64,
+    /// A transport message. Empty if there is nothing to receive.
+    pub message: Bytes,
+}
+
+/// Bytes of the signature in a session's secret.
+const SIGNATURE: usize = 8;
+/// Seconds for which the last response of an ended session is kept after the client's last request.
+const KEEP_ENDED: u32 = 10;
+
+/// A polling session.
+pub struct PollSession {
+    session: Arc<Session>,
+    last: Mutex<PollResponse>,
+    /// Until when the client may be busy with the last response.
+    downloading: Mutex<Instant>,
+    /// Number of the newest request that waits for frames. Older ones then return without frames. A request holds the lock
+    /// while it registers its waker, so that an older request cannot overwrite the waker of a newer one.
+    turn: Mutex<u64>,
+    newer: Notify,
+    /// Limits concurrent requests with frames.
+    sending: Semaphore,
+}
+
+/// Requests with frames that a session can have at a time.
+const MAX_SENDING: usize = 2;
+
+/// The polling sessions of this node, by their secret.
+#[derive(Default)]
+pub struct PollSessions(Mutex<HashMap<String, Arc<PollSession>>>);
+
+impl PollSessions {
+    fn get(&self, sid: &str) -> Result<Arc<PollSession>, ClientError> {
+        self.0.lock().get(sid).cloned().ok_or_else(no_session)
+    }
+
+    /// Drops all sessions at the end of a drain. They hold references to the edge, which would otherwise never be dropped.
+    pub fn clear(&self) {
+        let all = std::mem::take(&mut *self.0.lock());
+        all.values().for_each(|poll| open::close(&poll.session));
+    }
+
+    /// A part of a request has arrived. Has no effect if another node has the session.
+    pub fn mark_active(&self, sid: &str) {
+        if let Some(poll) = self.0.lock().get(sid) {
+            poll.session.mark_active();
+        }
+    }
+
+    /// Counts the clients as active that may still be receiving a large response.
+    pub fn keep_downloading(&self) {
+        let now = Instant::now();
+        let all = self.0.lock();
+        all.values()
+            .filter(|poll| now < *poll.downloading.lock())
+            .for_each(|poll| poll.session.mark_active());
+    }
+
+    /// Closes the sessions that have ended. Their last response can still be requested for some seconds.
+    pub fn close_ended(&self) {
+        let mut ended = Vec::new();
+        self.0.lock().retain(|_, poll| {
+            if poll.session.ended().is_some() {
+                ended.push(poll.clone());
+            }
+            !(poll.session.is_over() && poll.session.idle().0 > KEEP_ENDED)
+        });
+        ended.iter().for_each(|poll| open::close(&poll.session));
+    }
+}
+
+impl PollSession {
+    /// A response is on its way to the client.
+    fn responded(&self, response: &PollResponse) {
+        *self.downloading.lock() = Instant::now() + TIME_PER_BYTE * response.message.len() as u32;
+    }
+
+    /// The next response. `seq` is the number of the last one that the client has.
+    async fn receive(&self, seq: u64, wait: Duration) -> Result<PollResponse, ClientError> {
+        let turn = {
+            let mut newest = self.turn.lock();
+            *newest += 1;
+            *newest
+        };
+        self.newer.notify_waiters();
+        {
+            let mut last = self.last.lock();
+            if seq.checked_add(1) == Some(last.seq) {
+                return Ok(last.clone());
+            }
+            if seq != last.seq {
+                let why = format!("{seq} is not the number of the last response, {}", last.seq);
+                return Err(ClientError::field("seq", why));
+            }
+            // The client has received the last response.
+            last.message = Bytes::new();
+        }
+        let news = poll_fn(|cx| {
+            let newest = self.turn.lock();
+            if *newest != turn {
+                return Poll::Pending;
+            }
+            self.session.waker.register(cx.waker());
+            drop(newest);
+            if self.session.has_news() { Poll::Ready(()) } else { Poll::Pending }
+        });
+        tokio::select! {
+            () = news => {}
+            () = self.replaced(turn) => {}
+            () = tokio::time::sleep(wait) => {}
+        }
+        let mut last = self.last.lock();
+        if *self.turn.lock() != turn {
+            return Ok(PollResponse { seq, message: Bytes::new() });
+        }
+        match self.session.take() {
+            (Some(message), _) => {
+                self.session.edge.hub.metrics().sent_bytes.add(message.len() as u64);
+                *last = PollResponse { seq: last.seq + 1, message: message.into() };
+                Ok(last.clone())
+            }
+            (None, Some(_)) => Err(no_session()),
+            (None, None) => Ok(PollResponse { seq: last.seq, message: Bytes::new() }),
+        }
+    }
+
+    /// Returns when a newer request waits for frames.
+    async fn replaced(&self, turn: u64) {
+        loop {
+            let notified = self.newer.notified();
+            if *self.turn.lock() != turn {
+                return;
+            }
+            notified.await;
+        }
+    }
+}
+
+/// Creates the secret of a session: the id of its node, random bits, and a signature, as hexadecimal digits.
+pub fn create_sid(node: NodeId, secret: &str) -> Result<String, getrandom::Error> {
+    let mut random = [0; 16];
+    getrandom::fill(&mut random)?;
+    let text = format!("{node}{:032x}", u128::from_be_bytes(random));
+    let signature = Purpose::Poll.sign(secret, &text);
+    Ok(signature[..SIGNATURE].iter().fold(text, |text, byte| text + &format!("{byte:02x}")))
+}
+
+/// Whether a node of the cluster has created this secret. Otherwise, anybody could make nodes forward requests to each other.
+pub fn is_genuine(sid: &str, apps: &Apps) -> bool {
+    let Some((text, signature)) = sid.split_at_checked(sid.len().saturating_sub(2 * SIGNATURE)) else {
+        return false;
+    };
+    let Ok(signature) = u64::from_str_radix(signature, 16) else { return false };
+    let is_signed = |app: &App| {
+        app.secrets().any(|secret| Purpose::Poll.verify(secret.reveal(), text, &signature.to_be_bytes()))
+    };
+    apps.iter().any(|app| !app.disabled && is_signed(app))
+}
+
+/// The node of a session. Its id is the first eight hexadecimal digits of the secret.
+pub fn node_of(sid: &str) -> Option<NodeId> {
+    u32::from_str_radix(sid.get(..8)?, 16).ok().map(NodeId)
+}
+
+/// The error for a secret that no session has.
+pub fn no_session() -> ClientError {
+    ClientError::new(Code::SessionGone, "no such session; start a new one with hello")
+}
+
+/// Begins a session. Returns its secret and the first frames.
+///
+/// # Errors
+/// If `hello` is invalid or refused.
+pub async fn begin(
+    edge: &Arc<Edge>,
+    codec: &'static dyn Codec,
+    address: IpAddr,
+    message: &Bytes,
+) -> Result<(String, PollResponse), ClientError> {
+    let session = open::open(edge, codec, message, Transport::Polling, address).await?;
+    let secret = edge.apps.secret(session.client.user.app()).unwrap_or_default();
+    let Ok(sid) = create_sid(edge.node(), &secret) else {
+        open::close(&session);
+        return Err(ClientError::new(Code::Internal, "the system provides no random numbers"));
+    };
+    let poll = Arc::new(PollSession {
+        session,
+        last: Mutex::default(),
+        downloading: Mutex::new(Instant::now()),
+        turn: Mutex::new(0),
+        newer: Notify::new(),
+        sending: Semaphore::new(MAX_SENDING),
+    });
+    // If this request is cancelled from here on, the idle check ends and removes the session.
+    edge.polls.0.lock().insert(sid.clone(), poll.clone());
+    let session = &poll.session;
+    let first = poll_fn(|cx| {
+        session.waker.register(cx.waker());
+        if session.has_news() { Poll::Ready(()) } else { Poll::Pending }
+    });
+    if tokio::time::timeout(edge.config.sessions.hello_timeout, first).await.is_err() {
+        session.end(End::Code(Code::Busy), "the node is busy");
+    }
+    if !session.is_welcomed() {
+        edge.polls.0.lock().remove(&sid);
+        let code = match session.ended() {
+            Some(End::Code(code)) => code,
+            _ => Code::Busy,
+        };
+        open::close(session);
+        return Err(ClientError::new(code, code.word()));
+    }
+    let first = PollResponse { seq: 1, message: session.take().0.unwrap_or_default().into() };
+    *poll.last.lock() = first.clone();
+    poll.responded(&first);
+    Ok((sid, first))
+}
+
+/// Processes a request, on this node or on the one that has the session.
+///
+/// # Errors
+/// If there is no such session, or the request is invalid.
+pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
+    if node_of(request.sid()) == Some(edge.node()) {
+        return request_here(edge, request).await;
+    }
+    match Box::pin(forward(edge, &request)).await {
+        Some(response) => response,
+        None => request_here(edge, request).await,
+    }
+}
+
+/// Processes a request for a session of this node.
+///
+/// # Errors
+/// If there is no such session, or the request is invalid.
+pub async fn request_here(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
+    if edge.adapter.has_poll(request.sid()) {
+        return edge.adapter.poll(request).await;
+    }
+    let poll = edge.polls.get(request.sid())?;
+    let session = &poll.session;
+    match request {
+        PollRequest::Receive { seq, wait, .. } => {
+            session.mark_active();
+            *poll.downloading.lock() = Instant::now();
+            // The session must not time out while the client waits.
+            let max = edge.config.sessions.poll_timeout.min(edge.config.sessions.idle_timeout / 2);
+            let wait = Duration::from_secs(wait).min(max);
+            let waiting = Waiting::new(edge);
+            let response = poll.receive(seq, wait).await;
+            drop(waiting);
+            session.mark_active();
+            response.inspect(|response| poll.responded(response))
+        }
+        PollRequest::Send { sid, message } => {
+            if session.ended().is_some() {
+                return Err(no_session());
+            }
+            // Held until the client has the response, so that it cannot avoid a pause with further requests.
+            let Ok(_sending) = poll.sending.try_acquire() else {
+                let why = "wait for the response before you send more frames";
+                return Err(ClientError::new(Code::Busy, why).retry_after(100));
+            };
+            let message = Bytes::from(message);
+            let frames = session.client.codec.decode(&message, edge.config.limits.content)?;
+            let inputs = requests::process(session, message.len(), frames);
+            if !inputs.is_empty() && edge.hub.submit(inputs).await.is_err() {
+                return Err(no_session());
+            }
+            if session.ended() == Some(End::Bye) {
+                remove(edge, &sid);
+            } else if let Some(time) = session.pause() {
+                tokio::time::sleep(time).await;
+            }
+            Ok(PollResponse::default())
+        }
+        PollRequest::End { sid } => {
+            session.end(End::Bye, "");
+            remove(edge, &sid);
+            Ok(PollResponse::default())
+        }
+    }
+}
+
+/// Removes a session at once, so that its user goes offline.
+fn remove(edge: &Edge, sid: &str) {
+    let removed = edge.polls.0.lock().remove(sid);
+    if let Some(poll) = removed {
+        open::close(&poll.session);
+    }
+}
+
+/// Counts a request in the metric `polls_waiting` until it ends or is cancelled.
+struct Waiting<'a>(&'a Edge);
+
+impl<'a> Waiting<'a> {
+    fn new(edge: &'a Edge) -> Self {
+        edge.hub.metrics().polls_waiting.inc();
+        Self(edge)
+    }
+}
+
+impl Drop for Waiting<'_> {
+    fn drop(&mut self) {
+        self.0.hub.metrics().polls_waiting.dec();
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_secrets_of_the_cluster_are_genuine() {
+        let apps = Apps::new([App::new("a", "first-secret"), App::new("b", "second-secret")]).unwrap();
+        let sid = create_sid(NodeId(7), "second-secret").unwrap();
+        assert_eq!((node_of(&sid), is_genuine(&sid, &apps)), (Some(NodeId(7)), true));
+        let foreign = create_sid(NodeId(7), "other-secret").unwrap();
+        let changed = sid.replacen(['0', '1', '2', '3', '4', '5', '6', '7'], "f", 1);
+        for forged in [&*foreign, &changed, &sid[1..], &sid[..16], "", "é", "00000007"] {
+            assert!(!is_genuine(forged, &apps), "{forged}");
+        }
+    }
+}

@@ -1,0 +1,405 @@
+//! WebSocket transport.
+//!
+//! One task per connection reads and writes, and neither blocks the other. Each chunk of the outbox is sent as one message.
+//!
+//! A page sees neither the beginning of a message nor the progress of its own. On a slow line, it would take that for silence. Clients
+//! can therefore ask for large messages in parts, and get an empty message each second while one of theirs is arriving.
+
+use crate::{
+    Edge,
+    protocol::{
+        codec::Codec,
+        errors::{ClientError, Code},
+    },
+    requests,
+    session::{End, Session, Transport, idle::Backlog, open},
+};
+use axum::{
+    body::Bytes,
+    extract::ws::{CloseFrame, Message, Utf8Bytes, WebSocket},
+};
+use futures_util::{SinkExt, StreamExt, future::poll_fn};
+use hongyan_hub::Job;
+use hongyan_server::connections::{Connection, Traffic};
+use std::{
+    net::IpAddr,
+    pin::Pin,
+    sync::{Arc, atomic::Ordering},
+    task::{Context, Poll, ready},
+    time::{Duration, Instant},
+};
+use tokio::time::Sleep;
+use tokio_util::sync::PollSender;
+
+/// Time for a client to receive the close reason.
+pub const CLOSE_WITHIN: Duration = Duration::from_secs(3);
+
+/// Size of the header of a ping or pong from a client, in bytes (RFC 6455, section 5.2).
+pub const CONTROL_HEADER: usize = 6;
+
+/// Largest part of a message, in bytes. It takes half a second at 64 kbit/s.
+const PART: usize = 4_096;
+
+/// How often a client learns that its message is still arriving.
+const REPORT_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Serves a connection until it ends.
+pub async fn run(
+    edge: Arc<Edge>,
+    codec: &'static dyn Codec,
+    mut socket: WebSocket,
+    address: IpAddr,
+    connection: Arc<Connection>,
+) {
+    let first = first_message(&mut socket, codec);
+    let first = connection.while_receiving(edge.config.sessions.hello_timeout, first).await;
+    connection.completed();
+    let error = match first {
+        None => ClientError::new(Code::Timeout, "the client did not send hello in time"),
+        Some(None) => return,
+        Some(Some(Err(error))) => error,
+        Some(Some(Ok(message))) => {
+            let opened = open::open(&edge, codec, &message, Transport::WebSocket, address).await;
+            // Otherwise, the message would stay in memory as long as the session.
+            drop(message);
+            match opened {
+                // In a task of its own, because this one is several times as large.
+                Ok(session) => return drop(tokio::spawn(serve(socket, session, connection))),
+                Err(error) => error,
+            }
+        }
+    };
+    edge.hub.metrics().requests_refused.get(error.code.word()).inc();
+    tracing::debug!(code = error.code.word(), %address, %error, "hello refused");
+    let mut frame = Vec::new();
+    codec.encode_refusal(&mut frame, &error);
+    let refuse = async {
+        // If this fails, the client has disconnected.
+        let _ = socket.send(outgoing(codec, frame)).await;
+        close(&mut socket, error.code.close(), error.code.word()).await;
+    };
+    let _ = tokio::time::timeout(CLOSE_WITHIN, refuse).await;
+}
+
+async fn first_message(socket: &mut WebSocket, codec: &dyn Codec) -> Option<Result<Bytes, ClientError>> {
+    match socket.recv().await? {
+        Ok(Message::Close(_)) => None,
+        Ok(message) => Some(incoming(codec, message)),
+        Err(error) => {
+            let too_large = || Err(ClientError::new(Code::TooLarge, "the message is too large"));
+            is_too_large(&error).then(too_large)
+        }
+    }
+}
+
+/// The content of a message, if it has the type that the codec uses.
+fn incoming(codec: &dyn Codec, message: Message) -> Result<Bytes, ClientError> {
+    match (message, codec.is_text()) {
+        (Message::Text(text), true) => Ok(text.into()),
+        (Message::Binary(bytes), false) => Ok(bytes),
+        (Message::Ping(_) | Message::Pong(_), _) => {
+            Err(ClientError::new(Code::BadFrame, "the first message must be a single hello frame"))
+        }
+        (_, true) => Err(ClientError::new(Code::BadFrame, "binary messages are not supported")),
+        (_, false) => Err(ClientError::new(Code::BadFrame, "text messages are not supported")),
+    }
+}
+
+fn outgoing(codec: &dyn Codec, message: Vec<u8>) -> Message {
+    if !codec.is_text() {
+        return Message::Binary(message.into());
+    }
+    // Text codecs always write valid UTF-8.
+    Message::Text(Utf8Bytes::try_from(Bytes::from(message)).unwrap_or_default())
+}
+
+/// Removes the next part from a text in UTF-8. `+` precedes each part but the last, and `.` precedes that.
+fn next_part(rest: &mut Bytes) -> Vec<u8> {
+    let is_boundary = |at: &usize| rest.get(*at).is_none_or(|byte| byte & 0xc0 != 0x80);
+    let end = (1..=rest.len().min(PART)).rev().find(is_boundary).unwrap_or(rest.len());
+    let part = rest.split_to(end);
+    if rest.is_empty() {
+        // Frees the chunk.
+        *rest = Bytes::new();
+    }
+    [if rest.is_empty() { b"." } else { b"+" }, &part[..]].concat()
+}
+
+fn serve(socket: WebSocket, session: Arc<Session>, connection: Arc<Connection>) -> impl Future<Output = ()> {
+    let queue = PollSender::new(session.edge.hub.queue());
+    let backlog = Backlog::new(Instant::now());
+    let progress = Progress { traffic: connection.traffic(), blocked: false, arriving: None, report: false };
+    let mut driver = Box::new(Driver {
+        socket,
+        session,
+        connection,
+        queue,
+        job: None,
+        pause: None,
+        writing: false,
+        rest: Bytes::new(),
+        progress,
+        backlog,
+    });
+    async move {
+        let end = poll_fn(|cx| driver.poll(cx)).await;
+        Box::pin(finish(*driver, end)).await;
+    }
+}
+
+/// Closes the session, and sends its last frames and the reason if there is one.
+async fn finish(Driver { mut socket, session, .. }: Driver, end: Option<End>) {
+    let _closing = Closing::begin(&session.edge);
+    open::close(&session);
+    if let Some(end) = end {
+        let close = async {
+            while let (Some(message), _) = session.take() {
+                if socket.send(outgoing(session.client.codec, message)).await.is_err() {
+                    return;
+                }
+            }
+            close(&mut socket, end.close(), end.word()).await;
+        };
+        let _ = tokio::time::timeout(CLOSE_WITHIN, close).await;
+    }
+}
+
+/// Counts a connection that is being closed, so that a drain waits for it.
+pub struct Closing(Arc<Edge>);
+
+impl Closing {
+    /// Counts until it is dropped.
+    pub fn begin(edge: &Arc<Edge>) -> Self {
+        edge.closing.fetch_add(1, Ordering::AcqRel);
+        Self(edge.clone())
+    }
+}
+
+impl Drop for Closing {
+    fn drop(&mut self) {
+        self.0.closing.fetch_sub(1, Ordering::AcqRel);
+    }
+}
+
+/// Closes a WebSocket with this code and reason.
+pub async fn close(socket: &mut WebSocket, code: u16, reason: &str) {
+    let frame = CloseFrame { code, reason: reason.to_owned().into() };
+    if socket.send(Message::Close(Some(frame))).await.is_ok() {
+        // A browser reports the code only if it can send its own close frame before the socket closes.
+        while let Some(Ok(_)) = socket.recv().await {}
+    }
+}
+
+/// Reads and writes frames.
+struct Driver {
+    socket: WebSocket,
+    session: Arc<Session>,
+    connection: Arc<Connection>,
+    queue: PollSender<Job>,
+    /// Received inputs that are not in the driver's queue yet. Nothing more is read until they are.
+    job: Option<Job>,
+    /// Nothing is read until then, because the user has sent too many bytes.
+    pause: Option<Pin<Box<Sleep>>>,
+    writing: bool,
+    /// What is left of a chunk that is sent in parts.
+    rest: Bytes,
+    progress: Progress,
+    /// Only for clients that get parts. Others would give up a slow connection themselves.
+    backlog: Backlog,
+}
+
+/// The state of the transfers when the driver last had to wait.
+struct Progress {
+    traffic: Traffic,
+    /// Whether the socket took no more data.
+    blocked: bool,
+    /// When the client's incomplete message began or was last reported.
+    arriving: Option<Instant>,
+    /// Whether a report is due.
+    report: bool,
+}
+
+impl Driver {
+    /// Reads and writes as much as possible. Ready when the session has ended, with the reason if it can still be sent.
+    fn poll(&mut self, cx: &mut Context<'_>) -> Poll<Option<End>> {
+        self.session.waker.register(cx.waker());
+        loop {
+            if self.session.is_aborted() {
+                return Poll::Ready(None);
+            }
+            // Frames that precede `bye` in the same message are queued first.
+            if let Some(end) = self.session.ended()
+                && !self.writing
+                && self.rest.is_empty()
+                && self.job.is_none()
+            {
+                return Poll::Ready(Some(end));
+            }
+            match self.poll_write(cx) {
+                Poll::Ready(Ok(true)) => continue,
+                Poll::Ready(Err(_)) => return Poll::Ready(None),
+                Poll::Ready(Ok(false)) | Poll::Pending => {}
+            }
+            match self.poll_read(cx) {
+                Poll::Ready(Ok(())) => {}
+                Poll::Ready(Err(end)) => return Poll::Ready(end),
+                Poll::Pending if self.note_progress() => {}
+                Poll::Pending => return Poll::Pending,
+            }
+        }
+    }
+
+    /// Counts transfers that have advanced as signs of life. Returns whether a report has become due.
+    fn note_progress(&mut self) -> bool {
+        // The idle check wakes the driver before it ends a session.
+        if self.session.client.parts && self.backlog.explains_silence(Instant::now()) {
+            self.session.mark_active();
+            self.session.mark_reading();
+        }
+        let progress = &mut self.progress;
+        let before = std::mem::replace(&mut progress.traffic, self.connection.traffic());
+        // A socket with room takes data even if the client is gone.
+        if std::mem::replace(&mut progress.blocked, self.writing) && progress.traffic.sent != before.sent {
+            self.session.mark_active();
+            self.session.mark_reading();
+        }
+        if progress.traffic.received == before.received || !self.connection.is_receiving() {
+            return false;
+        }
+        self.session.mark_active();
+        let is_due = progress.arriving.get_or_insert_with(Instant::now).elapsed() >= REPORT_INTERVAL;
+        if is_due {
+            (progress.arriving, progress.report) = (Some(Instant::now()), true);
+        }
+        is_due
+    }
+
+    /// The next chunk, part, report or ping.
+    fn next_message(&mut self) -> Option<Message> {
+        let client = &self.session.client;
+        if self.rest.is_empty()
+            && let (Some(chunk), _) = self.session.take()
+        {
+            self.session.edge.hub.metrics().sent_bytes.add(chunk.len() as u64);
+            if client.parts {
+                let now = Instant::now();
+                self.backlog.add(now, chunk.len());
+                if self.backlog.explains_silence(now) {
+                    self.connection.expect_large();
+                }
+            }
+            if chunk.len() <= PART || !client.parts || !client.codec.is_text() {
+                return Some(outgoing(client.codec, chunk));
+            }
+            self.rest = chunk.into();
+        }
+        if !self.rest.is_empty() {
+            return Some(outgoing(client.codec, next_part(&mut self.rest)));
+        }
+        if std::mem::take(&mut self.progress.report) {
+            let delimiters = client.codec.delimiters();
+            return Some(outgoing(client.codec, [delimiters.begin, delimiters.end].concat()));
+        }
+        if let Some(payload) = self.backlog.take_ping() {
+            return Some(Message::Ping(Bytes::copy_from_slice(&payload)));
+        }
+        self.session.take_probe().then(|| Message::Ping(Bytes::new()))
+    }
+
+    /// Writes the next message. Returns whether there was one. An error means that the connection has ended.
+    fn poll_write(&mut self, cx: &mut Context<'_>) -> Poll<Result<bool, axum::Error>> {
+        if !self.writing {
+            ready!(self.socket.poll_ready_unpin(cx))?;
+            let Some(message) = self.next_message() else { return Poll::Ready(Ok(false)) };
+            self.socket.start_send_unpin(message)?;
+            self.writing = true;
+        }
+        ready!(self.socket.poll_flush_unpin(cx))?;
+        self.writing = false;
+        Poll::Ready(Ok(true))
+    }
+
+    /// Reads a message, or queues the previous one. An error means that the connection has ended.
+    fn poll_read(&mut self, cx: &mut Context<'_>) -> Poll<Result<(), Option<End>>> {
+        if self.job.is_some() {
+            if ready!(Pin::new(&mut self.queue).poll_reserve(cx)).is_err() {
+                self.job = None;
+                self.session.end(End::Leaving, "");
+                return Poll::Ready(Ok(()));
+            }
+            if let Some(job) = self.job.take() {
+                // There is room, because `poll_reserve` was successful.
+                let _ = self.queue.send_item(job);
+            }
+            return Poll::Ready(Ok(()));
+        }
+        if let Some(pause) = &mut self.pause {
+            ready!(pause.as_mut().poll(cx));
+            self.pause = None;
+        }
+        match ready!(self.socket.poll_next_unpin(cx)) {
+            Some(Ok(Message::Ping(payload) | Message::Pong(payload))) => {
+                // It can arrive between the parts of a message, which continue to count.
+                let bytes = CONTROL_HEADER + payload.len();
+                self.connection.processed(bytes);
+                self.backlog.pong(Instant::now(), &payload);
+                requests::process_control(&self.session, bytes);
+            }
+            Some(Ok(Message::Close(_))) | None => return Poll::Ready(Err(None)),
+            Some(Ok(message)) => self.receive(message),
+            Some(Err(error)) if is_too_large(&error) => {
+                self.session.end(End::Code(Code::TooLarge), "the message is larger than limits.frame");
+            }
+            Some(Err(_)) => return Poll::Ready(Err(None)),
+        }
+        Poll::Ready(Ok(()))
+    }
+
+    fn receive(&mut self, message: Message) {
+        self.connection.completed();
+        self.progress.arriving = None;
+        let codec = self.session.client.codec;
+        let frames = incoming(codec, message).and_then(|message| {
+            let frames = codec.decode(&message, self.session.edge.config.limits.content)?;
+            Ok((message.len(), frames))
+        });
+        match frames {
+            Ok((bytes, frames)) => {
+                let inputs = requests::process(&self.session, bytes, frames);
+                self.pause = self.session.pause().map(|time| Box::pin(tokio::time::sleep(time)));
+                if !inputs.is_empty() {
+                    self.job = Some(Job::Inputs(inputs));
+                }
+            }
+            Err(error) => self.session.end(End::Code(error.code), &error.message),
+        }
+    }
+}
+
+/// Whether the client has sent a message above the limit.
+pub fn is_too_large(error: &axum::Error) -> bool {
+    use tokio_tungstenite::tungstenite::Error;
+    let source = std::error::Error::source(error).and_then(|source| source.downcast_ref::<Error>());
+    matches!(source, Some(Error::Capacity(_)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parts_end_between_characters() {
+        for shift in 0..4 {
+            let text = "x".repeat(shift) + &"😀".repeat(PART);
+            let (mut rest, mut joined, mut marks) = (Bytes::from(text.clone()), String::new(), String::new());
+            while !rest.is_empty() {
+                let part = String::from_utf8(next_part(&mut rest)).unwrap();
+                assert!(part.len() <= PART + 1);
+                marks += &part[..1];
+                joined += &part[1..];
+            }
+            assert_eq!(joined, text);
+            assert_eq!(marks.trim_start_matches('+'), ".");
+        }
+    }
+}

@@ -1,0 +1,125 @@
+//! Who may upload: user tokens, upload tokens for RongCloud's upload script, and the signed links of parts.
+//!
+//! All signatures use the secret of the app, so every node can check them. They are valid as long as their secret is.
+
+use super::{Code, FileError, FileId, Files, Result, UploadToken, bucket::LINK_LIFETIME};
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use hongyan_core::{
+    account::{self, Denied},
+    model::{Timestamp, UserKey},
+    signature::Purpose,
+    token::{self, Claims, TokenError},
+};
+use std::{net::IpAddr, sync::Arc};
+use subtle::ConstantTimeEq as _;
+
+/// How long an upload token is valid, in microseconds: one day.
+const TOKEN_LIFETIME: u64 = 86_400_000_000;
+
+/// Upload tokens have the format of user tokens, but another key.
+fn upload_secret(secret: &str) -> Arc<str> {
+    format!("hongyan-upload\0{secret}").into()
+}
+
+impl Files {
+    /// A token for RongCloud's upload script, for a user at this address. It ends with the user's token of the time `issued`.
+    ///
+    /// # Errors
+    /// If the app is unknown or disabled, or uploads are off.
+    pub async fn upload_token(
+        &self,
+        user: &UserKey,
+        issued: Timestamp,
+        address: IpAddr,
+    ) -> Result<UploadToken> {
+        self.check_size(1)?;
+        self.expect_form(address).await;
+        let expires = self.hub.now().plus(TOKEN_LIFETIME);
+        let claims = Claims { user: user.clone(), issued, expires: Some(expires) };
+        Ok(UploadToken { token: token::issue(&upload_secret(&self.secrets(user)?[0]), &claims), expires })
+    }
+
+    /// The claims of a user token.
+    pub(super) async fn claims(&self, token: &str) -> Result<Claims> {
+        let claims = self.apps.now().verify(token, self.hub.now());
+        self.admitted(claims.map(|(claims, _)| claims)).await
+    }
+
+    /// The user of an upload token.
+    pub(super) async fn uploader(&self, token: &str) -> Result<UserKey> {
+        let claims = self.apps.now().verify_derived(token, self.hub.now(), |secret| upload_secret(secret));
+        Ok(self.admitted(claims.map(|(claims, _)| claims)).await?.user)
+    }
+
+    /// Refuses the same users as a new session does.
+    async fn admitted(&self, claims: std::result::Result<Claims, TokenError>) -> Result<Claims> {
+        let claims = claims.map_err(|error| match error {
+            TokenError::Expired { .. } => FileError::new(Code::TokenExpired, error.to_string()),
+            _ => FileError::new(Code::BadToken, error.to_string()),
+        })?;
+        self.wait_for_index().await?;
+        let (user, issued, now) = (claims.user.clone(), claims.issued, self.hub.now());
+        match self.hub.read(move |view| account::denies_token(view, &user, issued, now)).await? {
+            None => Ok(claims),
+            Some(why @ Denied::Revoked) => Err(FileError::new(Code::BadToken, why.to_string())),
+            Some(Denied::Banned(_) | Denied::Deactivated) => {
+                Err(FileError::new(Code::Banned, "the user is banned"))
+            }
+        }
+    }
+
+    /// The valid secrets of a user's app, beginning with the current one.
+    fn secrets(&self, user: &UserKey) -> Result<Vec<Arc<str>>> {
+        let apps = self.apps.now();
+        let app = apps.get(user.app()).filter(|app| !app.disabled);
+        let app = app.ok_or_else(|| FileError::new(Code::BadToken, "the app is unknown or disabled"))?;
+        Ok(app.secrets().map(|secret| secret.reveal().clone()).collect())
+    }
+
+    /// The signature of a text with each of [`Self::secrets`].
+    fn sign(&self, user: &UserKey, purpose: Purpose, text: &str) -> Result<Vec<[u8; 16]>> {
+        let sign = |secret: Arc<str>| {
+            let signature = purpose.sign(&secret, text);
+            std::array::from_fn(|i| signature[i])
+        };
+        Ok(self.secrets(user)?.into_iter().map(sign).collect())
+    }
+
+    /// The signatures of a key that a page has chosen for a file. A new file uses the first.
+    pub(super) fn key_signatures(&self, user: &UserKey, key: &str) -> Result<Vec<FileId>> {
+        let signatures = self.sign(user, Purpose::FileKey, &format!("{}\0{key}", user.app()))?;
+        Ok(signatures.into_iter().map(|signature| FileId(u128::from_be_bytes(signature))).collect())
+    }
+
+    fn part_signatures(&self, owner: &UserKey, id: FileId, number: u16, expires: u64) -> Result<Vec<String>> {
+        let signatures = self.sign(owner, Purpose::UploadPart, &format!("{id}/{number}/{expires}"))?;
+        Ok(signatures.iter().map(|signature| URL_SAFE_NO_PAD.encode(signature)).collect())
+    }
+
+    /// Path and query to which a client sends a part.
+    pub(super) fn part_path(&self, owner: &UserKey, id: FileId, number: u16) -> Result<String> {
+        let expires = self.now() / 1_000 + LINK_LIFETIME;
+        let signature = self.part_signatures(owner, id, number, expires)?.swap_remove(0);
+        Ok(format!("/v1/uploads/{id}/parts/{number}?expires={expires}&signature={signature}"))
+    }
+
+    pub(super) fn check_part_link(
+        &self,
+        owner: &UserKey,
+        (id, number): (FileId, u16),
+        expires: u64,
+        signature: &str,
+    ) -> Result<()> {
+        let valid = self.part_signatures(owner, id, number, expires)?;
+        if !valid.iter().any(|valid| bool::from(valid.as_bytes().ct_eq(signature.as_bytes()))) {
+            return Err(FileError::new(Code::BadLink, "the link was altered"));
+        }
+        if expires <= self.now() / 1_000 {
+            return Err(FileError::new(
+                Code::LinkExpired,
+                "the link has expired. Ask for the missing parts again",
+            ));
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,79 @@
+//! Counts bytes towards the quotas while they arrive, before their file has a record: bodies of requests, and blocks.
+//!
+//! Invariant: a claim grows, and becomes a file, only under the lock of the index, so concurrent uploads cannot pass the same check.
+
+use super::{Files, Result};
+use hongyan_core::model::UserKey;
+use parking_lot::Mutex;
+use std::{collections::HashMap, hash::Hash, sync::Arc};
+
+#[derive(Default)]
+struct Totals {
+    owners: HashMap<UserKey, u64>,
+    apps: HashMap<String, u64>,
+}
+
+/// All claims on this node.
+#[derive(Clone, Default)]
+pub(super) struct Claims(Arc<Mutex<Totals>>);
+
+impl Claims {
+    /// The bytes that an owner has claimed, and those of its whole app.
+    pub fn of(&self, owner: &UserKey) -> (u64, u64) {
+        let totals = self.0.lock();
+        (totals.owners.get(owner).copied().unwrap_or(0), totals.apps.get(owner.app()).copied().unwrap_or(0))
+    }
+}
+
+/// Bytes that count towards the quotas of an owner until this is dropped.
+pub(super) struct Claim {
+    claims: Claims,
+    owner: UserKey,
+    bytes: u64,
+}
+
+impl Claim {
+    /// Takes over another claim of the same owner.
+    pub fn absorb(&mut self, mut other: Self) {
+        self.bytes += std::mem::take(&mut other.bytes);
+    }
+
+    fn set(&mut self, bytes: u64) {
+        let mut totals = self.claims.0.lock();
+        replace(&mut totals.owners, self.owner.clone(), self.bytes, bytes);
+        replace(&mut totals.apps, self.owner.app().to_owned(), self.bytes, bytes);
+        self.bytes = bytes;
+    }
+}
+
+impl Drop for Claim {
+    fn drop(&mut self) {
+        self.set(0);
+    }
+}
+
+/// Replaces one share of a total.
+fn replace<K: Eq + Hash>(totals: &mut HashMap<K, u64>, key: K, old: u64, new: u64) {
+    let total = totals.remove(&key).unwrap_or(0) - old + new;
+    if total > 0 {
+        totals.insert(key, total);
+    }
+}
+
+impl Files {
+    /// A claim without bytes.
+    pub(super) fn claim(&self, owner: &UserKey) -> Claim {
+        Claim { claims: self.index.lock().claims.clone(), owner: owner.clone(), bytes: 0 }
+    }
+
+    /// Extends a claim to a file of `size` bytes, if the limits allow it.
+    pub(super) fn extend_claim(&self, claim: &mut Claim, size: u64) -> Result<()> {
+        self.check_size(size)?;
+        if size > claim.bytes {
+            let index = self.index.lock();
+            index.check(&self.config, &claim.owner, size - claim.bytes)?;
+            claim.set(size);
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,389 @@
+//! The directory `files` in the data directory.
+//!
+//! | path | content |
+//! | --- | --- |
+//! | `ab/ab…` | a complete file, named by its id |
+//! | `uploads/ID/data` | an unfinished upload, with its final size |
+//! | `uploads/ID/7` | part 7 is durable. It has the checksums of its blocks as a JSON list, or is empty |
+//! | `spool/…` | temporary files, deleted at a start |
+
+use super::{
+    Code, FileError, FileId, MIB, Result,
+    checksums::{self, Checksums, block_size},
+    record::Stored,
+    source::{self, Source, blocking},
+};
+use hongyan_config::Config;
+use hongyan_core::files::{CopyState, Digest, Readings, Stamp};
+use hongyan_core::model::Timestamp;
+use parking_lot::{Mutex, RwLock};
+use rustix::{fs::FallocateFlags, io::Errno};
+use std::{
+    collections::BTreeSet,
+    fs::{self, DirBuilder, File, Metadata, OpenOptions},
+    io::{self, ErrorKind},
+    os::unix::fs::{DirBuilderExt as _, FileExt as _, MetadataExt as _},
+    path::{Path, PathBuf},
+    str::FromStr,
+    sync::{Arc, atomic::AtomicUsize},
+    time::Instant,
+};
+use tokio::sync::Semaphore;
+
+/// Writes and syncs at a time. More would delay the commits of messages.
+const WRITES: usize = 2;
+const DATA: &str = "data";
+/// An upload of up to this size is read again at its end. The client would not wait that long for a larger one.
+const MAX_REREAD: u64 = 256 * MIB;
+
+pub(super) struct Disk {
+    root: PathBuf,
+    /// `store.reserve` and `files.reserve`, in bytes.
+    store_reserve: u64,
+    reserve: u64,
+    writes: Semaphore,
+    /// Held from checking the free space until it is allocated.
+    allocation: Mutex<()>,
+    /// Shared by writes of parts, exclusive while a part ends, and while a file appears or is discarded.
+    sealing: RwLock<()>,
+    readings: Mutex<Readings>,
+    started: Instant,
+    /// Downloads in progress.
+    pub downloads: Arc<AtomicUsize>,
+}
+
+impl Disk {
+    pub fn new(config: &Config) -> Self {
+        Self {
+            root: directory(&config.data),
+            store_reserve: config.store.reserve as u64 * MIB,
+            reserve: config.files.reserve * MIB,
+            writes: Semaphore::new(WRITES),
+            allocation: Mutex::new(()),
+            sealing: RwLock::new(()),
+            readings: Mutex::default(),
+            started: Instant::now(),
+            downloads: Arc::default(),
+        }
+    }
+
+    /// A monotonic time.
+    pub fn now(&self) -> Timestamp {
+        Timestamp(self.started.elapsed().as_micros() as u64)
+    }
+
+    pub fn path(&self, id: FileId) -> PathBuf {
+        path(&self.root, id)
+    }
+
+    fn upload(&self, id: FileId) -> PathBuf {
+        self.root.join("uploads").join(id.to_string())
+    }
+
+    pub fn spools(&self) -> PathBuf {
+        self.root.join("spool")
+    }
+
+    pub fn remove_spools(&self) {
+        if let Err(error) = absent_is_ok(fs::remove_dir_all(self.spools())) {
+            tracing::warn!(%error, "cannot delete temporary files");
+        }
+    }
+
+    /// Runs work that writes, when it is its turn.
+    pub async fn write<T, F>(self: &Arc<Self>, work: F) -> Result<T>
+    where
+        T: Send + 'static,
+        F: FnOnce(&Self) -> Result<T> + Send + 'static,
+    {
+        let _turn = self.writes.acquire().await;
+        self.read(work).await
+    }
+
+    async fn read<T, F>(self: &Arc<Self>, work: F) -> Result<T>
+    where
+        T: Send + 'static,
+        F: FnOnce(&Self) -> Result<T> + Send + 'static,
+    {
+        let disk = self.clone();
+        blocking(move || work(&disk)).await
+    }
+
+    /// Free bytes. Blocks.
+    pub fn free(&self) -> Result<u64> {
+        let existing = self.root.ancestors().find(|path| path.exists()).unwrap_or(Path::new("."));
+        let stat = rustix::fs::statvfs(existing).map_err(io::Error::from)?;
+        Ok(stat.f_bavail.saturating_mul(stat.f_frsize))
+    }
+
+    /// Fails if `bytes` more would take space that messages need. Blocks.
+    pub fn ensure_room(&self, bytes: u64) -> Result<()> {
+        let needed = bytes.saturating_add(self.store_reserve + self.reserve);
+        if self.free()? < needed { Err(FileError::disk_full()) } else { Ok(()) }
+    }
+
+    pub async fn check_room(self: &Arc<Self>, bytes: u64) -> Result<()> {
+        self.read(move |disk| disk.ensure_room(bytes)).await
+    }
+
+    /// Allocates the space of an upload.
+    pub async fn begin(self: &Arc<Self>, id: FileId, size: u64) -> Result<()> {
+        self.write(move |disk| {
+            let _allocation = disk.allocation.lock();
+            disk.ensure_room(size)?;
+            create_directory(&disk.upload(id))?;
+            let file = File::create(disk.upload(id).join(DATA))?;
+            match rustix::fs::fallocate(&file, FallocateFlags::empty(), 0, size) {
+                Err(Errno::OPNOTSUPP | Errno::NOSYS) => Ok(file.set_len(size)?),
+                allocated => Ok(allocated.map_err(io::Error::from)?),
+            }
+        })
+        .await
+    }
+
+    /// Stores a part. A part that is already stored does not change.
+    pub async fn put_part(
+        self: &Arc<Self>,
+        id: FileId,
+        stored: &Stored,
+        number: u16,
+        source: &mut Source<'_>,
+    ) -> Result<()> {
+        let (start, len) = stored.part(number);
+        // Some file systems do not allocate in advance.
+        if self.read(Self::free).await? < self.store_reserve + self.reserve / 2 {
+            return Err(FileError::disk_full());
+        }
+        let mut received = 0;
+        while let Some(bytes) = source::batch(source).await? {
+            let offset = start + received;
+            received += bytes.len() as u64;
+            if received > len {
+                break;
+            }
+            self.write(move |disk| {
+                let _open = disk.sealing.read();
+                if !disk.upload(id).join(number.to_string()).exists() {
+                    disk.open_upload(id)?.write_all_at(&bytes, offset)?;
+                }
+                Ok(())
+            })
+            .await?;
+        }
+        if received != len {
+            return Err(FileError::wrong_length(len));
+        }
+        let block = block_size(stored.size);
+        self.write(move |disk| {
+            let file = disk.open_upload(id)?;
+            file.sync_data()?;
+            // Another request may be writing the same part.
+            let _sealing = disk.sealing.write();
+            let marker = disk.upload(id).join(number.to_string());
+            if !marker.exists() {
+                let sums = checksums::compute(&file, start..start + len, block)?;
+                // If a crash loses the marker, the client sends the part again.
+                fs::write(marker, serde_json::to_vec(&sums).unwrap_or_default())?;
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    fn open_upload(&self, id: FileId) -> io::Result<File> {
+        OpenOptions::new().read(true).write(true).open(self.upload(id).join(DATA))
+    }
+
+    /// The checksums that the parts of a complete upload had on arrival. A part that has changed on disk since then is marked as missing.
+    pub async fn checksums(self: &Arc<Self>, id: FileId, stored: &Stored) -> Result<Checksums> {
+        let stored = stored.clone();
+        self.read(move |disk| {
+            let file = File::open(disk.path(id)).or_else(|_| disk.open_upload(id))?;
+            let block = block_size(stored.size);
+            let mut sums = Vec::new();
+            for number in 1..=stored.parts() {
+                let (start, len) = stored.part(number);
+                let read = || checksums::compute(&file, start..start + len, block);
+                let marker = disk.upload(id).join(number.to_string());
+                let noted = serde_json::from_slice::<Vec<u32>>(&fs::read(&marker).unwrap_or_default()).ok();
+                match noted.filter(|noted| noted.len() as u64 == len.div_ceil(block)) {
+                    None => sums.extend(read()?),
+                    Some(noted) if stored.size > MAX_REREAD || read().is_ok_and(|read| read == noted) => {
+                        sums.extend(noted);
+                    }
+                    Some(_) => {
+                        fs::remove_file(marker)?;
+                        return Err(FileError::new(
+                            Code::Incomplete,
+                            format!("part {number} is damaged. Send it again"),
+                        ));
+                    }
+                }
+            }
+            Ok(Checksums { size: stored.size, sums })
+        })
+        .await
+    }
+
+    /// The numbers of the parts that an upload lacks.
+    pub async fn missing(self: &Arc<Self>, id: FileId, parts: u16) -> Result<Vec<u16>> {
+        self.read(move |disk| {
+            if disk.path(id).exists() {
+                return Ok(Vec::new());
+            }
+            fs::metadata(disk.upload(id).join(DATA))?;
+            let stored: BTreeSet<u16> = names(&disk.upload(id))?.into_iter().collect();
+            Ok((1..=parts).filter(|number| !stored.contains(number)).collect())
+        })
+        .await
+    }
+
+    /// Turns an upload that has all parts into a file. Can be repeated.
+    pub async fn seal(self: &Arc<Self>, id: FileId) -> Result<()> {
+        self.write(move |disk| {
+            if !disk.path(id).exists() {
+                disk.adopt(&disk.upload(id).join(DATA), id)?;
+            }
+            Ok(absent_is_ok(fs::remove_dir_all(disk.upload(id)))?)
+        })
+        .await
+    }
+
+    /// Moves durable bytes to their final path. Blocks.
+    pub fn adopt(&self, from: &Path, id: FileId) -> io::Result<()> {
+        let shard = shard(&self.root, id.shard());
+        let is_new = !shard.exists();
+        create_directory(&shard)?;
+        {
+            let _sealing = self.sealing.write();
+            fs::rename(from, self.path(id))?;
+        }
+        for directory in shard.ancestors().take(if is_new { 3 } else { 1 }) {
+            File::open(directory)?.sync_all()?;
+        }
+        Ok(())
+    }
+
+    /// Opens the copy of a file, whatever its state.
+    pub async fn open(self: &Arc<Self>, id: FileId) -> Result<(Arc<File>, Stamp)> {
+        self.read(move |disk| {
+            let file = File::open(disk.path(id)).inspect_err(|error| disk.note_failure(id, error))?;
+            let stamp = stamp(&file.metadata()?);
+            Ok((Arc::new(file), stamp))
+        })
+        .await
+    }
+
+    /// A copy that cannot be opened is damaged, unless the process lacks descriptors or memory.
+    fn note_failure(&self, id: FileId, error: &io::Error) {
+        let is_passing =
+            matches!(Errno::from_io_error(error), Some(Errno::MFILE | Errno::NFILE | Errno::NOMEM));
+        if !is_passing && let Ok(metadata) = fs::metadata(self.path(id)) {
+            self.note(id, stamp(&metadata), None, self.now());
+        }
+    }
+
+    /// See [`Readings::note`].
+    pub fn note(&self, id: FileId, stamp: Stamp, digest: Option<Digest>, began: Timestamp) -> bool {
+        self.readings.lock().note(id.0, stamp, digest, began)
+    }
+
+    /// The state of the copy of a file of `size` bytes. Blocks.
+    fn state(&self, id: FileId, size: u64) -> CopyState {
+        let stamp = match fs::metadata(self.path(id)) {
+            Ok(metadata) => Some(stamp(&metadata)),
+            Err(error) if error.kind() == ErrorKind::NotFound => None,
+            Err(_) => return CopyState::Damaged,
+        };
+        self.readings.lock().state(id.0, size, stamp, self.now())
+    }
+
+    /// The states of the copies of the files with these ids and sizes.
+    pub async fn states(self: &Arc<Self>, files: Vec<(FileId, u64)>) -> Result<Vec<CopyState>> {
+        self.read(move |disk| Ok(files.into_iter().map(|(id, size)| disk.state(id, size)).collect())).await
+    }
+
+    /// Deletes a copy if it is in this state. Returns whether it was.
+    pub async fn discard(self: &Arc<Self>, id: FileId, size: u64, state: CopyState) -> Result<bool> {
+        self.write(move |disk| {
+            let _sealing = disk.sealing.write();
+            if disk.state(id, size) != state {
+                return Ok(false);
+            }
+            fs::remove_file(disk.path(id))?;
+            disk.readings.lock().forget(id.0);
+            Ok(true)
+        })
+        .await
+    }
+
+    /// The complete files that are here.
+    pub async fn files(self: &Arc<Self>) -> Result<Vec<FileId>> {
+        self.read(|disk| Ok(list(&disk.root)?)).await
+    }
+
+    /// The unfinished uploads that are here.
+    pub async fn uploads(self: &Arc<Self>) -> Result<Vec<FileId>> {
+        self.read(|disk| Ok(names(&disk.root.join("uploads"))?)).await
+    }
+
+    /// Deletes a file or an upload, if it is here.
+    pub async fn remove(self: &Arc<Self>, id: FileId) -> Result<()> {
+        self.read(move |disk| {
+            disk.readings.lock().forget(id.0);
+            absent_is_ok(fs::remove_dir_all(disk.upload(id)))?;
+            Ok(absent_is_ok(fs::remove_file(disk.path(id)))?)
+        })
+        .await
+    }
+}
+
+/// Renaming and linking a file keep its stamp.
+pub(super) fn stamp(metadata: &Metadata) -> Stamp {
+    let modified = metadata.mtime().wrapping_mul(1_000_000_000).wrapping_add(metadata.mtime_nsec());
+    Stamp { size: metadata.len(), version: metadata.ino().rotate_left(32) ^ modified.cast_unsigned() }
+}
+
+/// The directory for files in a data directory.
+pub(super) fn directory(data: &Path) -> PathBuf {
+    data.join("files")
+}
+
+pub(super) fn shard(root: &Path, shard: u8) -> PathBuf {
+    root.join(format!("{shard:02x}"))
+}
+
+pub(super) fn path(root: &Path, id: FileId) -> PathBuf {
+    shard(root, id.shard()).join(id.to_string())
+}
+
+/// The complete files below `root`.
+pub(super) fn list(root: &Path) -> io::Result<Vec<FileId>> {
+    let mut ids = Vec::new();
+    for number in 0..=u8::MAX {
+        ids.extend(names::<FileId>(&shard(root, number))?);
+    }
+    Ok(ids)
+}
+
+/// Creates a directory and its parents, for this user only.
+pub(super) fn create_directory(path: &Path) -> io::Result<()> {
+    DirBuilder::new().recursive(true).mode(0o700).create(path)
+}
+
+/// The names in a directory that can be parsed. Empty if it does not exist.
+fn names<T: FromStr>(directory: &Path) -> io::Result<Vec<T>> {
+    let entries = match fs::read_dir(directory) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Vec::new()),
+        entries => entries?,
+    };
+    let mut names = Vec::new();
+    for entry in entries {
+        names.extend(entry?.file_name().to_str().and_then(|name| name.parse::<T>().ok()));
+    }
+    Ok(names)
+}
+
+fn absent_is_ok(result: io::Result<()>) -> io::Result<()> {
+    result.or_else(|error| if error.kind() == ErrorKind::NotFound { Ok(()) } else { Err(error) })
+}

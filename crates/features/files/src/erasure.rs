@@ -1,0 +1,53 @@
+//! Deletes the files of erased users that the erasing node did not know, for example those of a node that was away.
+
+use super::{Files, Result, source};
+use hongyan_core::{
+    log::Table,
+    model::{Timestamp, UserId, UserKey},
+};
+use hongyan_hub::Hub;
+use std::time::Duration;
+
+/// One search serves all erasures of this time.
+const DELAY: Duration = Duration::from_secs(3);
+
+/// When a user was last erased, in milliseconds since 1970.
+fn erased_at(hub: &Hub, user: &UserKey) -> Option<u64> {
+    hub.erasing().erased_at(UserId::of(user)).map(Timestamp::millis)
+}
+
+impl Files {
+    /// Whether an erasure covers a file with this owner and time.
+    pub(super) fn is_erased(&self, owner: &UserKey, at: u64) -> bool {
+        erased_at(&self.hub, owner).is_some_and(|erased| at <= erased)
+    }
+
+    /// Deletes all files that an erasure covers.
+    ///
+    /// # Errors
+    /// If the store fails. The call can be repeated.
+    pub async fn remove_erased(&self) -> Result<()> {
+        self.wait_for_index().await?;
+        let now = self.now();
+        self.blocks.retain(|owner, age| !self.is_erased(owner, now.saturating_sub(age.as_millis() as u64)));
+        let (hub, owners) = (self.hub.clone(), self.index.lock().owners());
+        let erased = source::blocking(move || {
+            let with_time = |owner: UserKey| Some((erased_at(&hub, &owner)?, owner));
+            Ok(owners.into_iter().filter_map(with_time).collect::<Vec<_>>())
+        });
+        for (erased, owner) in erased.await? {
+            let ids = self.index.lock().of(&owner, None, usize::MAX, |_, at, _| at <= erased);
+            self.remove_all(ids).await?;
+        }
+        Ok(())
+    }
+
+    /// Does that after the start and after each erasure. Never returns.
+    pub(super) async fn follow_erasures(&self) {
+        let mut watch = self.hub.watch(&[Table::ERASURES], DELAY);
+        loop {
+            watch.next().await;
+            watch.done("delete the files of erased users", self.remove_erased().await);
+        }
+    }
+}

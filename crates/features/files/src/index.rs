@@ -1,0 +1,176 @@
+//! All files in memory, about 150 bytes each: for quotas, lists and expiry. It is read from the records after a start.
+
+use super::{
+    Code, FileError, FileId, Files, MIB, Result,
+    claims::Claims,
+    record::{Place, State, Stored},
+};
+use hongyan_config::FilesConfig;
+use hongyan_core::model::UserKey;
+use std::{
+    collections::{BTreeSet, HashMap},
+    ops::Bound,
+    time::Duration,
+};
+
+/// Files of a user. Back ends have no such limit.
+const MAX_FILES: usize = 100_000;
+/// A user can begin one upload in this many milliseconds, and [`BURST`] at once.
+const INTERVAL: u64 = 100;
+const BURST: u64 = 1_000;
+/// How long a request waits for the index after a start.
+const LOAD_TIMEOUT: Duration = Duration::from_secs(10);
+
+#[derive(Clone)]
+pub(super) struct Entry {
+    owner: UserKey,
+    /// What counts towards the quotas.
+    bytes: u64,
+    pub at: u64,
+    pub state: State,
+    pub in_bucket: bool,
+    pub kept: bool,
+}
+
+#[derive(Default)]
+struct Owner {
+    bytes: u64,
+    files: BTreeSet<FileId>,
+}
+
+#[derive(Default)]
+pub(super) struct Index {
+    entries: HashMap<FileId, Entry>,
+    owners: HashMap<UserKey, Owner>,
+    /// Bytes by app.
+    apps: HashMap<String, u64>,
+    /// Until when each user's recent uploads have used up the rate, in milliseconds since 1970.
+    rates: HashMap<UserKey, u64>,
+    pub claims: Claims,
+}
+
+impl Index {
+    pub fn set(&mut self, id: FileId, stored: Option<&Stored>) {
+        self.release(id);
+        if let Some(old) = self.entries.remove(&id)
+            && let Some(owner) = self.owners.get_mut(&old.owner)
+        {
+            owner.files.remove(&id);
+            if owner.files.is_empty() {
+                self.owners.remove(&old.owner);
+            }
+        }
+        let Some(stored) = stored else { return };
+        let bytes = if stored.state == State::Deleted { 0 } else { stored.size };
+        // The files of a user share one copy of the key.
+        let key = self.owners.get_key_value(&stored.owner).map_or(&stored.owner, |(key, _)| key).clone();
+        let owner = self.owners.entry(key.clone()).or_default();
+        owner.bytes += bytes;
+        owner.files.insert(id);
+        *self.apps.entry(key.app().to_owned()).or_default() += bytes;
+        let in_bucket = matches!(stored.place, Place::Bucket(_));
+        let Stored { at, state, kept, .. } = *stored;
+        self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept });
+    }
+
+    /// Stops counting a file towards the quotas.
+    pub fn release(&mut self, id: FileId) {
+        let Some(entry) = self.entries.get_mut(&id) else { return };
+        let bytes = std::mem::take(&mut entry.bytes);
+        if let Some(owner) = self.owners.get_mut(&entry.owner) {
+            owner.bytes -= bytes;
+        }
+        if let Some(total) = self.apps.get_mut(entry.owner.app()) {
+            *total -= bytes;
+        }
+    }
+
+    /// Fails if `owner` may not add a file of this size.
+    pub fn check(&self, config: &FilesConfig, owner: &UserKey, size: u64) -> Result<()> {
+        let exceeds = |who: &str, used: u64, limit: u64, key: &str| {
+            if limit == 0 || used.saturating_add(size) <= limit * MIB {
+                return Ok(());
+            }
+            let why = format!("the files of the {who} would exceed {limit} MiB ({key}). Delete some of them");
+            Err(FileError::new(Code::Quota, why))
+        };
+        let (claimed, claimed_in_app) = self.claims.of(owner);
+        if !is_back_end(owner) {
+            let (bytes, count) = self.owners.get(owner).map_or((0, 0), |of| (of.bytes, of.files.len()));
+            exceeds("user", bytes + claimed, config.user_quota, "files.user_quota")?;
+            if count >= MAX_FILES {
+                let why = format!("a user can have {MAX_FILES} files. Delete some of them");
+                return Err(FileError::new(Code::Quota, why));
+            }
+        }
+        let bytes = self.apps.get(owner.app()).copied().unwrap_or(0);
+        exceeds("app", bytes + claimed_in_app, config.app_quota, "files.app_quota")
+    }
+
+    /// Counts a new upload, if the limits allow it.
+    pub fn admit(&mut self, config: &FilesConfig, id: FileId, stored: &Stored) -> Result<()> {
+        if self.entries.contains_key(&id) {
+            return Err(FileError::new(Code::Exists, "a file with this key exists"));
+        }
+        self.check(config, &stored.owner, stored.size)?;
+        if !is_back_end(&stored.owner) {
+            let until = self.rates.entry(stored.owner.clone()).or_default();
+            if *until >= stored.at + BURST * INTERVAL {
+                return Err(FileError::new(Code::RateLimited, "the user begins too many uploads"));
+            }
+            *until = stored.at.max(*until) + INTERVAL;
+        }
+        self.set(id, Some(stored));
+        Ok(())
+    }
+
+    pub fn get(&self, id: FileId) -> Option<&Entry> {
+        self.entries.get(&id)
+    }
+
+    /// Up to `limit` files of an owner whose state, time and `kept` are `wanted`.
+    pub fn of(
+        &self,
+        owner: &UserKey,
+        after: Option<FileId>,
+        limit: usize,
+        wanted: impl Fn(State, u64, bool) -> bool,
+    ) -> Vec<FileId> {
+        let Some(owner) = self.owners.get(owner) else { return Vec::new() };
+        let ids = owner.files.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
+        let is_wanted = |id: &FileId| self.get(*id).is_some_and(|of| wanted(of.state, of.at, of.kept));
+        ids.copied().filter(is_wanted).take(limit).collect()
+    }
+
+    pub fn owners(&self) -> Vec<UserKey> {
+        self.owners.keys().cloned().collect()
+    }
+
+    pub fn select(&self, wanted: impl Fn(&Entry) -> bool) -> Vec<FileId> {
+        self.entries.iter().filter(|(_, entry)| wanted(entry)).map(|(id, _)| *id).collect()
+    }
+
+    /// The size of all files.
+    pub fn bytes(&self) -> u64 {
+        self.apps.values().sum()
+    }
+
+    pub fn forget_rates(&mut self, now: u64) {
+        self.rates.retain(|_, until| *until > now);
+    }
+}
+
+fn is_back_end(owner: &UserKey) -> bool {
+    owner.id().is_empty()
+}
+
+impl Files {
+    pub(super) async fn wait_for_index(&self) -> Result<()> {
+        let mut loaded = self.loaded.subscribe();
+        let is_loaded = async { loaded.wait_for(|loaded| *loaded).await.is_ok() };
+        match tokio::time::timeout(LOAD_TIMEOUT, is_loaded).await {
+            Ok(true) if self.hub.is_ready() => Ok(()),
+            _ => Err(FileError::new(Code::Busy, "this node is starting. Try again in a moment")),
+        }
+    }
+}

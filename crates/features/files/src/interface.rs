@@ -1,0 +1,54 @@
+//! What the edge and the server API use.
+
+use super::Files;
+use async_trait::async_trait;
+use hongyan_core::model::{Timestamp, UserKey};
+use hongyan_interfaces::files::{FileError, FileId, FileInfo, FilePage, FileStore, UploadToken};
+use std::net::IpAddr;
+
+#[async_trait]
+impl FileStore for Files {
+    fn link(&self, id: FileId, base: &str) -> String {
+        Self::link(self, id, base)
+    }
+
+    async fn info(&self, id: FileId) -> Result<FileInfo, FileError> {
+        Self::info(self, id).await
+    }
+
+    async fn of_user(
+        &self,
+        user: &UserKey,
+        after: Option<FileId>,
+        limit: usize,
+    ) -> Result<FilePage, FileError> {
+        Self::of_user(self, user, after, limit).await
+    }
+
+    async fn keep(&self, id: FileId, owner: &UserKey, kept: bool) -> Result<(), FileError> {
+        Self::keep(self, id, owner, kept).await
+    }
+
+    async fn delete_all_of(&self, user: &UserKey) -> Result<usize, FileError> {
+        Self::delete_all_of(self, user).await
+    }
+
+    async fn upload_token(
+        &self,
+        user: &UserKey,
+        issued: Timestamp,
+        address: IpAddr,
+    ) -> Result<UploadToken, FileError> {
+        Self::upload_token(self, user, issued, address).await
+    }
+
+    async fn link_of_key(
+        &self,
+        user: &UserKey,
+        key: &str,
+        name: Option<&str>,
+        base: &str,
+    ) -> Result<String, FileError> {
+        Self::link_of_key(self, user, key, name, base).await
+    }
+}

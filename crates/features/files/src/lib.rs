@@ -1,0 +1,162 @@
+//! Files that users and back ends upload. `docs/files.md` describes them.
+//!
+//! The bytes never enter the log. They are on the disks of two nodes, or in a bucket. Each file has one replicated record, so any
+//! node can answer its link.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `record`, `checksums`, `follow` | what all nodes know about a file |
+//! | `index`, `claims` | usage per user and app |
+//! | `disk`, `spool`, `bucket`, `xml` | the bytes |
+//! | `uploads`, `access` | uploads in parts, and who may make them |
+//! | `routes`, `download`, `content` | HTTP for clients |
+//! | `vendor`, `keys`, `blocks`, `form`, `anonymous` | uploads in one request: RongCloud's upload script and the server API |
+//! | `peers`, `reader` | files on other nodes; reads that check their bytes |
+//! | `copies`, `tasks`, `status` | the driver of [`hongyan_core::files`], which decides about copies and their repair |
+//! | `removal`, `erasure`, `backup`, `check` | deletion and expiry; the commands for operators |
+//!
+//! Invariants: a record exists before its bytes, and is complete only after they and their checksums are durable. Bytes are deleted
+//! because their record was removed or two other nodes have good copies, never because a record is unknown. A complete file never changes.
+
+mod access;
+mod anonymous;
+mod api;
+mod backup;
+mod blocks;
+mod bucket;
+mod check;
+mod checksums;
+mod claims;
+pub mod content;
+mod copies;
+mod disk;
+mod download;
+mod erasure;
+mod follow;
+mod form;
+mod index;
+mod interface;
+mod keys;
+mod metrics;
+mod peers;
+mod reader;
+mod record;
+mod removal;
+mod routes;
+mod source;
+mod spool;
+mod status;
+mod tasks;
+mod uploads;
+mod vendor;
+mod xml;
+
+pub use backup::{INCOMPLETE, import};
+pub use check::check;
+pub use form::Received;
+pub use hongyan_interfaces::files::{Code, FileError, FileId, FileInfo, FilePage, UploadToken};
+pub use record::back_end;
+pub use routes::handles;
+pub use status::FilesStatus;
+
+use bucket::Bucket;
+use disk::Disk;
+use hongyan_config::{Config, FilesConfig};
+use hongyan_core::model::NodeId;
+use hongyan_hub::{Hub, apps::SharedApps, peer_calls::PeerCalls};
+use parking_lot::Mutex;
+use std::sync::Arc;
+use tokio::sync::watch;
+
+type Result<T> = std::result::Result<T, FileError>;
+
+const MIB: u64 = 1 << 20;
+
+/// The files of a cluster, as this node serves them.
+pub struct Files {
+    config: FilesConfig,
+    node: NodeId,
+    hub: Hub,
+    metrics: Arc<metrics::Metrics>,
+    apps: SharedApps,
+    calls: PeerCalls,
+    disk: Arc<Disk>,
+    /// Takes new files if it is set.
+    bucket: Option<Bucket>,
+    index: Mutex<index::Index>,
+    /// Whether `index` has been read from the store.
+    loaded: watch::Sender<bool>,
+    /// Keep a file from being completed and deleted at the same time, by the first byte of its id.
+    locks: Vec<tokio::sync::Mutex<()>>,
+    checksums_in_use: checksums::InUse,
+    copies: copies::Copies,
+    blocks: blocks::Blocks,
+    /// Bytes of forms whose token has not arrived yet.
+    anonymous: anonymous::Budget,
+}
+
+impl Files {
+    /// Creates the service and answers other nodes. Creates no directory and contacts no bucket.
+    ///
+    /// # Errors
+    /// If the URL of the bucket is invalid.
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Result<Arc<Self>> {
+        let disk = Arc::new(Disk::new(config));
+        disk.remove_spools();
+        let files = Arc::new(Self {
+            config: config.files.clone(),
+            node: NodeId::of(&config.node),
+            hub: hub.clone(),
+            metrics: hub.metrics().add(),
+            apps: apps.clone(),
+            calls: calls.clone(),
+            disk,
+            bucket: Bucket::new(&config.files)?,
+            index: Mutex::default(),
+            loaded: watch::Sender::new(false),
+            locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
+            checksums_in_use: checksums::InUse::default(),
+            copies: copies::Copies::new(config),
+            blocks: blocks::Blocks::default(),
+            anonymous: anonymous::Budget::default(),
+        });
+        files.answer_peers();
+        files.answer_expectations();
+        Ok(files)
+    }
+
+    /// Follows the records, makes copies, and deletes what has expired. Never returns. Can be called again after a panic.
+    pub async fn run(self: Arc<Self>) {
+        self.reset_copies();
+        tokio::join!(
+            self.follow_records(),
+            self.follow_erasures(),
+            self.expire_regularly(),
+            self.keep_copies(),
+            self.watch_cluster()
+        );
+    }
+
+    /// The link to a file.
+    ///
+    /// * `base`: the public address at which the caller has reached this node. `files.public_url` replaces it.
+    #[must_use]
+    pub fn link(&self, id: FileId, base: &str) -> String {
+        let base = if self.config.public_url.is_empty() { base } else { &self.config.public_url };
+        format!("{}{}", base.trim_end_matches('/'), id.path())
+    }
+
+    fn bucket(&self) -> Result<&Bucket> {
+        let why = "the file is in a bucket, but this node has no files.s3_url";
+        self.bucket.as_ref().ok_or_else(|| FileError::new(Code::Unavailable, why))
+    }
+
+    async fn lock(&self, id: FileId) -> tokio::sync::MutexGuard<'_, ()> {
+        self.locks[usize::from(id.shard())].lock().await
+    }
+
+    /// Milliseconds since 1970.
+    fn now(&self) -> u64 {
+        self.hub.now().millis()
+    }
+}

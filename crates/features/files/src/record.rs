@@ -1,0 +1,168 @@
+//! The record of a file: everything except its bytes, replicated to all nodes.
+//!
+//! Its name is the id of the file. It does not say which nodes have the bytes, so a copy cannot bring back a deleted record.
+
+use super::{FileError, FileId, FileInfo, FilePage, Files, Result};
+use hongyan_core::{
+    log::{FactKey, Table},
+    model::{NodeId, UserKey},
+    read::records,
+};
+use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum State {
+    Uploading,
+    Complete,
+    /// The link is dead, but the bucket may still have the bytes.
+    Deleted,
+}
+
+/// Where the bytes are.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub(super) enum Place {
+    /// On the disks of nodes. Until the file is complete, only on that of this node.
+    Disk(NodeId),
+    /// In the bucket, by the multipart upload with this id.
+    Bucket(String),
+}
+
+/// The owner of the files that an app's back end uploads for no user. Its id is empty, so no user has it.
+#[must_use]
+pub fn back_end(app: &str) -> UserKey {
+    UserKey::before_all(app)
+}
+
+fn owner<'de, D: Deserializer<'de>>(deserializer: D) -> std::result::Result<UserKey, D::Error> {
+    let text = String::deserialize(deserializer)?;
+    match text.strip_suffix('\0') {
+        Some(app) => Ok(back_end(app)),
+        None => UserKey::parse(&text).map_err(D::Error::custom),
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Stored {
+    /// The uploader, or [`back_end`].
+    #[serde(deserialize_with = "owner")]
+    pub owner: UserKey,
+    pub name: String,
+    pub size: u64,
+    /// Size of each part except the last.
+    pub part_size: u64,
+    /// Empty until the file is complete.
+    pub media_type: String,
+    /// When the file was completed, or else begun, in milliseconds since 1970.
+    pub at: u64,
+    pub state: State,
+    pub place: Place,
+    /// Whether it is exempt from `files.retention`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub kept: bool,
+}
+
+impl Stored {
+    /// The number of parts. They are numbered from 1.
+    pub fn parts(&self) -> u16 {
+        self.size.div_ceil(self.part_size) as u16
+    }
+
+    /// Offset and length of a part.
+    pub fn part(&self, number: u16) -> (u64, u64) {
+        let offset = u64::from(number.saturating_sub(1)) * self.part_size;
+        (offset, self.size.saturating_sub(offset).min(self.part_size))
+    }
+
+    /// Whether it is a complete file on the disks of nodes.
+    pub fn is_on_disk(&self) -> bool {
+        self.state == State::Complete && matches!(self.place, Place::Disk(_))
+    }
+
+    pub fn info(self, id: FileId) -> FileInfo {
+        let Self { owner, name, size, media_type, at, .. } = self;
+        FileInfo { id, owner, name, size, media_type, at }
+    }
+}
+
+/// What the store knows about an id.
+pub(super) enum Found {
+    Unknown,
+    Removed,
+    Stored(Stored),
+}
+
+impl Files {
+    pub(super) async fn find(&self, id: FileId) -> Result<Found> {
+        let key = FactKey::Record(Table::FILES, UserKey::of_cluster(), id.to_string().into());
+        Ok(match self.hub.read(move |view| view.store.fact(&key)).await? {
+            None => Found::Unknown,
+            Some(fact) if fact.text().is_none() => Found::Removed,
+            // A record of a later version must not count as removed, because its bytes would be deleted.
+            Some(fact) => records::value(&fact).map_or(Found::Unknown, Found::Stored),
+        })
+    }
+
+    /// The record of a file or an upload that has neither been deleted nor expired.
+    pub(super) async fn live(&self, id: FileId) -> Result<Stored> {
+        match self.find(id).await? {
+            Found::Unknown => Err(FileError::not_found()),
+            Found::Stored(of)
+                if !self.has_ended(of.state, of.at, of.kept) && !self.is_erased(&of.owner, of.at) =>
+            {
+                Ok(of)
+            }
+            Found::Stored(_) | Found::Removed => Err(FileError::gone()),
+        }
+    }
+
+    /// Writes or removes a record.
+    pub(super) async fn write(&self, id: FileId, stored: Option<&Stored>) -> Result<()> {
+        self.hub.set_record(Table::FILES, &UserKey::of_cluster(), &id.to_string(), stored).await?;
+        self.index.lock().set(id, stored);
+        Ok(())
+    }
+
+    /// Changes a record. A deletion on another node wins, even if this one learns of it later.
+    pub(super) async fn revise(&self, id: FileId, stored: &Stored) -> Result<()> {
+        if !self.hub.revise_record(Table::FILES, &UserKey::of_cluster(), &id.to_string(), stored).await? {
+            return Err(FileError::gone());
+        }
+        self.index.lock().set(id, Some(stored));
+        Ok(())
+    }
+
+    /// A complete file.
+    ///
+    /// # Errors
+    /// If there is none with this id.
+    pub async fn info(&self, id: FileId) -> Result<FileInfo> {
+        Ok(self.complete_file(id).await?.info(id))
+    }
+
+    /// Up to `limit` complete files of a user, or of a [`back_end`].
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn of_user(&self, user: &UserKey, after: Option<FileId>, limit: usize) -> Result<FilePage> {
+        self.wait_for_index().await?;
+        let limit = limit.max(1);
+        let is_listed = |state, at, kept| {
+            state == State::Complete && !self.has_ended(state, at, kept) && !self.is_erased(user, at)
+        };
+        let mut ids = self.index.lock().of(user, after, limit.saturating_add(1), is_listed);
+        let next = (ids.len() > limit).then(|| ids[limit - 1]);
+        ids.truncate(limit);
+        let files = self.hub.read(move |view| {
+            let mut files = Vec::new();
+            for id in ids {
+                let stored =
+                    records::get::<Stored>(view, Table::FILES, &UserKey::of_cluster(), &id.to_string())?;
+                files.extend(stored.map(|stored| stored.info(id)));
+            }
+            Ok(files)
+        });
+        Ok(FilePage { files: files.await?, next })
+    }
+}

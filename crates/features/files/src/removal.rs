@@ -1,0 +1,227 @@
+//! Deletes files: on request, and when they expire.
+//!
+//! Removing the record deletes a file from all disks, because each node follows the records. For a file in the bucket, the record
+//! stays as `Deleted` until the bucket has confirmed.
+
+use super::{
+    Code, FileError, FileId, Files, Result,
+    record::{Found, Place, State, Stored},
+};
+use futures_util::{StreamExt as _, stream};
+use hongyan_core::files::{Ending, Lifetimes};
+use hongyan_core::model::UserKey;
+use std::time::Duration;
+
+/// Deletions at a time. They share their commits.
+const PARALLEL: usize = 32;
+
+const fn ending(state: State, kept: bool) -> Ending {
+    match state {
+        State::Uploading => Ending::Timeout,
+        State::Complete if kept => Ending::Never,
+        State::Complete => Ending::Retention,
+        State::Deleted => Ending::Ended,
+    }
+}
+
+impl Files {
+    const fn lifetimes(&self) -> Lifetimes {
+        Lifetimes { upload: self.config.upload_timeout, retention: self.config.retention }
+    }
+
+    fn age(&self, at: u64) -> Duration {
+        Duration::from_millis(self.now().saturating_sub(at))
+    }
+
+    /// Whether a file with this state and time was deleted or has expired.
+    pub(super) fn has_ended(&self, state: State, at: u64, kept: bool) -> bool {
+        self.lifetimes().has_ended(ending(state, kept), self.age(at))
+    }
+
+    /// Exempts a complete file of `owner` from `files.retention`, or ends the exemption.
+    ///
+    /// # Errors
+    /// If `owner` has no such file, or the store fails.
+    pub async fn keep(&self, id: FileId, owner: &UserKey, kept: bool) -> Result<()> {
+        let _lock = self.lock(id).await;
+        let stored = self.live(id).await?;
+        if stored.owner != *owner || stored.state != State::Complete {
+            return Err(FileError::not_found());
+        }
+        if stored.kept != kept {
+            self.revise(id, &Stored { kept, ..stored }).await?;
+        }
+        Ok(())
+    }
+
+    /// Deletes a file or an upload, if `may` accepts its owner. Deleting it again succeeds.
+    ///
+    /// # Errors
+    /// If there has never been such a file, it belongs to somebody else, or the store fails.
+    pub async fn delete(&self, id: FileId, may: impl FnOnce(&UserKey) -> bool + Send) -> Result<()> {
+        match self.upload(id).await {
+            Ok(stored) if may(&stored.owner) => self.remove(id).await,
+            Ok(_) => Err(FileError::new(Code::NotAllowed, "the file belongs to somebody else")),
+            Err(error) if error.code == Code::Gone => Ok(()),
+            Err(error) => Err(error),
+        }
+    }
+
+    /// Deletes all files and uploads of a user, and returns their number. Other nodes delete their copies when they learn of it.
+    ///
+    /// # Errors
+    /// If the store fails. The call can be repeated.
+    pub async fn delete_all_of(&self, user: &UserKey) -> Result<usize> {
+        self.wait_for_index().await?;
+        self.blocks.retain(|owner, _| owner != user);
+        let ids = self.index.lock().of(user, None, usize::MAX, |_, _, _| true);
+        let count = ids.len();
+        self.remove_all(ids).await.map(|()| count)
+    }
+
+    pub(super) async fn remove_all(&self, ids: Vec<FileId>) -> Result<()> {
+        let mut removals = stream::iter(ids).map(|id| self.remove(id)).buffer_unordered(PARALLEL);
+        while let Some(removed) = removals.next().await {
+            removed?;
+        }
+        Ok(())
+    }
+
+    pub(super) async fn remove(&self, id: FileId) -> Result<()> {
+        let _lock = self.lock(id).await;
+        match self.find(id).await? {
+            Found::Stored(stored) => self.remove_stored(id, stored).await,
+            Found::Unknown | Found::Removed => Ok(()),
+        }
+    }
+
+    /// If the bucket is down, [`Self::expire`] tries again.
+    async fn remove_stored(&self, id: FileId, mut stored: Stored) -> Result<()> {
+        if let Place::Bucket(upload) = stored.place.clone() {
+            if stored.state != State::Deleted {
+                let upload = if stored.state == State::Uploading { upload } else { String::new() };
+                stored = Stored {
+                    state: State::Deleted,
+                    name: String::new(),
+                    place: Place::Bucket(upload),
+                    ..stored
+                };
+                self.write(id, Some(&stored)).await?;
+            }
+            let (Some(bucket), Place::Bucket(upload)) = (&self.bucket, &stored.place) else { return Ok(()) };
+            if bucket.remove(id, upload).await.map_err(FileError::from).is_err() {
+                return Ok(());
+            }
+        }
+        self.write(id, None).await?;
+        self.disk.remove(id).await?;
+        // If this fails, the state machine has it repeated.
+        let _ = self.remove_checksums(id).await;
+        Ok(())
+    }
+
+    /// Deletes the bytes of all deleted files from the disk of this node. Files without a record stay, because it may still arrive.
+    ///
+    /// # Errors
+    /// If the store or the disk fails.
+    pub async fn sweep_disk(&self) -> Result<()> {
+        let mut ids = self.disk.files().await?;
+        ids.extend(self.disk.uploads().await?);
+        {
+            let index = self.index.lock();
+            ids.retain(|id| index.get(*id).is_none());
+        }
+        for id in ids {
+            match self.find(id).await? {
+                Found::Removed => self.disk.remove(id).await?,
+                Found::Unknown => {
+                    tracing::warn!(path = %self.disk.path(id).display(), "a file has no record, see docs/user-data.md");
+                }
+                Found::Stored(_) => {}
+            }
+        }
+        Ok(())
+    }
+
+    /// Deletes the objects of all deleted files from the bucket.
+    ///
+    /// # Errors
+    /// If one of them is left, or the store fails.
+    pub async fn sweep_bucket(&self) -> Result<()> {
+        if self.bucket.is_none() {
+            return Ok(());
+        }
+        let ids = self.index.lock().select(|entry| entry.state == State::Deleted);
+        for ids in ids.chunks(PARALLEL) {
+            self.remove_all(ids.to_vec()).await?;
+            for id in ids {
+                if matches!(self.find(*id).await?, Found::Stored(_)) {
+                    return Err(FileError::new(Code::Unavailable, "the bucket does not delete files"));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) async fn expire_regularly(&self) {
+        let lifetimes = self.lifetimes();
+        loop {
+            tokio::time::sleep(lifetimes.interval()).await;
+            self.blocks.retain(|_, age| age < self.config.upload_timeout);
+            self.index.lock().forget_rates(self.now());
+            if self.wait_for_index().await.is_err() {
+                continue;
+            }
+            // One node is enough to remove a record. If two do, there is no harm.
+            let linked = self.calls.linked();
+            let removes =
+                |state, at, kept| lifetimes.removes(self.node, &linked, ending(state, kept), self.age(at));
+            let ids = self.index.lock().select(|entry| match entry.state {
+                // Every node stops counting an upload that has ended.
+                State::Uploading => self.has_ended(entry.state, entry.at, entry.kept),
+                State::Complete | State::Deleted => removes(entry.state, entry.at, entry.kept),
+            });
+            let expire = |id: FileId| async move {
+                if let Err(error) = self.expire(id).await {
+                    tracing::debug!(%error, "cannot delete an expired file");
+                }
+            };
+            stream::iter(ids).for_each_concurrent(PARALLEL, expire).await;
+        }
+    }
+
+    async fn expire(&self, id: FileId) -> Result<()> {
+        let _lock = self.lock(id).await;
+        let Found::Stored(stored) = self.find(id).await? else {
+            self.index.lock().set(id, None);
+            return Ok(());
+        };
+        if !self.has_ended(stored.state, stored.at, stored.kept) {
+            return Ok(());
+        }
+        if stored.state == State::Uploading {
+            self.index.lock().release(id);
+            // A node that is cut off must not delete an upload that another node has completed.
+            let is_unfinished = match stored.place {
+                Place::Disk(node) => node == self.node,
+                Place::Bucket(_) => {
+                    self.lifetimes().removes(
+                        self.node,
+                        &self.calls.linked(),
+                        Ending::Timeout,
+                        self.age(stored.at),
+                    ) && (self.is_alone().await || !self.bucket()?.exists(id).await?)
+                }
+            };
+            if !is_unfinished {
+                return Ok(());
+            }
+        }
+        self.remove_stored(id, stored).await
+    }
+
+    /// Whether the cluster has no other node.
+    async fn is_alone(&self) -> bool {
+        self.hub.status().await.is_some_and(|status| status.backlog.is_empty())
+    }
+}

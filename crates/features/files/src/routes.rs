@@ -1,0 +1,281 @@
+//! HTTP for clients: `/v1/uploads` and `/v1/files`. `docs/files.md` lists the requests.
+
+use super::{
+    Code, FileError, FileId, FileInfo, Files, Result,
+    record::Stored,
+    source::{self, Source},
+    vendor,
+};
+use axum::{
+    Json, Router,
+    extract::Request,
+    http::{HeaderMap, HeaderValue, Method, StatusCode, header, request::Parts},
+    response::{IntoResponse as _, Response},
+};
+use futures_util::StreamExt as _;
+use hongyan_core::{model::UserKey, token::Claims};
+use hongyan_interfaces::files::PREFIX;
+use hongyan_server::public::{AllowsOrigin, Caller};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+/// Links to parts in one response.
+const LINKS: usize = 100;
+/// Files in a list, by default and at most.
+const LISTED: usize = 100;
+const MAX_LISTED: usize = 1_000;
+/// Largest JSON body, in bytes.
+const MAX_JSON: usize = 8_192;
+
+/// Whether [`Files::router`] answers this request.
+#[must_use]
+pub fn handles(request: &Request) -> bool {
+    let path = request.uri().path();
+    path.starts_with("/v1/files")
+        || path.starts_with("/v1/uploads")
+        || vendor::handles(request.method(), path, request.headers())
+}
+
+#[derive(Deserialize)]
+struct NewUpload {
+    #[serde(default)]
+    name: String,
+    size: u64,
+}
+
+impl Files {
+    /// Answers the requests that [`handles`] selects.
+    pub fn router(self: &Arc<Self>, allows: AllowsOrigin) -> Router {
+        let files = self.clone();
+        Router::new().fallback(move |request: Request| {
+            let (files, allows) = (files.clone(), allows.clone());
+            async move { files.respond(request, allows).await }
+        })
+    }
+
+    async fn respond(self: Arc<Self>, request: Request, allows: AllowsOrigin) -> Response {
+        let (request, body) = request.into_parts();
+        let mut body = source::of_body(body);
+        let outcome = if request.method == Method::OPTIONS {
+            Ok(preflight())
+        } else {
+            self.route(&request, &mut body).await
+        };
+        let mut response = match outcome {
+            Ok(response) => response,
+            Err(error) => {
+                self.metrics.files_refused.get(error.code.http().1).inc();
+                source::discard(&request, &mut body).await;
+                refusal(&error)
+            }
+        };
+        // A link is for whoever has it, on any page.
+        let is_link =
+            request.uri.path().starts_with(PREFIX) && matches!(request.method, Method::GET | Method::HEAD);
+        let headers = response.headers_mut();
+        if is_link {
+            headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
+            let exposed = "accept-ranges, content-disposition, content-range, etag";
+            headers.insert(header::ACCESS_CONTROL_EXPOSE_HEADERS, HeaderValue::from_static(exposed));
+        } else if let Some(origin) =
+            request.headers.get(header::ORIGIN).filter(|origin| allows(origin, &request))
+        {
+            headers.insert(header::ACCESS_CONTROL_ALLOW_ORIGIN, origin.clone());
+            headers.insert(header::VARY, HeaderValue::from_static("origin"));
+        }
+        headers.entry(header::CACHE_CONTROL).or_insert(HeaderValue::from_static("no-store"));
+        response
+    }
+
+    async fn route(self: &Arc<Self>, request: &Parts, body: &mut Source<'static>) -> Result<Response> {
+        let Some(path) = request.uri.path().strip_prefix("/v1/") else {
+            return Ok(Json(self.vendor_upload(request, body).await?).into_response());
+        };
+        let path: Vec<&str> = path.split('/').collect();
+        let answer = match (request.method.as_str(), &path[..]) {
+            ("GET" | "HEAD", ["files", id]) => return self.download(id.parse()?, request).await,
+            ("PUT", ["uploads", id, "parts", number]) => {
+                let number = number.parse().map_err(|_| FileError::not_found())?;
+                self.receive_part(id.parse()?, number, request, body).await?
+            }
+            (method, path) => self.route_user(method, path, request, body).await?,
+        };
+        Ok(Json(answer).into_response())
+    }
+
+    /// The requests that need a user token.
+    async fn route_user(
+        &self,
+        method: &str,
+        path: &[&str],
+        request: &Parts,
+        body: &mut Source<'static>,
+    ) -> Result<Value> {
+        let user = async { self.caller(request).await.map(|claims| claims.user) };
+        match (method, path) {
+            ("POST", ["uploads"]) => {
+                user.await?;
+                let NewUpload { name, size } = serde_json::from_slice(&collect(body, MAX_JSON).await?)
+                    .map_err(|_| {
+                        FileError::new(
+                            Code::BadRequest,
+                            "the body must be JSON with a text `name` and a whole number `size`",
+                        )
+                    })?;
+                // The user may have been banned or erased while the body arrived.
+                let user = self.caller(request).await?.user;
+                let (id, stored) = self.begin(user, &name, size).await?;
+                let missing: Vec<u16> = (1..=stored.parts()).collect();
+                self.progress(id, &stored, &missing)
+            }
+            ("GET", ["uploads", id]) => {
+                let (id, stored) = self.own_upload(&user.await?, id).await?;
+                self.progress(id, &stored, &self.missing(id, &stored).await?)
+            }
+            ("POST", ["uploads", id, "finish"]) => {
+                let (id, stored) = self.own_upload(&user.await?, id).await?;
+                Ok(self.describe(&self.finish(id, &stored).await?.info(id), request))
+            }
+            ("DELETE", ["uploads" | "files", id]) => {
+                let user = user.await?;
+                self.delete(id.parse()?, |owner| *owner == user).await?;
+                Ok(json!({}))
+            }
+            ("GET", ["files"]) => self.list(&user.await?, request).await,
+            ("POST", ["uploads", "token"]) => {
+                let Claims { user, issued, .. } = self.caller(request).await?;
+                let token = self.upload_token(&user, issued, Caller::of(&request.extensions).address).await?;
+                Ok(json!({ "token": token.token, "expires": token.expires.millis() }))
+            }
+            ("GET", ["uploads"]) => {
+                let (user, key) = (user.await?, parameter(request, "key").unwrap_or_default());
+                let file = self.file_of_key(&user, &key).await?;
+                Ok(self.describe(&file, request))
+            }
+            _ => Err(FileError::not_found()),
+        }
+    }
+
+    async fn caller(&self, request: &Parts) -> Result<Claims> {
+        let missing =
+            || FileError::new(Code::BadToken, "the header `Authorization: Bearer TOKEN` is missing");
+        self.claims(credentials(&request.headers, "Bearer").ok_or_else(missing)?).await
+    }
+
+    async fn own_upload(&self, user: &UserKey, id: &str) -> Result<(FileId, Stored)> {
+        let id = id.parse()?;
+        let stored = self.upload(id).await?;
+        if stored.owner == *user { Ok((id, stored)) } else { Err(FileError::not_found()) }
+    }
+
+    fn progress(&self, id: FileId, stored: &Stored, missing: &[u16]) -> Result<Value> {
+        let mut parts = Vec::new();
+        for &number in missing.iter().take(LINKS) {
+            let (offset, size) = stored.part(number);
+            parts.push(json!({ "offset": offset, "size": size, "url": self.part_link(id, stored, number)? }));
+        }
+        let received =
+            stored.size.saturating_sub(missing.iter().map(|number| stored.part(*number).1).sum::<u64>());
+        Ok(json!({ "id": id.to_string(), "received": received, "parts": parts }))
+    }
+
+    async fn receive_part(
+        &self,
+        id: FileId,
+        number: u16,
+        request: &Parts,
+        body: &mut Source<'static>,
+    ) -> Result<Value> {
+        let stored = self.upload(id).await?;
+        let expires = parameter(request, "expires").and_then(|expires| expires.parse().ok()).unwrap_or(0);
+        self.check_part_link(
+            &stored.owner,
+            (id, number),
+            expires,
+            &parameter(request, "signature").unwrap_or_default(),
+        )?;
+        let (_, len) = stored.part(number);
+        if source::length(request).is_some_and(|announced| announced != len) {
+            return Err(FileError::wrong_length(len));
+        }
+        self.put_part(id, &stored, number, &mut source::processed(request, body)).await?;
+        Ok(json!({}))
+    }
+
+    async fn list(&self, user: &UserKey, request: &Parts) -> Result<Value> {
+        let invalid = || {
+            FileError::new(
+                Code::BadRequest,
+                format!("limit must be 1 to {MAX_LISTED}, and after the `next` of a page"),
+            )
+        };
+        let after =
+            parameter(request, "after").map(|id| id.parse::<FileId>()).transpose().map_err(|_| invalid())?;
+        let limit = parameter(request, "limit").map_or(Some(LISTED), |limit| limit.parse().ok());
+        let limit = limit.filter(|limit| (1..=MAX_LISTED).contains(limit)).ok_or_else(invalid)?;
+        let page = self.of_user(user, after, limit).await?;
+        let files: Vec<Value> = page.files.iter().map(|file| self.describe(file, request)).collect();
+        Ok(json!({ "files": files, "next": page.next.map(|id| id.to_string()) }))
+    }
+
+    /// `path` is for clients that know the address of the service better than a node behind a proxy does.
+    fn describe(&self, file: &FileInfo, request: &Parts) -> Value {
+        json!({
+            "url": self.link(file.id, &base(request)),
+            "path": self.config.public_url.is_empty().then(|| file.id.path()),
+            "name": file.name,
+            "size": file.size,
+            "type": file.media_type,
+            "at": file.at,
+        })
+    }
+}
+
+/// The address at which the sender of a request reaches this node.
+pub(super) fn base(request: &Parts) -> String {
+    Caller::of(&request.extensions).base.to_string()
+}
+
+/// A parameter of the query.
+pub(super) fn parameter(request: &Parts, name: &str) -> Option<String> {
+    let mut pairs = url::form_urlencoded::parse(request.uri.query()?.as_bytes());
+    pairs.find(|(key, _)| key == name).map(|(_, value)| value.into_owned())
+}
+
+/// What follows `scheme` in the header `Authorization`.
+pub(super) fn credentials<'a>(headers: &'a HeaderMap, scheme: &str) -> Option<&'a str> {
+    let (given, token) = headers.get(header::AUTHORIZATION)?.to_str().ok()?.split_once(' ')?;
+    given.eq_ignore_ascii_case(scheme).then_some(token.trim())
+}
+
+/// A small body.
+pub(super) async fn collect(body: &mut Source<'_>, max: usize) -> Result<Vec<u8>> {
+    let mut bytes = Vec::new();
+    while let Some(chunk) = body.next().await {
+        bytes.extend_from_slice(&chunk?);
+        if bytes.len() > max {
+            return Err(FileError::new(
+                Code::BadRequest,
+                format!("the body or one of its fields exceeds {max} bytes"),
+            ));
+        }
+    }
+    Ok(bytes)
+}
+
+/// `error` repeats `msg` for RongCloud's upload script.
+pub(super) fn refusal(error: &FileError) -> Response {
+    let (status, code) = error.code.http();
+    let status = StatusCode::from_u16(status).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
+    (status, Json(json!({ "code": code, "msg": error.message, "error": error.message }))).into_response()
+}
+
+fn preflight() -> Response {
+    let headers = [
+        (header::ACCESS_CONTROL_ALLOW_METHODS, "GET, HEAD, POST, PUT, DELETE"),
+        (header::ACCESS_CONTROL_ALLOW_HEADERS, "*, authorization, content-type, range"),
+        (header::ACCESS_CONTROL_MAX_AGE, "86400"),
+    ];
+    (StatusCode::NO_CONTENT, headers).into_response()
+}

@@ -1,0 +1,150 @@
+//! The tasks of the state machine on this disk: reading, sending, storing and deleting copies.
+
+use super::{
+    Code, FileError, FileId, Files, MIB, Result,
+    checksums::{self, Checksums, block_size},
+    disk,
+    source::{Source, blocking},
+    spool::Spool,
+};
+use hongyan_core::files::{CopyState, Digest, Holding, Input, Report, Stamp, Task};
+use hongyan_core::model::Timestamp;
+use std::{sync::Arc, time::Duration};
+
+/// Bytes per second at which a copy is read in the background, so that messages and downloads are not delayed.
+pub(super) const READ_RATE: u64 = 16 * MIB;
+/// Blocks between two pauses.
+const BLOCKS_PER_READ: u64 = 16;
+
+fn changed() -> FileError {
+    FileError::new(Code::Busy, "the copy has changed")
+}
+
+impl Files {
+    pub(super) async fn work(self: &Arc<Self>, id: FileId, size: u64, task: Task) -> Result<()> {
+        match task {
+            Task::Send(node) => self.send_copy(node, id, size).await,
+            Task::Fetch => {
+                let mut bytes = self.reader(id, size).await?.stream(0..size);
+                self.keep_copy(id, size, &mut bytes).await?;
+                tracing::info!(path = %self.disk.path(id).display(), "a file was restored from its other copies");
+                Ok(())
+            }
+            Task::Read => self.read_copy(id, size).await.map(drop),
+            Task::Verify(node, digest) => {
+                if self.digest_at(node, id, size).await? == digest {
+                    Ok(())
+                } else {
+                    Err(changed())
+                }
+            }
+            Task::Adopt(digest) => {
+                let checksums = self.read_copy(id, size).await?;
+                if checksums.digest() != digest || self.checksums(id, size).await?.is_some() {
+                    return Err(changed());
+                }
+                self.write_checksums(id, Some(&checksums)).await?;
+                // Without this, the next review could come before the change of the record.
+                self.checksum_written(id, digest);
+                Ok(())
+            }
+            Task::Discard(state) => {
+                if self.disk.discard(id, size, state).await? {
+                    Ok(())
+                } else {
+                    Err(changed())
+                }
+            }
+        }
+    }
+
+    fn checksum_written(&self, id: FileId, digest: Digest) {
+        let mut keeper = self.copies.keeper.lock();
+        if let Some(mut record) = keeper.record(id.0) {
+            record.checksum = Some(digest);
+            keeper.handle(Input::Stored(id.0, record), self.disk.now());
+        }
+    }
+
+    /// What this node has of the files with these ids and sizes.
+    pub(super) async fn report(&self, files: Vec<(FileId, u64)>) -> Result<Report> {
+        let copies = self.disk.states(files.clone()).await?;
+        let keeper = self.copies.keeper.lock();
+        let holding = |((id, _), copy): ((FileId, u64), _)| Holding {
+            copy,
+            has_checksum: !keeper.lacks_checksum(id.0),
+        };
+        let holdings = files.into_iter().zip(copies).map(holding).collect();
+        Ok(Report { holdings, is_leaving: self.copies.is_leaving(), is_outdated: false })
+    }
+
+    /// For each id, whether this node has a copy that is not known to be damaged.
+    pub(super) async fn has_good(&self, ids: Vec<FileId>) -> Result<Vec<bool>> {
+        let records: Vec<_> = {
+            let keeper = self.copies.keeper.lock();
+            ids.iter().map(|id| keeper.record(id.0)).collect()
+        };
+        let sizes = records.iter().map(|record| record.map_or(0, |record| record.size));
+        let states = self.disk.states(ids.into_iter().zip(sizes).collect()).await?;
+        let has = records.iter().zip(states).map(|(record, state)| match record {
+            Some(record) => state.is_good(record.checksum),
+            None => state != CopyState::Absent,
+        });
+        Ok(has.collect())
+    }
+
+    /// Notes that the copy on this disk is damaged.
+    pub(super) fn note_damage(&self, id: FileId, stamp: Stamp) {
+        self.note_reading(id, stamp, None, self.disk.now());
+    }
+
+    fn note_reading(&self, id: FileId, stamp: Stamp, digest: Option<Digest>, began: Timestamp) {
+        let checksum = self.copies.keeper.lock().record(id.0).and_then(|record| record.checksum);
+        let is_damaged = digest.is_none() || checksum.is_some_and(|checksum| digest != Some(checksum));
+        if self.disk.note(id, stamp, digest, began) && is_damaged {
+            tracing::error!(path = %self.disk.path(id).display(), "the copy of a file is damaged. Check the disk");
+            self.tell(Input::Changed(id.0));
+        }
+    }
+
+    /// Reads the whole copy on this disk at [`READ_RATE`], and notes the result.
+    pub(super) async fn read_copy(&self, id: FileId, size: u64) -> Result<Checksums> {
+        let began = self.disk.now();
+        let (file, stamp) = self.disk.open(id).await?;
+        let block = block_size(size);
+        let mut sums = Vec::new();
+        for start in (0..size).step_by((BLOCKS_PER_READ * block) as usize) {
+            let end = size.min(start + BLOCKS_PER_READ * block);
+            let file = file.clone();
+            let read = blocking(move || Ok(checksums::compute(&file, start..end, block).ok())).await?;
+            let Some(read) = read.filter(|_| stamp.size == size) else {
+                self.note_damage(id, stamp);
+                return Err(FileError::damaged());
+            };
+            sums.extend(read);
+            tokio::time::sleep(Duration::from_secs_f64((end - start).max(block) as f64 / READ_RATE as f64))
+                .await;
+        }
+        let checksums = Checksums { size, sums };
+        self.note_reading(id, stamp, Some(checksums.digest()), began);
+        Ok(checksums)
+    }
+
+    /// Stores a received copy, and refuses one that fails the checksums. If the file has no checksums, a good local copy is kept.
+    pub(super) async fn keep_copy(&self, id: FileId, size: u64, bytes: &mut Source<'_>) -> Result<()> {
+        let spool = Spool::of(&self.disk, bytes, size).await?;
+        let file = spool.open().await?;
+        let read = blocking(move || Ok((Checksums::of(&file, size)?, disk::stamp(&file.metadata()?))));
+        let (received, stamp) = read.await?;
+        match self.checksums(id, size).await? {
+            Some(checksums) if *checksums != received => return Err(FileError::damaged()),
+            None if self.disk.states(vec![(id, size)]).await?.iter().any(|state| state.is_good(None)) => {
+                return Ok(());
+            }
+            Some(_) | None => spool.keep(id).await?,
+        }
+        self.disk.note(id, stamp, Some(received.digest()), self.disk.now());
+        // The file may have been deleted while its bytes were on their way.
+        self.notice_removal(id).await
+    }
+}

@@ -1,0 +1,300 @@
+//! The steps of an upload: begin, send the missing parts, finish. They are the same for disk and bucket, and any node can do them.
+//!
+//! The parts of an upload to disk go to the node that has begun it.
+
+use super::{
+    Code, FileError, FileId, FileInfo, Files, MIB, Result,
+    claims::Claim,
+    content::{self, SAMPLE},
+    record::{Place, State, Stored},
+    source::{self, Source},
+    spool::Spool,
+};
+use hongyan_core::files::{Digest, Record};
+use hongyan_core::model::UserKey;
+use std::time::Duration;
+use tokio::time::Instant;
+
+/// The limit of S3.
+const MAX_PARTS: u64 = 10_000;
+/// Smallest parts. That for the disk passes the default limit of nginx, that for a bucket is the minimum of S3.
+const DISK_PART: u64 = MIB;
+const BUCKET_PART: u64 = 5 * MIB;
+/// How long a request waits for a record that another node may just have written.
+pub(super) const REPLICATION: Duration = Duration::from_secs(2);
+
+/// The size of the parts of an upload to disk.
+pub(super) fn disk_part_size(size: u64) -> u64 {
+    size.div_ceil(MAX_PARTS).next_multiple_of(MIB).max(DISK_PART)
+}
+
+impl Files {
+    pub(super) fn check_size(&self, size: u64) -> Result<()> {
+        match (size, self.config.max_size) {
+            (_, 0) => Err(FileError::new(Code::NotAllowed, "uploads are off (files.max_size)")),
+            (0, _) => Err(FileError::new(Code::Empty, "the file is empty")),
+            (size, max) if size > max * MIB => {
+                Err(FileError::new(Code::TooLarge, format!("the file exceeds {max} MiB (files.max_size)")))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Fails if `owner` may not add a file of this size.
+    fn check_limits(&self, owner: &UserKey, size: u64) -> Result<()> {
+        self.check_size(size)?;
+        self.index.lock().check(&self.config, owner, size)
+    }
+
+    /// Like [`Self::live`], but in a cluster, it waits a moment for a record that is `wanted`.
+    async fn replicated(&self, id: FileId, wanted: fn(&Stored) -> bool) -> Result<Stored> {
+        let deadline = Instant::now() + REPLICATION;
+        loop {
+            match self.live(id).await {
+                Ok(stored) if wanted(&stored) => return Ok(stored),
+                Err(error) if error.code != Code::NotFound => return Err(error),
+                _ if !self.hub.is_ready() => return Err(FileError::new(Code::Busy, "this node is starting")),
+                _ if self.calls.linked().is_empty() || Instant::now() >= deadline => {
+                    return Err(FileError::not_found());
+                }
+                _ => tokio::time::sleep(REPLICATION / 20).await,
+            }
+        }
+    }
+
+    pub(super) async fn complete_file(&self, id: FileId) -> Result<Stored> {
+        self.replicated(id, |stored| stored.state == State::Complete).await
+    }
+
+    /// The record of an upload, finished or not.
+    pub(super) async fn upload(&self, id: FileId) -> Result<Stored> {
+        self.replicated(id, |_| true).await
+    }
+
+    /// Checks the limits and writes the record of a new upload. The record replaces the `claim` of its bytes.
+    async fn create(
+        &self,
+        id: FileId,
+        owner: UserKey,
+        name: &str,
+        size: u64,
+        claim: Option<Claim>,
+    ) -> Result<Stored> {
+        self.check_size(size)?;
+        self.wait_for_index().await?;
+        let smallest = if self.bucket.is_some() { BUCKET_PART } else { DISK_PART };
+        let mut stored = Stored {
+            owner,
+            name: content::name(name)?,
+            size,
+            part_size: disk_part_size(size).max(smallest),
+            media_type: String::new(),
+            at: self.now(),
+            state: State::Uploading,
+            place: Place::Disk(self.node),
+            kept: false,
+        };
+        {
+            let mut index = self.index.lock();
+            drop(claim);
+            index.admit(&self.config, id, &stored)?;
+        }
+        let created = self.write_new(id, &mut stored).await;
+        if created.is_err() {
+            self.index.lock().set(id, None);
+        }
+        created.map(|()| stored)
+    }
+
+    async fn write_new(&self, id: FileId, stored: &mut Stored) -> Result<()> {
+        let Some(bucket) = &self.bucket else { return self.write(id, Some(&*stored)).await };
+        let upload = bucket.begin(id).await?;
+        stored.place = Place::Bucket(upload.clone());
+        let written = self.write(id, Some(&*stored)).await;
+        if written.is_err() {
+            // If this fails, too, an upload without bytes remains.
+            let _ = bucket.remove(id, &upload).await;
+        }
+        written
+    }
+
+    /// Deletes an upload if a step has failed. If that fails, too, the upload expires.
+    async fn or_remove<T>(&self, id: FileId, result: Result<T>) -> Result<T> {
+        if result.is_err() {
+            let _ = self.remove(id).await;
+        }
+        result
+    }
+
+    /// Begins an upload in parts.
+    pub(super) async fn begin(&self, owner: UserKey, name: &str, size: u64) -> Result<(FileId, Stored)> {
+        let id = FileId::random();
+        if self.bucket.is_some() {
+            return Ok((id, self.create(id, owner, name, size, None).await?));
+        }
+        self.check_limits(&owner, size)?;
+        self.disk.check_room(size).await?;
+        let stored = self.create(id, owner, name, size, None).await?;
+        self.or_remove(id, self.disk.begin(id, size).await).await?;
+        Ok((id, stored))
+    }
+
+    /// The numbers of the parts that have not arrived.
+    pub(super) async fn missing(&self, id: FileId, stored: &Stored) -> Result<Vec<u16>> {
+        match &stored.place {
+            _ if stored.state == State::Complete => Ok(Vec::new()),
+            Place::Disk(node) if *node == self.node => self.disk.missing(id, stored.parts()).await,
+            Place::Disk(node) => self.missing_at(*node, id, stored.parts()).await,
+            Place::Bucket(upload) => {
+                let bucket = self.bucket()?;
+                let parts = match bucket.parts(id, upload, stored).await {
+                    Err(failure) if !failure.is_absent() => return Err(failure.into()),
+                    parts => parts.ok(),
+                };
+                // Some servers list no parts, instead of failing, after the parts were joined.
+                if parts.as_ref().is_none_or(std::collections::BTreeMap::is_empty)
+                    && bucket.exists(id).await?
+                {
+                    return Ok(Vec::new());
+                }
+                let parts = parts.ok_or_else(FileError::not_found)?;
+                Ok((1..=stored.parts()).filter(|number| !parts.contains_key(number)).collect())
+            }
+        }
+    }
+
+    /// Where a client sends a part: a URL of the bucket, or a path on any node.
+    pub(super) fn part_link(&self, id: FileId, stored: &Stored, number: u16) -> Result<String> {
+        match &stored.place {
+            Place::Disk(_) => self.part_path(&stored.owner, id, number),
+            Place::Bucket(upload) => {
+                Ok(self.bucket()?.part_link(id, upload, number, stored.part(number).1).into())
+            }
+        }
+    }
+
+    /// Stores a part of an upload to disk.
+    pub(super) async fn put_part(
+        &self,
+        id: FileId,
+        stored: &Stored,
+        number: u16,
+        body: &mut Source<'_>,
+    ) -> Result<()> {
+        match stored.place {
+            Place::Disk(_) if stored.state == State::Complete => {
+                Err(FileError::new(Code::Exists, "the file is complete"))
+            }
+            Place::Disk(node) if node == self.node => self.disk.put_part(id, stored, number, body).await,
+            // A slow client must not occupy one of the few streams between two nodes.
+            Place::Disk(node) => {
+                let spool = Spool::of(&self.disk, body, stored.part(number).1).await?;
+                self.send_part(node, id, number, &spool).await
+            }
+            Place::Bucket(_) => Err(FileError::not_found()),
+        }
+    }
+
+    /// Completes an upload that has all parts. Can be repeated.
+    pub(super) async fn finish(&self, id: FileId, stored: &Stored) -> Result<Stored> {
+        match stored.place {
+            Place::Disk(node) if node != self.node && stored.state == State::Uploading => {
+                self.finish_at(node, id).await
+            }
+            _ => self.finish_here(id).await,
+        }
+    }
+
+    pub(super) async fn finish_here(&self, id: FileId) -> Result<Stored> {
+        let lock = self.lock(id).await;
+        let mut stored = self.live(id).await?;
+        if stored.state == State::Uploading {
+            if let Some(number) = self.missing(id, &stored).await?.first() {
+                return Err(FileError::new(Code::Incomplete, format!("part {number} has not arrived")));
+            }
+            let checksum = match &stored.place {
+                Place::Disk(_) => Some(self.seal(id, &stored).await?),
+                Place::Bucket(upload) => {
+                    self.bucket()?.join(id, upload, &stored).await?;
+                    None
+                }
+            };
+            stored.media_type = self.detect(id, &stored).await?;
+            // Another node may have deleted the upload in the meantime.
+            self.live(id).await?;
+            (stored.state, stored.at) = (State::Complete, self.now());
+            self.revise(id, &stored).await?;
+            if checksum.is_some() {
+                self.copy_new_file(id, Record { size: stored.size, checksum }).await;
+            }
+        }
+        drop(lock);
+        if stored.place == Place::Disk(self.node) {
+            self.await_copy(id).await;
+        }
+        Ok(stored)
+    }
+
+    /// Stores the checksums of an upload to disk, and turns it into a file. Can be repeated.
+    async fn seal(&self, id: FileId, stored: &Stored) -> Result<Digest> {
+        let digest = match self.checksums(id, stored.size).await? {
+            Some(checksums) => checksums.digest(),
+            None => {
+                let checksums = self.disk.checksums(id, stored).await?;
+                self.write_checksums(id, Some(&checksums)).await?;
+                checksums.digest()
+            }
+        };
+        self.disk.seal(id).await?;
+        Ok(digest)
+    }
+
+    async fn detect(&self, id: FileId, stored: &Stored) -> Result<String> {
+        let (size, len) = (stored.size, stored.size.min(SAMPLE));
+        let (head, tail) = match stored.place {
+            Place::Disk(_) => {
+                let (file, _) = self.disk.open(id).await?;
+                (source::read(file.clone(), 0, len).await?, source::read(file, size - len, len).await?)
+            }
+            Place::Bucket(_) => {
+                let bucket = self.bucket()?;
+                tokio::try_join!(bucket.read(id, 0, len), bucket.read(id, size - len, len))?
+            }
+        };
+        let detected = source::blocking(move || Ok(content::detect(&head, &tail, size))).await;
+        Ok(detected.unwrap_or_else(|_| "application/octet-stream".into()))
+    }
+
+    /// Stores a file that has arrived in one request.
+    ///
+    /// * `key`: the name by which the page asks for the link.
+    pub(super) async fn store(
+        &self,
+        owner: UserKey,
+        key: Option<&str>,
+        name: &str,
+        mut spool: Spool,
+    ) -> Result<FileInfo> {
+        let id = match key {
+            Some(key) => self.id_for_key(&owner, key).await?,
+            None => FileId::random(),
+        };
+        let stored = self.create(id, owner, name, spool.size(), spool.claim.take()).await?;
+        let finished = self.put_whole(id, &stored, spool).await;
+        Ok(self.or_remove(id, finished).await?.info(id))
+    }
+
+    async fn put_whole(&self, id: FileId, stored: &Stored, spool: Spool) -> Result<Stored> {
+        match &stored.place {
+            Place::Disk(_) => spool.keep(id).await?,
+            Place::Bucket(upload) => {
+                let file = spool.open().await?;
+                for number in 1..=stored.parts() {
+                    let (start, len) = stored.part(number);
+                    self.bucket()?.put_part(id, upload, number, &file, start..start + len).await?;
+                }
+            }
+        }
+        self.finish_here(id).await
+    }
+}

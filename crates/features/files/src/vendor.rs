@@ -1,0 +1,204 @@
+//! The upload host of existing pages. RongCloud's upload script sends the requests of Qiniu's object storage:
+//!
+//! | request | body |
+//! | --- | --- |
+//! | `POST /` | a form with `token`, `key` and `file`, in any order |
+//! | `POST /putb64/SIZE` | the file in base64. `SIZE` can be -1 |
+//! | `POST /mkblk/SIZE` | a block of a large file |
+//! | `POST /mkfile/SIZE/key/KEY/fname/NAME` | the `ctx` of each block, separated by commas |
+//!
+//! All but the form have the header `Authorization: UpToken TOKEN`. `KEY` and `NAME` are optional, and in base64url.
+
+use super::{
+    Code, FileError, Files, Result,
+    blocks::{Context, MAX_BLOCKS},
+    content::{self, ESCAPED},
+    form,
+    routes::{base, collect, credentials},
+    source::{self, Source},
+    spool::Spool,
+};
+use axum::http::{HeaderMap, Method, header, request::Parts};
+use base64::{
+    Engine as _, alphabet,
+    engine::{DecodePaddingMode, GeneralPurpose, GeneralPurposeConfig},
+};
+use bytes::Bytes;
+use futures_util::{StreamExt as _, stream};
+use hongyan_core::model::UserKey;
+use percent_encoding::{percent_decode_str, utf8_percent_encode};
+use serde_json::{Value, json};
+
+const ANY_PADDING: GeneralPurposeConfig =
+    GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent);
+const BASE64: GeneralPurpose = GeneralPurpose::new(&alphabet::STANDARD, ANY_PADDING);
+const BASE64_URL: GeneralPurpose = GeneralPurpose::new(&alphabet::URL_SAFE, ANY_PADDING);
+
+pub(super) fn handles(method: &Method, path: &str, headers: &HeaderMap) -> bool {
+    let path = path.trim_start_matches('/');
+    let has_prefix = ["putb64/", "mkblk/", "mkfile/"].iter().any(|prefix| path.starts_with(prefix));
+    if method == Method::OPTIONS {
+        return has_prefix || path.is_empty() && headers.contains_key(header::ACCESS_CONTROL_REQUEST_METHOD);
+    }
+    method == Method::POST
+        && (has_prefix
+            || path.is_empty()
+                && (form::boundary(headers).is_some() || credentials(headers, "UpToken").is_some()))
+}
+
+fn invalid(why: &str) -> FileError {
+    FileError::new(Code::BadRequest, why)
+}
+
+/// The value that follows `name` in the pairs of a path.
+fn option(pairs: &[&str], name: &str) -> Result<Option<String>> {
+    let Some(pair) = pairs.chunks_exact(2).find(|pair| pair[0] == name) else { return Ok(None) };
+    let bytes = BASE64_URL.decode(percent_decode_str(pair[1]).collect::<Vec<u8>>()).ok();
+    let text = bytes.and_then(|bytes| String::from_utf8(bytes).ok());
+    text.map(Some).ok_or_else(|| invalid("key and fname must be UTF-8 in base64url"))
+}
+
+/// Decodes base64 and ignores white space.
+fn decoded(text: Source<'_>) -> Source<'_> {
+    let mut rest = Vec::new();
+    let decode = move |chunk: Option<Result<Bytes>>| -> Result<Bytes> {
+        let usable = if let Some(chunk) = chunk {
+            rest.extend(chunk?.iter().copied().filter(|byte| !byte.is_ascii_whitespace()));
+            rest.len() / 4 * 4
+        } else {
+            rest.len()
+        };
+        let bytes = BASE64.decode(&rest[..usable]).map_err(|_| invalid("the body is not base64"))?;
+        rest.drain(..usable);
+        Ok(bytes.into())
+    };
+    text.map(Some).chain(stream::iter([None])).map(decode).fuse().boxed()
+}
+
+impl Files {
+    pub(super) async fn vendor_upload(&self, request: &Parts, body: &mut Source<'static>) -> Result<Value> {
+        let path: Vec<&str> = request.uri.path().trim_start_matches('/').split('/').collect();
+        let token = credentials(&request.headers, "UpToken");
+        if let ([""], Some(boundary)) = (&path[..], form::boundary(&request.headers)) {
+            let owner = match token {
+                Some(token) => Some(self.uploader(token).await?),
+                None => None,
+            };
+            let form::Received { spool, mut fields, file_name } =
+                self.receive_form(owner, request, body, boundary).await?;
+            let token = token.or(fields.get("token").map(String::as_str)).unwrap_or_default();
+            let owner = self.uploader(token).await?;
+            return self.store_for_page(owner, fields.remove("key"), file_name, spool, request).await;
+        }
+        let token = token.unwrap_or_default();
+        let owner = self.uploader(token).await?;
+        let size = path.get(1).and_then(|size| size.parse::<u64>().ok());
+        let pairs = path.get(2..).unwrap_or_default();
+        let (key, name) = (option(pairs, "key")?, option(pairs, "fname")?);
+        let spool = match (path[0], size) {
+            ("mkblk", Some(len)) => {
+                self.receive_block(&owner, len, &mut source::processed(request, body)).await?
+            }
+            ("mkfile", Some(size)) => self.join_blocks(&owner, size, body).await?,
+            ("mkblk" | "mkfile", None) => return Err(invalid("the path has no size")),
+            _ => self.receive_all(&owner, size, &mut decoded(source::processed(request, body))).await?,
+        };
+        // The user may have been banned or erased while the body arrived.
+        self.uploader(token).await?;
+        match size {
+            Some(size) if size != spool.size() => Err(FileError::wrong_length(size)),
+            Some(len) if path[0] == "mkblk" => {
+                let id = self.blocks.add(owner, spool)?;
+                Ok(json!({ "ctx": Context { node: self.node, id, len }.text(), "offset": len }))
+            }
+            _ => self.store_for_page(owner, key, name, spool, request).await,
+        }
+    }
+
+    async fn receive_block(&self, owner: &UserKey, len: u64, body: &mut Source<'_>) -> Result<Spool> {
+        let mut claim = self.claim(owner);
+        self.extend_claim(&mut claim, len)?;
+        let mut block = Spool::of(&self.disk, body, len).await?;
+        block.claim = Some(claim);
+        Ok(block)
+    }
+
+    async fn join_blocks(&self, owner: &UserKey, size: u64, body: &mut Source<'static>) -> Result<Spool> {
+        let list = collect(body, MAX_BLOCKS * 64).await?;
+        let blocks: Option<Vec<Context>> =
+            String::from_utf8_lossy(&list).split(',').map(Context::parse).collect();
+        let blocks =
+            blocks.ok_or_else(|| invalid("the body must be the ctx of each block, separated by commas"))?;
+        if blocks.iter().map(|block| block.len).fold(0, u64::saturating_add) != size {
+            return Err(FileError::wrong_length(size));
+        }
+        // The file takes over the claims of the blocks that are here.
+        let mut claim = self.claim(owner);
+        let mut here = Vec::new();
+        for block in blocks.iter().filter(|block| block.node == self.node) {
+            let mut block = self.blocks.take(owner, block.id, block.len)?;
+            if let Some(other) = block.claim.take() {
+                claim.absorb(other);
+            }
+            here.push(block);
+        }
+        if let Err(error) = self.extend_claim(&mut claim, size) {
+            self.blocks.retain(|of, _| of != owner);
+            return Err(error);
+        }
+        let mut spool = Spool::new(&self.disk);
+        spool.claim = Some(claim);
+        let mut here = here.into_iter();
+        for Context { node, id, len } in blocks {
+            if node != self.node {
+                self.fetch_block(node, owner.clone(), id, len, &mut spool).await?;
+            } else if let Some(block) = here.next() {
+                spool.append(&mut source::of_file(block.open().await?, 0, len), |_| Ok(())).await?;
+            }
+        }
+        Ok(spool)
+    }
+
+    /// A page that has chosen no key uses `hash` as the key.
+    async fn store_for_page(
+        &self,
+        owner: UserKey,
+        key: Option<String>,
+        name: Option<String>,
+        spool: Spool,
+        request: &Parts,
+    ) -> Result<Value> {
+        let key = key.filter(|key| !key.is_empty());
+        let file = self.store(owner, key.as_deref(), name.as_deref().unwrap_or_default(), spool).await?;
+        Ok(json!({
+            "hash": file.id.to_string(),
+            "key": key.unwrap_or_else(|| file.id.to_string()),
+            "name": file.name,
+            "size": file.size,
+            "mimeType": file.media_type,
+            "url": self.link(file.id, &base(request)),
+        }))
+    }
+
+    /// The link to a file that RongCloud's upload script has sent.
+    ///
+    /// * `name`: the name for downloads.
+    /// * `base`: see [`Self::link`].
+    ///
+    /// # Errors
+    /// If the app has no such file.
+    pub async fn link_of_key(
+        &self,
+        user: &UserKey,
+        key: &str,
+        name: Option<&str>,
+        base: &str,
+    ) -> Result<String> {
+        let file = self.file_of_key(user, key).await?;
+        let link = self.link(file.id, base);
+        Ok(match name.filter(|name| !name.is_empty() && *name != file.name) {
+            Some(name) => format!("{link}?name={}", utf8_percent_encode(&content::name(name)?, ESCAPED)),
+            None => link,
+        })
+    }
+}

@@ -1,0 +1,209 @@
+//! The author's part: finds the receivers of messages and hands them to their owners.
+//!
+//! An owner confirms when it has tried to send. Without a confirmation, the author asks for the owner again, and in the end acts itself.
+
+use super::{Announcement, NOTIFY, Outcome, Push, notification::Digest};
+use futures_util::future::join_all;
+use hongyan_core::{
+    log::{GroupKey, Item},
+    model::{ConversationId, NodeId, UserId, UserKey},
+    read,
+    store::StoreError,
+};
+use hongyan_hub::follow::{Batch, Ticket};
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::BTreeMap,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tokio::{sync::mpsc, task::JoinHandle, time::timeout};
+
+/// Users in one hand-over.
+pub(super) const USERS: usize = 500;
+/// Members that are read at a time.
+const MEMBERS: usize = 2_000;
+/// Older messages cause no notification, in microseconds: one day.
+const MAX_AGE: u64 = 86_400_000_000;
+/// After a batch with fewer items, the author waits for more, which it can collapse.
+const BURST: usize = 256;
+/// How long it waits for confirmations before the next batch. Hand-overs then continue beside it.
+const READER_WAIT: Duration = Duration::from_secs(1);
+/// How long an owner may take to confirm.
+const CALL_TIMEOUT: Duration = Duration::from_secs(15);
+/// After this time, the author acts in place of owners that do not confirm.
+const PATIENCE: Duration = Duration::from_secs(12);
+/// After this time, it gives up.
+const DEADLINE: Duration = Duration::from_secs(60);
+const RETRY: Duration = Duration::from_millis(500);
+
+/// What users are notified of.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) enum Subject {
+    /// Messages of one conversation, oldest first.
+    Messages(Arc<[Digest]>),
+    Announcement(Arc<Announcement>),
+}
+
+/// Users with the same subject.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Part {
+    pub subject: Subject,
+    pub users: Vec<UserKey>,
+}
+
+/// A group and its new messages.
+type GroupMessages = (GroupKey, Arc<[Digest]>);
+
+impl Push {
+    /// Processes the batches of the log reader. Its position passes a batch when all hand-overs are confirmed.
+    pub(super) async fn consume(self: &Arc<Self>, mut batches: mpsc::Receiver<Batch>) {
+        while let Some(Batch { mut items, ticket }) = batches.recv().await {
+            let mut tickets = vec![ticket];
+            // The messages of a burst become one notification.
+            if items.len() < BURST
+                && let Ok(Some(next)) = timeout(self.delay / 8, batches.recv()).await
+            {
+                items.extend(next.items);
+                tickets.push(next.ticket);
+            }
+            let running = self.distribute(&items).await;
+            let confirmed = self.spawn(async move {
+                join_all(running).await;
+                tickets.into_iter().for_each(Ticket::finish);
+            });
+            if items.len() < BURST {
+                let _ = timeout(READER_WAIT, confirmed).await;
+            }
+        }
+    }
+
+    /// Starts the hand-overs for these items. Those for single users come first.
+    async fn distribute(self: &Arc<Self>, items: &[Arc<Item>]) -> Vec<JoinHandle<()>> {
+        let (direct, groups) = self.sort(items);
+        let mut running = Vec::new();
+        for parts in direct.chunks(USERS) {
+            running.push(self.start_handover(parts.to_vec()).await);
+        }
+        for (group, digests) in groups {
+            let started = Instant::now();
+            let mut after = Some(Arc::<str>::from(""));
+            while let Some(from) = after.clone() {
+                match self.registered_members(&group, from).await {
+                    Ok((users, next)) => {
+                        after = next;
+                        for users in users.chunks(USERS) {
+                            let part =
+                                Part { subject: Subject::Messages(digests.clone()), users: users.to_vec() };
+                            running.push(self.start_handover(vec![part]).await);
+                        }
+                    }
+                    Err(_) if started.elapsed() < DEADLINE => tokio::time::sleep(RETRY).await,
+                    Err(error) => {
+                        tracing::warn!(%error, "cannot read the members of a group. They get no push notification");
+                        self.count(Outcome::Dropped, 1);
+                        break;
+                    }
+                }
+            }
+        }
+        running
+    }
+
+    /// The messages to single users who have a registration, and the messages of each group.
+    fn sort(&self, items: &[Arc<Item>]) -> (Vec<Part>, Vec<GroupMessages>) {
+        let now = self.hub.now();
+        let mut conversations: BTreeMap<(ConversationId, Option<UserId>), Vec<Digest>> = BTreeMap::new();
+        for item in items.iter().filter(|item| now.since(item.at()) < MAX_AGE) {
+            let concerned = item.concerned();
+            let is_wanted =
+                concerned.other.is_none_or(|to| to != concerned.user && self.registered.may_have(to));
+            if is_wanted && let Some(digest) = Digest::of(item) {
+                conversations.entry((concerned.conversation, concerned.other)).or_default().push(digest);
+            }
+        }
+        let (mut direct, mut groups) = (Vec::new(), Vec::new());
+        for digests in conversations.into_values() {
+            let Some(Digest { message, .. }) = digests.first() else { continue };
+            let (kind, Ok(to)) = (message.kind, message.from.sibling(&message.to)) else { continue };
+            if kind.is_between_two() {
+                direct.push(Part { subject: Subject::Messages(digests.into()), users: vec![to] });
+            } else {
+                groups.push((GroupKey::new(kind, to), digests.into()));
+            }
+        }
+        (direct, groups)
+    }
+
+    /// Those of a page of members who may have a registration, and where the next page begins.
+    async fn registered_members(
+        self: &Arc<Self>,
+        group: &GroupKey,
+        after: Arc<str>,
+    ) -> Result<(Vec<UserKey>, Option<Arc<str>>), StoreError> {
+        let (push, group) = (self.clone(), group.clone());
+        let page = self.hub.read(move |view| {
+            let (members, more) = read::members(view, &group, &after, MEMBERS)?;
+            let users = members.iter().filter_map(|(id, _)| group.key.sibling(id).ok());
+            let users: Vec<_> = users.filter(|user| push.registered.may_have(UserId::of(user))).collect();
+            Ok((users, members.last().filter(|_| more).map(|(id, _)| id.clone())))
+        });
+        page.await
+    }
+
+    /// Waits until another hand-over may run, and starts it.
+    pub(super) async fn start_handover(self: &Arc<Self>, parts: Vec<Part>) -> JoinHandle<()> {
+        let permit = self.handovers.clone().acquire_owned().await;
+        let push = self.clone();
+        self.spawn(async move {
+            push.hand_over(parts).await;
+            drop(permit);
+        })
+    }
+
+    async fn hand_over(self: Arc<Self>, mut parts: Vec<Part>) {
+        let started = Instant::now();
+        while started.elapsed() < DEADLINE {
+            let shares = if started.elapsed() < PATIENCE && !self.flushing.is_cancelled() {
+                self.by_owner(parts).await
+            } else {
+                BTreeMap::from([(self.hub.node(), parts)])
+            };
+            let asked = shares.into_iter().map(|(owner, parts)| self.clone().ask(owner, parts));
+            parts = join_all(asked).await.into_iter().flatten().collect();
+            if parts.is_empty() {
+                return;
+            }
+            tokio::time::sleep(RETRY).await;
+        }
+        let users: usize = parts.iter().map(|part| part.users.len()).sum();
+        tracing::warn!(users, "push notifications were dropped, because the store cannot be read");
+        self.count(Outcome::Dropped, users);
+    }
+
+    /// Returns the parts if the owner has not confirmed them.
+    async fn ask(self: Arc<Self>, owner: NodeId, parts: Vec<Part>) -> Vec<Part> {
+        let confirmed = if owner == self.hub.node() {
+            self.notify(parts.clone()).await
+        } else {
+            self.calls.call::<_, bool>(owner, NOTIFY, &parts, CALL_TIMEOUT).await.unwrap_or(false)
+        };
+        if confirmed { Vec::new() } else { parts }
+    }
+
+    async fn by_owner(&self, parts: Vec<Part>) -> BTreeMap<NodeId, Vec<Part>> {
+        let users: Vec<UserId> = parts.iter().flat_map(|part| &part.users).map(UserId::of).collect();
+        let mut owners = self.hub.owners(users).await.unwrap_or_default().into_iter();
+        let mut shares: BTreeMap<NodeId, Vec<Part>> = BTreeMap::new();
+        for Part { subject, users } in parts {
+            let mut owned: BTreeMap<NodeId, Vec<UserKey>> = BTreeMap::new();
+            for user in users {
+                owned.entry(owners.next().unwrap_or_else(|| self.hub.node())).or_default().push(user);
+            }
+            for (owner, users) in owned {
+                shares.entry(owner).or_default().push(Part { subject: subject.clone(), users });
+            }
+        }
+        shares
+    }
+}

@@ -1,0 +1,50 @@
+//! What the edge uses.
+
+use super::Push;
+use async_trait::async_trait;
+use hongyan_core::{
+    log::Vector,
+    model::{UserId, UserKey},
+    store::StoreError,
+};
+use hongyan_hub::{Hub, NotRegistered};
+use hongyan_interfaces::push::{Ended, Invalid, Notifier, Registration, Removal};
+
+#[async_trait]
+impl Notifier for Push {
+    async fn public_key(&self) -> Result<String, NotRegistered> {
+        Self::public_key(self).await
+    }
+
+    async fn validate(&self, app: &str, given: Registration) -> Result<Registration, Invalid> {
+        Self::validate(self, app, given).await
+    }
+
+    async fn register(&self, hub: &Hub, user: &UserKey, new: Registration) -> Result<(), NotRegistered> {
+        Self::register(self, hub, user, new).await
+    }
+
+    async fn unregister(&self, user: &UserKey, device: &str, which: Removal) -> Result<(), NotRegistered> {
+        Self::unregister(self, user, device, which).await
+    }
+
+    fn may_have_ended(&self, user: &UserKey) -> bool {
+        Self::may_have_ended(self, user)
+    }
+
+    async fn ended_for(&self, user: &UserKey, device: &str) -> Result<Vec<Ended>, StoreError> {
+        Self::ended_for(self, user, device).await
+    }
+
+    fn is_used(&self) -> bool {
+        self.registered.is_used()
+    }
+
+    fn may_notify(&self, user: UserId) -> bool {
+        self.registered.may_have(user)
+    }
+
+    fn seen(&self, user: UserId, cursor: &Vector) {
+        self.seen.add(user, cursor);
+    }
+}

@@ -1,0 +1,179 @@
+//! Push notifications: Web Push, APNs, FCM, and gateways with Matrix's API.
+//!
+//! The author remembers, the owner decides. A node reads its own messages `push.delay` after it has accepted them, and hands their
+//! receivers to their owners (`author`). The owner skips what a user has seen, read or muted (`owner`), and sends one notification per
+//! conversation (`queue`, `providers`).
+//!
+//! Until somebody registers, nothing is read, written or tracked.
+
+mod admin;
+mod announcements;
+mod api;
+mod author;
+mod holders;
+mod interface;
+mod metrics;
+pub mod notification;
+mod outcomes;
+mod owner;
+pub mod providers;
+mod queue;
+mod recent;
+mod registrations;
+mod seen;
+pub mod settings;
+mod threads;
+
+pub use admin::{PushStatus, ServiceStatus, Tested};
+pub use announcements::{Alert, Announcement, Audience, Platforms, TagFilter, TagItem};
+pub use hongyan_interfaces::push::{Ended, Registration, Removal, Service};
+pub use outcomes::{Outcome, Recent};
+pub use registrations::MAX_REGISTRATIONS;
+
+use holders::Holders;
+use hongyan_config::Config;
+use hongyan_core::{log::Table, model::UserId};
+use hongyan_hub::{
+    Hub,
+    apps::SharedApps,
+    follow,
+    peer_calls::{self, PeerCalls},
+};
+use std::{sync::Arc, time::Duration};
+use tokio::sync::{Semaphore, mpsc};
+use tokio_util::{sync::CancellationToken, task::TaskTracker};
+
+/// Hands receivers to their owner.
+const NOTIFY: peer_calls::Service = peer_calls::Service(20);
+/// Asks a node what the visible pages of some users have acknowledged.
+const SEEN: peer_calls::Service = peer_calls::Service(21);
+
+/// The name of the log reader.
+const READER: &str = "push";
+/// Hand-overs that can be unconfirmed. Well below the calls that a link allows, which other services need, too.
+const HANDOVERS: usize = 24;
+/// Reads for notifications that run at a time.
+const READS: usize = 2;
+/// How long a node that shuts down goes on sending.
+const FLUSH: Duration = Duration::from_secs(2);
+
+/// The push notifications of a node.
+pub struct Push {
+    hub: Hub,
+    metrics: Arc<metrics::Metrics>,
+    apps: SharedApps,
+    calls: PeerCalls,
+    /// `push.delay`. Also the least time between two notifications of a conversation.
+    delay: Duration,
+    /// `push.preview`.
+    preview: bool,
+    /// The time zone of quiet hours, in seconds east of UTC.
+    utc_offset: i64,
+    registered: Holders,
+    ended: Holders,
+    /// Serialise the changes of a user's registrations.
+    locks: Vec<tokio::sync::Mutex<()>>,
+    seen: seen::Seen,
+    providers: providers::Providers,
+    queue: queue::Queue,
+    outcomes: outcomes::Outcomes,
+    handovers: Arc<Semaphore>,
+    announcements: Arc<Semaphore>,
+    reads: Semaphore,
+    tasks: TaskTracker,
+    /// The node shuts down: send what is waiting.
+    flushing: CancellationToken,
+    stopped: CancellationToken,
+}
+
+/// Loads the keys and certificates that the configuration names.
+///
+/// # Errors
+/// If a node would not start with them.
+pub fn check(config: &Config) -> anyhow::Result<()> {
+    providers::Providers::new(config).map(drop)
+}
+
+impl Push {
+    /// Loads the credentials, and answers the calls of other nodes.
+    ///
+    /// # Errors
+    /// See [`check`].
+    pub fn new(
+        config: &Config,
+        hub: &Hub,
+        apps: &SharedApps,
+        calls: &PeerCalls,
+    ) -> anyhow::Result<Arc<Self>> {
+        let push = Arc::new(Self {
+            hub: hub.clone(),
+            metrics: hub.metrics().add(),
+            apps: apps.clone(),
+            calls: calls.clone(),
+            delay: config.push.delay,
+            preview: config.push.preview,
+            utc_offset: i64::from(config.api.timezone) * 3_600,
+            registered: Holders::new(Table::PUSH_REGISTRATIONS),
+            ended: Holders::new(Table::ENDED_REGISTRATIONS),
+            locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
+            seen: seen::Seen::default(),
+            providers: providers::Providers::new(config)?,
+            queue: queue::Queue::default(),
+            outcomes: outcomes::Outcomes::default(),
+            handovers: Arc::new(Semaphore::new(HANDOVERS)),
+            announcements: Arc::new(Semaphore::new(announcements::MAX_RUNNING)),
+            reads: Semaphore::new(READS),
+            tasks: TaskTracker::new(),
+            flushing: CancellationToken::new(),
+            stopped: CancellationToken::new(),
+        });
+        let weak = Arc::downgrade(&push);
+        calls.answer(NOTIFY, move |_, parts: Vec<author::Part>| {
+            let push = weak.upgrade();
+            async move {
+                match push {
+                    Some(push) if !push.flushing.is_cancelled() => push.notify(parts).await,
+                    _ => false,
+                }
+            }
+        });
+        let weak = Arc::downgrade(&push);
+        calls.answer(SEEN, move |_, users: Vec<UserId>| {
+            std::future::ready(weak.upgrade().map(|push| push.seen.of(&users)).unwrap_or_default())
+        });
+        Ok(push)
+    }
+
+    /// Keeps the tasks that send notifications alive, also while [`Self::run`] restarts. Dropping the future ends them. Never returns.
+    pub async fn keep_senders(self: Arc<Self>) {
+        let _stop = self.stopped.clone().drop_guard();
+        std::future::pending::<()>().await;
+    }
+
+    /// Does the background work. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        let read = async {
+            self.registered.first().await;
+            let (sender, batches) = mpsc::channel(1);
+            let feed = follow::feed(&self.hub, READER, self.delay, self.hub.readers().begin(), sender);
+            tokio::join!(feed, self.consume(batches));
+        };
+        tokio::join!(self.registered.run(&self.hub), self.ended.run(&self.hub), read);
+    }
+
+    /// Sends the waiting notifications before a shutdown. Waits at most two seconds.
+    pub async fn flush(&self) {
+        self.flushing.cancel();
+        self.tasks.close();
+        let _ = tokio::time::timeout(FLUSH, self.tasks.wait()).await;
+    }
+
+    /// Spawns a task on the push threads. The task is cancelled when [`Self::keep_senders`] ends.
+    fn spawn(&self, task: impl Future<Output = ()> + Send + 'static) -> tokio::task::JoinHandle<()> {
+        let stopped = self.stopped.clone();
+        let task = async move {
+            stopped.run_until_cancelled(task).await;
+        };
+        self.tasks.spawn_on(task, &threads::senders())
+    }
+}

@@ -1,0 +1,259 @@
+//! What a notification says. All functions are pure.
+
+use super::{Registration, providers::base64};
+use hongyan_core::{
+    log::{Item, ItemId},
+    model::{Content, Conversation, Flags, Kind, Message, MessageId, Timestamp},
+    notification::Mention,
+};
+use hongyan_support::text::shorten;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+use std::sync::Arc;
+
+/// Characters of a title or a name.
+const TITLE: usize = 64;
+/// Characters of a text. A notification gets the first length with which it fits.
+const BODY: [usize; 4] = [1_000, 400, 150, 50];
+/// No service accepts more bytes, so a longer payload of an application is not passed on.
+const DATA: usize = 4_096;
+
+/// What stands for the content of a message, in English and in Chinese.
+const LABELS: &[(&str, [&str; 2])] = &[
+    ("RC:ImgMsg", ["[Image]", "[图片]"]),
+    ("RC:GIFMsg", ["[Image]", "[图片]"]),
+    ("RC:VcMsg", ["[Voice message]", "[语音]"]),
+    ("RC:HQVCMsg", ["[Voice message]", "[语音]"]),
+    ("RC:SightMsg", ["[Video]", "[视频]"]),
+    ("RC:FileMsg", ["[File]", "[文件]"]),
+    ("RC:LBSMsg", ["[Location]", "[位置]"]),
+    ("RC:ImgTextMsg", ["[Link]", "[图文]"]),
+    ("RC:CombineMsg", ["[Chat history]", "[聊天记录]"]),
+];
+const HIDDEN_TITLE: [&str; 2] = ["New message", "新消息"];
+const HIDDEN_BODY: [&str; 2] = ["You have a new message", "你收到了一条新消息"];
+
+/// What an owner has to know of a message.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Digest {
+    /// Its item.
+    pub item: ItemId,
+    /// Its id.
+    pub id: MessageId,
+    /// The message without content and push fields.
+    pub message: Message,
+    /// The title that the sender has chosen. Can be empty.
+    title: String,
+    /// The text that the sender has chosen. Can be empty.
+    chosen: String,
+    /// The text of the content, or the name of its file. Can be empty.
+    text: String,
+    /// The sender's name according to the content. Can be empty.
+    name: String,
+    data: String,
+    everybody: bool,
+    mentioned: Vec<String>,
+    /// The text for those who are mentioned. Can be empty.
+    for_mentioned: String,
+}
+
+/// A JSON string or number as a text.
+fn scalar(value: &Value) -> String {
+    match value {
+        Value::String(text) => text.clone(),
+        Value::Number(number) => number.to_string(),
+        _ => String::new(),
+    }
+}
+
+impl Digest {
+    /// The digest of an item, if it is a message that causes notifications.
+    #[must_use]
+    pub fn of(item: &Item) -> Option<Self> {
+        let message = item.message()?;
+        let push = message.push.as_deref().cloned().unwrap_or_default();
+        let field = match &*message.class {
+            "RC:TxtMsg" | "RC:ReferenceMsg" => Some("content"),
+            "RC:FileMsg" => Some("name"),
+            "RC:ImgTextMsg" => Some("title"),
+            "RC:LBSMsg" => Some("poi"),
+            _ => None,
+        };
+        let is_known = field.is_some() || LABELS.iter().any(|(class, _)| **class == *message.class);
+        let is_listed = matches!(message.kind, Kind::Private | Kind::Discussion | Kind::Group | Kind::System);
+        if !is_listed || push.options.disabled || message.flags.has(Flags::RECALLED) {
+            return None;
+        }
+        if !is_known && push.text.is_empty() {
+            return None;
+        }
+        let content = hongyan_core::model::json::parse(message.content.json()).unwrap_or_default();
+        let text = match field {
+            Some("content") if content.is_string() => scalar(&content),
+            Some(field) => scalar(&content[field]),
+            None => String::new(),
+        };
+        let nobody = Value::Null;
+        let info = if message.flags.has(Flags::MENTIONED) { &content["mentionedInfo"] } else { &nobody };
+        Some(Self {
+            item: item.id,
+            id: item.concerned().message,
+            message: Message { content: Content::empty(), push: None, ..message.clone() },
+            title: shorten(&push.options.title, TITLE),
+            chosen: shorten(&push.text, BODY[0]),
+            text: shorten(&text, BODY[0]),
+            name: shorten(&scalar(&content["user"]["name"]), TITLE),
+            data: push.data,
+            everybody: scalar(&info["type"]) == "1",
+            mentioned: info["userIdList"].as_array().into_iter().flatten().map(scalar).collect(),
+            for_mentioned: shorten(&scalar(&info["mentionedContent"]), BODY[0]),
+        })
+    }
+
+    /// How the message mentions a user.
+    #[must_use]
+    pub fn mention(&self, user: &str) -> Mention {
+        Mention { user: self.mentioned.iter().any(|id| id == user), everybody: self.everybody }
+    }
+
+    /// The title and the text for a user.
+    ///
+    /// * `sender`, `group`: their names, if they have one.
+    /// * `preview`: whether names and content may be shown.
+    #[must_use]
+    pub fn texts(
+        &self,
+        user: &str,
+        [sender, group]: [&str; 2],
+        language: &str,
+        preview: bool,
+    ) -> (String, String) {
+        let language = usize::from(language.get(..2).is_some_and(|code| code.eq_ignore_ascii_case("zh")));
+        if !preview {
+            return (HIDDEN_TITLE[language].into(), HIDDEN_BODY[language].into());
+        }
+        let first =
+            |texts: &[&str]| texts.iter().find(|text| !text.is_empty()).map(|text| shorten(text, TITLE));
+        let sender = first(&[sender, &self.name, self.message.from.id()]).unwrap_or_default();
+        let is_group = !self.message.kind.is_between_two();
+        let title = if is_group {
+            first(&[&self.title, group, &self.message.to])
+        } else {
+            first(&[&self.title, &sender])
+        };
+        let body = if self.mention(user).any() && !self.for_mentioned.is_empty() {
+            self.for_mentioned.clone()
+        } else if self.chosen.is_empty() {
+            let text = match LABELS.iter().find(|(class, _)| **class == *self.message.class) {
+                Some((_, labels)) => format!("{} {}", labels[language], self.text).trim_end().to_owned(),
+                None if self.text.is_empty() => HIDDEN_BODY[language].into(),
+                None => self.text.clone(),
+            };
+            if is_group { format!("{sender}: {text}") } else { text }
+        } else {
+            self.chosen.clone()
+        };
+        (title.unwrap_or_default(), body)
+    }
+
+    /// The payload for the application.
+    #[must_use]
+    pub fn data(&self) -> &str {
+        &self.data
+    }
+}
+
+/// A notification for one device. Texts that do not apply are empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Notification {
+    /// The id of the message or of the announcement.
+    pub id: MessageId,
+    /// When that was accepted.
+    pub at: Timestamp,
+    /// The id of the receiver.
+    pub user: Arc<str>,
+    /// The title.
+    pub title: String,
+    /// The text.
+    pub body: String,
+    /// The conversation, as the receiver names it. `None` for an announcement.
+    pub conversation: Option<Conversation>,
+    /// The id of the sender.
+    pub sender: Arc<str>,
+    /// Unread messages of the conversation.
+    pub unread: usize,
+    /// The number for the application's icon.
+    pub badge: Option<usize>,
+    /// Whether the message mentions the receiver.
+    pub mentioned: bool,
+    /// The payload for the application.
+    pub data: String,
+    /// Whether the payload was left out because of its size.
+    pub data_omitted: bool,
+    /// A notification replaces earlier ones with the same tag.
+    pub tag: String,
+    /// APNs: the category.
+    pub category: String,
+    /// APNs: notifications with the same thread are shown together.
+    pub thread: String,
+    /// APNs: whether the application is woken.
+    pub wake: bool,
+}
+
+impl Notification {
+    /// The tag as 32 characters that are safe in a header and tell the push service nothing.
+    #[must_use]
+    pub fn collapse_id(&self, to: &Registration) -> String {
+        let mut hash = Sha256::new();
+        for part in [to.address.as_str(), to.auth.as_str(), &*self.user, self.tag.as_str()] {
+            hash.update(part);
+            hash.update([0_u8]);
+        }
+        base64(&hash.finalize()[..24])
+    }
+
+    /// The fields for the application, without title and text.
+    #[must_use]
+    pub fn fields(&self) -> Value {
+        let mut fields =
+            json!({"id": self.id.to_string(), "at": self.at.millis(), "user": self.user, "tag": self.tag});
+        if let Some(Conversation { kind, target }) = &self.conversation {
+            fields["kind"] = kind.number().into();
+            fields["target"] = (**target).into();
+            fields["sender"] = (*self.sender).into();
+            fields["unread"] = self.unread.into();
+        }
+        if let Some(badge) = self.badge {
+            fields["badge"] = badge.into();
+        }
+        if !self.data.is_empty() {
+            fields["data"] = self.data.as_str().into();
+        }
+        for (name, on) in [("mentioned", self.mentioned), ("data_omitted", self.data_omitted)] {
+            if on {
+                fields[name] = true.into();
+            }
+        }
+        fields
+    }
+
+    /// The JSON of `render` in at most `limit` bytes. The text is shortened first. If that is not enough, the payload is left out.
+    #[must_use]
+    pub fn fit(&self, limit: usize, render: impl Fn(&Self) -> Value) -> Option<Vec<u8>> {
+        let mut short = Self { title: shorten(&self.title, TITLE), ..self.clone() };
+        for omit in [self.data.len() > DATA, true] {
+            if omit && !short.data.is_empty() {
+                (short.data, short.data_omitted) = (String::new(), true);
+            }
+            for length in BODY {
+                short.body = shorten(&self.body, length);
+                let json = render(&short).to_string();
+                if json.len() <= limit {
+                    return Some(json.into_bytes());
+                }
+            }
+        }
+        None
+    }
+}

@@ -1,0 +1,274 @@
+//! The owner's part: decides whether a user is notified, and of what.
+//!
+//! A conversation's notification shows its newest message that the user has neither seen nor read, and that the user's settings allow.
+
+use super::{
+    Announcement, Outcome, Push, Registration,
+    author::{Part, Subject},
+    notification::{Digest, Notification},
+    queue::Job,
+    registrations,
+    settings::Restrictions,
+};
+use hongyan_core::{
+    log::{FactKey, GroupKey, MemberSetting, Table, Vector},
+    model::{Conversation, Flags, MessageId, Timestamp, UserId, UserKey},
+    notification::Mention,
+    read::{
+        self, Shown, View,
+        records::{self, Record},
+    },
+    store::StoreError,
+};
+use std::{collections::HashMap, sync::Arc, time::Duration};
+use tokio_util::task::TaskTracker;
+
+/// An owner confirms after this time, even if a service has not answered.
+const CONFIRM_TIME: Duration = Duration::from_secs(5);
+
+/// The notifications of one user for one subject, or why there are none.
+type Decision = Result<Vec<Job>, Outcome>;
+
+impl Push {
+    /// Notifies users. Returns whether it has done so; if not, it has sent nothing.
+    pub(super) async fn notify(self: Arc<Self>, parts: Vec<Part>) -> bool {
+        if !self.hub.is_ready() {
+            return false;
+        }
+        let receivers = parts.iter().filter(|part| matches!(part.subject, Subject::Messages(_)));
+        let users: Vec<UserId> = receivers.flat_map(|part| &part.users).map(UserId::of).collect();
+        let seen = if users.is_empty() { HashMap::new() } else { self.seen_anywhere(&users).await };
+        let permit = self.reads.acquire().await;
+        let push = self.clone();
+        let decided = self.hub.read(move |view| push.decide_all(view, &parts, &seen)).await;
+        drop(permit);
+        let Ok(decided) = decided else { return false };
+        let untried = TaskTracker::new();
+        for (user, id, decision) in decided {
+            match decision {
+                Err(outcome) => self.record(&user, id, None, outcome, ""),
+                Ok(jobs) => {
+                    // A hand-over can be repeated, and a message can be in the log twice.
+                    if jobs.first().is_some_and(|job| self.outcomes.is_new(&user, job.notification.id)) {
+                        for job in jobs {
+                            self.enqueue(job, untried.token()).await;
+                        }
+                    }
+                }
+            }
+        }
+        untried.close();
+        let _ = tokio::time::timeout(CONFIRM_TIME, untried.wait()).await;
+        true
+    }
+
+    fn decide_all(
+        &self,
+        view: View<'_>,
+        parts: &[Part],
+        seen: &HashMap<UserId, Vector>,
+    ) -> Result<Vec<(UserKey, MessageId, Decision)>, StoreError> {
+        let (apps, nothing) = (self.apps.now(), Vector::new());
+        let mut names = Names::default();
+        let mut decided = Vec::new();
+        for Part { subject, users } in parts {
+            for user in users.iter().filter(|user| apps.get(user.app()).is_some_and(|app| !app.disabled)) {
+                match subject {
+                    Subject::Announcement(announcement) => {
+                        decided.push((
+                            user.clone(),
+                            announcement.id,
+                            self.decide_announcement(view, user, announcement)?,
+                        ));
+                    }
+                    Subject::Messages(digests) => {
+                        let others: Vec<_> =
+                            digests.iter().rev().filter(|of| of.message.from != *user).collect();
+                        let Some(newest) = others.first().map(|of| of.id) else { continue };
+                        let seen = seen.get(&UserId::of(user)).unwrap_or(&nothing);
+                        decided.push((
+                            user.clone(),
+                            newest,
+                            self.decide(view, user, others, seen, &mut names)?,
+                        ));
+                    }
+                }
+            }
+        }
+        Ok(decided)
+    }
+
+    /// `digests` are newest first. The cheaper checks come first.
+    fn decide(
+        &self,
+        view: View<'_>,
+        user: &UserKey,
+        mut digests: Vec<&Digest>,
+        seen: &Vector,
+        names: &mut Names,
+    ) -> Result<Decision, StoreError> {
+        digests.retain(|digest| !seen.covers(digest.item));
+        let Some(conversation) = digests.first().map(|digest| digest.message.conversation(user)) else {
+            return Ok(Err(Outcome::Seen));
+        };
+        let limits = Restrictions::read(view, user, Some(&conversation), (self.hub.now(), self.utc_offset))?;
+        if let Err(outcome) = limits.retain(&mut digests, |digest| digest.mention(user.id())) {
+            return Ok(Err(outcome));
+        }
+        let registrations = registrations::active(view, user)?;
+        if registrations.is_empty() {
+            return Ok(Err(Outcome::Unregistered));
+        }
+        let group = user.sibling(&conversation.target).ok().filter(|_| !conversation.kind.is_between_two());
+        let group = group.map(|key| GroupKey::new(conversation.kind, key));
+        let access = group.as_ref().map(|group| read::access(view, group, user.id())).transpose()?;
+        let reader = view.reader(user)?.within(access.as_ref());
+        digests.retain(|digest| reader.sees_message(&digest.message));
+        if digests.is_empty() || access.as_ref().is_some_and(|access| access.left().is_some()) {
+            return Ok(Err(Outcome::NotReceiver));
+        }
+        // The author may not know an erasure that this node has.
+        digests.retain(|digest| !self.is_erased(UserId::of(&digest.message.from), digest.message.at));
+        if digests.is_empty() {
+            return Ok(Err(Outcome::Recalled));
+        }
+        let id = conversation.id(user);
+        let marks = read::marks(view, user, id)?;
+        let mut shown = Shown::new(view);
+        let mut unread = None;
+        for digest in digests.into_iter().filter(|digest| !marks.covers(digest.item)) {
+            if !shown.has_deleted(reader, id, digest.id, digest.message.at)? {
+                unread = Some(digest);
+                break;
+            }
+        }
+        let Some(digest) = unread else { return Ok(Err(Outcome::Read)) };
+        let unread = read::unread(view, id, reader, &marks)?;
+        // This node may not have the message yet.
+        let at_least = usize::from(digest.message.flags.has(Flags::COUNTED));
+        let tag = tag(&conversation);
+        let common = Notification {
+            id: digest.id,
+            at: digest.message.at,
+            user: user.id().into(),
+            sender: digest.message.from.id().into(),
+            unread: unread.count.max(at_least),
+            badge: Some(read::total_unread(view, user)?.max(at_least)),
+            mentioned: unread.mention.is_some() || digest.mention(user.id()).any(),
+            data: digest.data().into(),
+            thread: tag.clone(),
+            tag,
+            conversation: Some(conversation),
+            ..Notification::default()
+        };
+        let [sender, group] = names.read(view, user, &digest.message.from, group.as_ref())?;
+        let job = |to: Record<Registration>| {
+            let preview = self.preview && !to.value.hide_preview;
+            let (title, body) = digest.texts(user.id(), [&*sender, &*group], &to.value.language, preview);
+            Job { to, notification: Notification { title, body, ..common.clone() }, item: Some(digest.item) }
+        };
+        Ok(Ok(registrations.into_iter().map(job).collect()))
+    }
+
+    fn decide_announcement(
+        &self,
+        view: View<'_>,
+        user: &UserKey,
+        of: &Announcement,
+    ) -> Result<Decision, StoreError> {
+        let limits = Restrictions::read(view, user, None, (self.hub.now(), self.utc_offset))?;
+        if let Some(outcome) = limits.refusal(Mention::default()) {
+            return Ok(Err(outcome));
+        }
+        let job = |to: Record<Registration>| {
+            Some(Job { notification: of.notification(user, &to.value)?, to, item: None })
+        };
+        let jobs: Vec<Job> = registrations::active(view, user)?.into_iter().filter_map(job).collect();
+        Ok(if jobs.is_empty() { Err(Outcome::Unregistered) } else { Ok(jobs) })
+    }
+
+    /// Whether an erasure covers what a user has sent at this time.
+    fn is_erased(&self, sender: UserId, sent: Timestamp) -> bool {
+        self.hub.erasing().erased_at(sender).is_some_and(|erased| sent <= erased)
+    }
+
+    /// Why a notification that had to wait is no longer wanted. `None` if it is.
+    pub(super) async fn obsolete(&self, job: &Job) -> Result<Option<Outcome>, StoreError> {
+        let (user, address) = (job.to.owner.clone(), job.to.value.address.clone());
+        let (id, message) = (job.notification.id, job.item.zip(job.notification.conversation.clone()));
+        if self.apps.secret(user.app()).is_none() {
+            return Ok(Some(Outcome::Banned));
+        }
+        let sender = UserId::in_app(user.app(), &job.notification.sender);
+        let seen = self.seen.of(&[UserId::of(&user)]);
+        if job.item.is_some_and(|item| seen.iter().any(|(_, seen)| seen.covers(item))) {
+            return Ok(Some(Outcome::Seen));
+        }
+        let (sent, hid_preview, now) = (job.notification.at, job.to.value.hide_preview, self.hub.now());
+        let (mentioned, utc_offset) = (job.notification.mentioned, self.utc_offset);
+        let _permit = self.reads.acquire().await;
+        let found = self.hub.read(move |view| {
+            // The notification already contains its text, so it is dropped if the device has turned previews off.
+            let fits = |to: &Registration| to.address == address && (hid_preview || !to.hide_preview);
+            if !registrations::active(view, &user)?.iter().any(|record| fits(&record.value)) {
+                return Ok(Some(Outcome::Unregistered));
+            }
+            let limits =
+                Restrictions::read(view, &user, message.as_ref().map(|(_, of)| of), (now, utc_offset))?;
+            // A notification does not say whom its message mentions.
+            if let Some(outcome) = limits.refusal(Mention { user: mentioned, everybody: mentioned }) {
+                return Ok(Some(outcome));
+            }
+            let Some((item, conversation)) = message else { return Ok(None) };
+            let conversation = conversation.id(&user);
+            if read::marks(view, &user, conversation)?.covers(item)
+                || Shown::new(view).has_deleted(view.reader(&user)?, conversation, id, sent)?
+            {
+                return Ok(Some(Outcome::Read));
+            }
+            let stored = read::message(view, conversation, id, |_| true)?;
+            let is_recalled =
+                stored.is_some_and(|item| item.message().is_some_and(|of| of.flags.has(Flags::RECALLED)));
+            Ok(is_recalled.then_some(Outcome::Recalled))
+        });
+        let found = found.await;
+        // Checked last, because an erasure can arrive during the read.
+        if self.is_erased(sender, sent) { Ok(Some(Outcome::Recalled)) } else { found }
+    }
+}
+
+fn tag(conversation: &Conversation) -> String {
+    format!("{}:{}", conversation.kind.number(), conversation.target)
+}
+
+/// The names of senders and groups, read once for all receivers.
+#[derive(Default)]
+struct Names {
+    senders: HashMap<UserKey, Arc<str>>,
+    groups: HashMap<GroupKey, Arc<str>>,
+}
+
+impl Names {
+    /// What `user` calls the sender and the group: the user's own names for them, or theirs. Empty if there is none.
+    fn read(
+        &mut self,
+        view: View<'_>,
+        user: &UserKey,
+        sender: &UserKey,
+        group: Option<&GroupKey>,
+    ) -> Result<[Arc<str>; 2], StoreError> {
+        if !self.senders.contains_key(sender) {
+            let name = view.store.fact(&FactKey::Name(sender.clone()))?.and_then(|fact| fact.text().cloned());
+            self.senders.insert(sender.clone(), name.unwrap_or_default());
+        }
+        let remark = records::get::<Arc<str>>(view, Table::REMARKS, user, sender.id())?;
+        let sender = remark.or_else(|| self.senders.get(sender).cloned()).unwrap_or_default();
+        let Some(group) = group else { return Ok([sender, Arc::default()]) };
+        if !self.groups.contains_key(group) {
+            self.groups.insert(group.clone(), read::group_name(view, group)?.unwrap_or_default());
+        }
+        let remark = read::member_setting(view, group, MemberSetting::Remark, user.id())?;
+        let remark = remark.and_then(|fact| fact.text().cloned());
+        Ok([sender, remark.or_else(|| self.groups.get(group).cloned()).unwrap_or_default()])
+    }
+}

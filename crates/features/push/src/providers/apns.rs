@@ -1,0 +1,150 @@
+//! Apple's push notification service, with token authentication.
+
+use super::{Answer, LIFETIME, Verdict, jwt, post};
+use crate::{Registration, notification::Notification};
+use anyhow::{Context as _, anyhow, ensure};
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
+use hongyan_config::PushServices;
+use hongyan_core::read::records::Record;
+use hongyan_http::{
+    Client, Options,
+    http::{HeaderValue, Request, header},
+};
+use parking_lot::Mutex;
+use serde_json::{Value, json};
+
+const PRODUCTION: &str = "https://api.push.apple.com";
+const SANDBOX: &str = "https://api.sandbox.push.apple.com";
+/// Largest payload, in bytes.
+const MAX_PAYLOAD: usize = 4_096;
+/// Seconds for which a token is used. Apple demands a new one after 20 to 60 minutes.
+const TOKEN_TIME: u64 = 40 * 60;
+/// Least seconds between two tokens that replace expired ones. Apple refuses more frequent ones.
+const RENEWAL_TIME: u64 = 20 * 60;
+/// Seconds that Apple asks to wait after a status of 500 or above.
+const SERVER_ERROR_WAIT: u64 = 15 * 60;
+
+pub(super) struct Apns {
+    key: EcdsaKeyPair,
+    settings: PushServices,
+    /// The token and when it was signed.
+    token: Mutex<(String, u64)>,
+    /// When a token was last replaced because Apple has refused it.
+    renewed: Mutex<u64>,
+    /// Apple binds a connection to the key of its first request, so apps with different keys cannot share one.
+    client: Client,
+}
+
+impl Apns {
+    /// `None` if it is not configured.
+    pub fn new(settings: &PushServices, options: &Options) -> anyhow::Result<Option<Self>> {
+        let path = &settings.apns_key;
+        let given = [
+            ("apns_key", !path.as_os_str().is_empty()),
+            ("apns_key_id", !settings.apns_key_id.is_empty()),
+            ("apns_team_id", !settings.apns_team_id.is_empty()),
+            ("apns_topic", !settings.apns_topic.is_empty()),
+        ];
+        let missing: Vec<_> =
+            given.iter().filter(|(_, given)| !given).map(|(key, _)| format!("push.{key}")).collect();
+        if missing.len() == given.len() {
+            return Ok(None);
+        }
+        ensure!(missing.is_empty(), "APNs also needs {}", missing.join(", "));
+        ensure!(HeaderValue::from_str(&settings.apns_topic).is_ok(), "push.apns_topic must be a bundle id");
+        let url = &settings.apns_url;
+        ensure!(url.is_empty() || url.starts_with("https://"), "push.apns_url must start with https://");
+        let named = || format!("push.apns_key = {}", path.display());
+        let key = hongyan_pem::private_key(path).with_context(named)?;
+        let key = EcdsaKeyPair::from_private_key_der(&ECDSA_P256_SHA256_FIXED_SIGNING, key.secret_der())
+            .map_err(|_| anyhow!("{}: is not a key of P-256. Use the .p8 file from Apple", named()))?;
+        Ok(Some(Self {
+            key,
+            settings: settings.clone(),
+            token: Mutex::default(),
+            renewed: Mutex::default(),
+            client: Client::new(options.clone()),
+        }))
+    }
+
+    fn token(&self) -> Result<String, Answer> {
+        let (mut token, now) = (self.token.lock(), jwt::now());
+        if now.abs_diff(token.1) > TOKEN_TIME {
+            let header = json!({"alg": "ES256", "kid": self.settings.apns_key_id});
+            *token = (
+                jwt::es256(&self.key, &header, &json!({"iss": self.settings.apns_team_id, "iat": now}))?,
+                now,
+            );
+        }
+        Ok(token.0.clone())
+    }
+
+    pub async fn send(
+        &self,
+        to: &Record<Registration>,
+        what: &Notification,
+        failures: u32,
+    ) -> Result<Answer, Answer> {
+        let device = &to.value;
+        let server = match (self.settings.apns_url.as_str(), device.sandbox) {
+            ("", false) => PRODUCTION,
+            ("", true) => SANDBOX,
+            (url, _) => url,
+        };
+        let (token, body) = (self.token()?, what.fit(MAX_PAYLOAD, payload).ok_or_else(Answer::too_large)?);
+        let (kind, priority) = if is_silent(what) { ("background", "5") } else { ("alert", "10") };
+        let request = Request::post(format!("{server}/3/device/{}", device.address))
+            .header(header::AUTHORIZATION, format!("bearer {token}"))
+            .header("apns-topic", self.settings.apns_topic.as_str())
+            .header("apns-push-type", kind)
+            .header("apns-priority", priority)
+            .header("apns-expiration", jwt::now() + LIFETIME)
+            .header("apns-collapse-id", what.collapse_id(device));
+        let response = post(&self.client, request, body, failures).await?;
+        let error = hongyan_core::model::json::parse(response.body()).unwrap_or_default();
+        let verdict = match (response.status().as_u16(), error["reason"].as_str().unwrap_or_default()) {
+            (200, _) => Verdict::Sent,
+            // The device has registered again after its token became invalid.
+            (410, _) if error["timestamp"].as_u64().is_some_and(|invalid| invalid < to.at.millis()) => {
+                Verdict::Failed
+            }
+            (410, _) | (400, "BadDeviceToken") => Verdict::Gone,
+            (403, "ExpiredProviderToken") => {
+                let (mut current, mut renewed, now) = (self.token.lock(), self.renewed.lock(), jwt::now());
+                if current.0 == token && now.abs_diff(*renewed) >= RENEWAL_TIME {
+                    (current.1, *renewed) = (0, now);
+                }
+                if failures < 2 { Verdict::backoff(1, failures) } else { Verdict::Failed }
+            }
+            // Only this connection ends.
+            (503, "Shutdown") if failures < 2 => Verdict::retry(&response, 1, failures),
+            (500..=599, _) => Verdict::retry(&response, SERVER_ERROR_WAIT, 0),
+            (429, _) | (400, "IdleTimeout") => Verdict::retry(&response, 1, failures),
+            _ => Verdict::Failed,
+        };
+        Ok(Answer::of(verdict, &response, &device.address))
+    }
+}
+
+fn is_silent(what: &Notification) -> bool {
+    what.wake && what.title.is_empty() && what.body.is_empty()
+}
+
+fn payload(what: &Notification) -> Value {
+    let mut aps = json!({});
+    if !is_silent(what) {
+        aps = json!({"alert": {"title": what.title, "body": what.body}, "sound": "default", "mutable-content": 1});
+        if let Some(badge) = what.badge {
+            aps["badge"] = badge.into();
+        }
+    }
+    for (name, text) in [("thread-id", &what.thread), ("category", &what.category)] {
+        if !text.is_empty() {
+            aps[name] = text.as_str().into();
+        }
+    }
+    if what.wake {
+        aps["content-available"] = 1.into();
+    }
+    json!({"aps": aps, "hongyan": what.fields()})
+}

@@ -1,0 +1,189 @@
+//! Firebase Cloud Messaging (HTTP v1). The key of a service account signs a request for an access token (RFC 7523).
+
+use super::{Answer, LIFETIME, Verdict, jwt, post};
+use crate::{Registration, notification::Notification};
+use anyhow::{Context as _, anyhow};
+use aws_lc_rs::signature::RsaKeyPair;
+use hongyan_config::PushServices;
+use hongyan_http::{
+    Client,
+    http::{Request, Uri, header},
+};
+use serde::Deserialize;
+use serde_json::{Map, Value, json};
+use std::time::{Duration, Instant};
+
+const SERVER: &str = "https://fcm.googleapis.com";
+const TOKEN_URL: &str = "https://oauth2.googleapis.com/token";
+const SCOPE: &str = "https://www.googleapis.com/auth/firebase.messaging";
+const GRANT: &str = "urn%3Aietf%3Aparams%3Aoauth%3Agrant-type%3Ajwt-bearer";
+/// Largest message without its token, in bytes.
+const MAX_PAYLOAD: usize = 4_096;
+/// Seconds that Google asks to wait at least before a retry, and after a status of 429.
+const RETRY_WAIT: u64 = 10;
+const QUOTA_WAIT: u64 = 60;
+/// How long the failure to get an access token is the answer for all notifications.
+const FAILURE_TIME: Duration = Duration::from_secs(5);
+
+/// The JSON file of a service account.
+#[derive(Deserialize)]
+struct Account {
+    project_id: String,
+    client_email: String,
+    private_key: String,
+    private_key_id: Option<String>,
+    token_uri: Option<String>,
+}
+
+pub(super) struct Fcm {
+    key: RsaKeyPair,
+    key_id: Option<String>,
+    email: String,
+    url: Uri,
+    token_url: String,
+    /// The access token or why there is none, and until when this holds.
+    token: tokio::sync::Mutex<Option<(Result<String, String>, Instant)>>,
+}
+
+impl Fcm {
+    /// `None` if it is not configured.
+    pub fn new(settings: &PushServices) -> anyhow::Result<Option<Self>> {
+        let path = &settings.fcm_credentials;
+        if path.as_os_str().is_empty() {
+            return Ok(None);
+        }
+        let named = || format!("push.fcm_credentials = {}", path.display());
+        // The parser's error could quote the key.
+        let account: Account = serde_json::from_str(&hongyan_pem::read_text(path).with_context(named)?).map_err(|_| {
+            anyhow!("{}: is not the JSON file of a service account, with project_id, client_email and private_key", named())
+        })?;
+        let key = hongyan_pem::parse_private_key(account.private_key.as_bytes()).with_context(named)?;
+        let key =
+            RsaKeyPair::from_pkcs8(key.secret_der()).or_else(|_| RsaKeyPair::from_der(key.secret_der()));
+        let key =
+            key.map_err(|_| anyhow!("{}: private_key is not an RSA key of 2048 bits or more", named()))?;
+        let server = if settings.fcm_url.is_empty() { SERVER } else { settings.fcm_url.as_str() };
+        let url = format!("{server}/v1/projects/{}/messages:send", account.project_id).parse::<Uri>();
+        Ok(Some(Self {
+            key,
+            key_id: account.private_key_id,
+            email: account.client_email,
+            url: url.with_context(|| format!("{}: project_id or push.fcm_url is invalid", named()))?,
+            token_url: account.token_uri.unwrap_or_else(|| TOKEN_URL.into()),
+            token: tokio::sync::Mutex::new(None),
+        }))
+    }
+
+    async fn access_token(&self, client: &Client) -> Result<String, String> {
+        let mut token = self.token.lock().await;
+        if let Some((token, _)) = token.as_ref().filter(|(_, until)| Instant::now() < *until) {
+            return token.clone();
+        }
+        let (new, lifetime) = match self.request_token(client).await {
+            Ok((token, lifetime)) => (Ok(token), lifetime),
+            Err(answer) => (Err(format!("no access token: {}", answer.text)), FAILURE_TIME),
+        };
+        *token = Some((new.clone(), Instant::now() + lifetime));
+        new
+    }
+
+    /// A new access token, and how long it is used.
+    async fn request_token(&self, client: &Client) -> Result<(String, Duration), Answer> {
+        let now = jwt::now();
+        let mut head = json!({"alg": "RS256", "typ": "JWT"});
+        if let Some(id) = &self.key_id {
+            head["kid"] = id.as_str().into();
+        }
+        let claims =
+            json!({"iss": self.email, "scope": SCOPE, "aud": self.token_url, "iat": now, "exp": now + 3_600});
+        let assertion = jwt::rs256(&self.key, &head, &claims)?;
+        let request = Request::post(self.token_url.as_str())
+            .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded");
+        let response =
+            post(client, request, format!("grant_type={GRANT}&assertion={assertion}").into_bytes(), 0)
+                .await?;
+        if !response.status().is_success() {
+            return Err(Answer::of(Verdict::Failed, &response, &assertion));
+        }
+        let granted = hongyan_core::model::json::parse(response.body()).unwrap_or_default();
+        let token = granted["access_token"]
+            .as_str()
+            .ok_or_else(|| Answer::failed("the response has no access_token"))?;
+        let seconds = granted["expires_in"].as_u64().unwrap_or(3_600).min(86_400);
+        Ok((token.to_owned(), Duration::from_secs(seconds) * 9 / 10))
+    }
+
+    pub async fn send(
+        &self,
+        client: &Client,
+        to: &Registration,
+        what: &Notification,
+        failures: u32,
+    ) -> Result<Answer, Answer> {
+        let token = self.access_token(client).await;
+        let token = token.map_err(|text| Answer { verdict: Verdict::backoff(RETRY_WAIT, failures), text })?;
+        let body = what
+            .fit(MAX_PAYLOAD + to.address.len(), |what| message(to, what))
+            .ok_or_else(Answer::too_large)?;
+        let request = Request::post(self.url.clone())
+            .header(header::AUTHORIZATION, format!("Bearer {token}"))
+            .header(header::CONTENT_TYPE, "application/json");
+        let response =
+            post(client, request, body, failures).await.map_err(|answer| match answer.verdict {
+                Verdict::Retry { .. } => Answer { verdict: Verdict::backoff(RETRY_WAIT, failures), ..answer },
+                _ => answer,
+            })?;
+        let answer = hongyan_core::model::json::parse(response.body()).unwrap_or_default();
+        let verdict = match response.status().as_u16() {
+            200 => Verdict::Sent,
+            400 | 404 if is_dead(&answer["error"]) => Verdict::Gone,
+            401 if failures < 2 && !has_code(&answer["error"], "THIRD_PARTY_AUTH_ERROR") => {
+                self.token.lock().await.take_if(|(current, _)| current.as_ref() == Ok(&token));
+                Verdict::backoff(1, failures)
+            }
+            429 => Verdict::retry(&response, QUOTA_WAIT, failures),
+            500..=599 => Verdict::retry(&response, RETRY_WAIT, failures),
+            _ => Verdict::Failed,
+        };
+        Ok(Answer::of(verdict, &response, &to.address))
+    }
+}
+
+fn details(error: &Value) -> impl Iterator<Item = &Value> {
+    error["details"].as_array().into_iter().flatten()
+}
+
+fn has_code(error: &Value, code: &str) -> bool {
+    details(error).any(|detail| detail["errorCode"] == code)
+}
+
+/// Whether an error is about the device's token. The status alone can also mean a wrong project or message.
+fn is_dead(error: &Value) -> bool {
+    let mut violations = details(error).filter_map(|detail| detail["fieldViolations"].as_array()).flatten();
+    has_code(error, "UNREGISTERED")
+        || error["status"] == "UNREGISTERED"
+        || violations.any(|violation| violation["field"] == "message.token")
+        || error["message"].as_str().is_some_and(|text| text.contains("not a valid FCM registration token"))
+}
+
+fn message(to: &Registration, what: &Notification) -> Value {
+    let (fields, collapse) = (what.fields(), what.collapse_id(to));
+    // All values of `data` have to be strings.
+    let text = |value: &Value| Value::String(value.as_str().map_or_else(|| value.to_string(), str::to_owned));
+    let data: Map<String, Value> =
+        fields.as_object().into_iter().flatten().map(|(name, value)| (name.clone(), text(value))).collect();
+    let (mut android, mut aps) =
+        (json!({"tag": what.tag, "default_sound": true}), json!({"sound": "default"}));
+    if let Some(badge) = what.badge {
+        // Android adds up the counts of all notifications.
+        android["notification_count"] = what.unread.into();
+        aps["badge"] = badge.into();
+    }
+    json!({"message": {
+        "token": to.address,
+        "notification": {"title": what.title, "body": what.body},
+        "data": data,
+        "android": {"priority": "HIGH", "ttl": format!("{LIFETIME}s"), "collapse_key": collapse, "notification": android},
+        "apns": {"headers": {"apns-collapse-id": collapse}, "payload": {"aps": aps}},
+    }})
+}

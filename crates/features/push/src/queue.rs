@@ -1,0 +1,295 @@
+//! Notifications that wait for their push service.
+//!
+//! A device has one slot per conversation, and one task serves it. A newer notification replaces the one that waits there. Requests
+//! are limited per device, per host and in total, so a host that hangs delays only its own notifications.
+
+use super::{
+    Outcome, Push, Registration,
+    notification::Notification,
+    providers::{Answer, Verdict},
+};
+use hongyan_core::{log::ItemId, read::records::Record};
+use parking_lot::Mutex;
+use std::{
+    collections::HashMap,
+    sync::{
+        Arc, Weak,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+use tokio::{sync::Semaphore, time::Instant};
+use tokio_util::{sync::CancellationToken, task::task_tracker::TaskTrackerToken};
+
+/// Requests at a time for one device, for one host, and in total.
+const REQUESTS: [usize; 3] = [4, 128, 1_024];
+/// Slots for one host. Further notifications wait outside, or are dropped while the host fails. Only half of them are used for retries.
+const HOST_SLOTS: usize = 50_000;
+/// Slots in total. Further notifications are dropped.
+const SLOTS: usize = 250_000;
+/// Attempts for one notification.
+const ATTEMPTS: u32 = 10;
+/// No attempt begins later than this after the first.
+const RETRY_TIME: Duration = Duration::from_secs(3_600);
+/// How often a node that cannot tell whether a notification is still wanted checks again.
+const HELD: Duration = Duration::from_secs(1);
+/// A notification that has waited for this time, here or at its author, is checked again.
+const STALE: Duration = Duration::from_secs(10);
+/// How long further requests wait for the first one to a host, so that they share its HTTP/2 connection.
+const FIRST_REQUEST: Duration = Duration::from_secs(1);
+
+/// A notification for a device.
+pub(super) struct Job {
+    pub to: Record<Registration>,
+    pub notification: Notification,
+    /// The item of its message.
+    pub item: Option<ItemId>,
+}
+
+struct Waiting {
+    job: Box<Job>,
+    since: Instant,
+    /// The author gets its confirmation when all of these are dropped.
+    untried: Option<TaskTrackerToken>,
+}
+
+#[derive(Default)]
+struct Slot {
+    next: Option<Waiting>,
+    /// Whether the last attempt has failed.
+    failing: bool,
+}
+
+/// Limits the requests for a device or a host. It exists while a slot uses it.
+struct Gate {
+    permits: Semaphore,
+    /// Of a device: the end of its last `Retry-After`.
+    paused: Mutex<Instant>,
+    /// Of a host: whether its last request has failed.
+    failing: AtomicBool,
+    contacted: AtomicBool,
+    answered: CancellationToken,
+}
+
+#[derive(Default)]
+struct Gates {
+    all: HashMap<String, Weak<Gate>>,
+    /// Size after the last removal of unused gates.
+    swept: usize,
+}
+
+impl Gates {
+    fn get(&mut self, name: &str, permits: usize) -> Arc<Gate> {
+        if let Some(gate) = self.all.get(name).and_then(Weak::upgrade) {
+            return gate;
+        }
+        if self.all.len() > 2 * self.swept + 64 {
+            self.all.retain(|_, gate| gate.strong_count() > 0);
+            self.swept = self.all.len();
+        }
+        let gate = Arc::new(Gate {
+            permits: Semaphore::new(permits),
+            paused: Mutex::new(Instant::now()),
+            failing: AtomicBool::new(false),
+            contacted: AtomicBool::new(false),
+            answered: CancellationToken::new(),
+        });
+        self.all.insert(name.to_owned(), Arc::downgrade(&gate));
+        gate
+    }
+}
+
+pub(super) struct Queue {
+    /// By collapse id.
+    slots: Mutex<HashMap<String, Slot>>,
+    devices: Mutex<Gates>,
+    hosts: Mutex<Gates>,
+    requests: Semaphore,
+}
+
+impl Default for Queue {
+    fn default() -> Self {
+        Self {
+            slots: Mutex::default(),
+            devices: Mutex::default(),
+            hosts: Mutex::default(),
+            requests: Semaphore::new(REQUESTS[2]),
+        }
+    }
+}
+
+impl Push {
+    fn conclude(&self, job: &Job, outcome: Outcome, answer: &str) {
+        self.record(&job.to.owner, job.notification.id, Some(job.to.value.service), outcome, answer);
+    }
+
+    /// Puts a notification into its slot. Waits while its host works but has too many.
+    pub(super) async fn enqueue(self: &Arc<Self>, job: Job, untried: TaskTrackerToken) {
+        let host = self.queue.hosts.lock().get(&super::providers::host(&job.to), REQUESTS[1]);
+        let is_full = || Arc::strong_count(&host) > HOST_SLOTS;
+        while is_full() && !host.failing.load(Ordering::Relaxed) {
+            tokio::time::sleep(Duration::from_millis(100)).await;
+        }
+        let id = job.notification.collapse_id(&job.to.value);
+        let mut new = Waiting { job: Box::new(job), since: Instant::now(), untried: Some(untried) };
+        let mut slots = self.queue.slots.lock();
+        if let Some(slot) = slots.get_mut(&id) {
+            new.untried.take_if(|_| slot.failing);
+            match &mut slot.next {
+                Some(old) => {
+                    if old.job.notification.at <= new.job.notification.at {
+                        std::mem::swap(old, &mut new);
+                    }
+                    self.conclude(&new.job, Outcome::Replaced, "");
+                }
+                None => {
+                    slot.next = Some(new);
+                    self.metrics.push_waiting.inc();
+                }
+            }
+        } else if slots.len() >= SLOTS || (is_full() && host.failing.load(Ordering::Relaxed)) {
+            self.conclude(&new.job, Outcome::Dropped, "too many notifications are waiting");
+        } else {
+            let device = self.queue.devices.lock().get(&new.job.to.value.address, REQUESTS[0]);
+            slots.insert(id.clone(), Slot { next: Some(new), failing: false });
+            self.metrics.push_waiting.inc();
+            self.spawn(self.clone().serve(id, device, host));
+        }
+    }
+
+    /// Sends the notifications of a slot, and removes it when it stays empty.
+    async fn serve(self: Arc<Self>, id: String, device: Arc<Gate>, host: Arc<Gate>) {
+        let (mut failures, mut is_first) = (0, true);
+        loop {
+            let own = device.permits.acquire().await;
+            let mut paused = *device.paused.lock();
+            if self.hub.may_lack_erasures() {
+                paused = paused.max(Instant::now() + HELD);
+            }
+            if paused > Instant::now() {
+                if let Some(slot) = self.queue.slots.lock().get_mut(&id) {
+                    slot.failing = true;
+                    drop(slot.next.as_mut().and_then(|next| next.untried.take()));
+                }
+                if !self.pause(paused).await {
+                    break;
+                }
+                is_first = false;
+                continue;
+            }
+            if host.contacted.swap(true, Ordering::Relaxed) && !host.answered.is_cancelled() {
+                let _ = tokio::time::timeout(FIRST_REQUEST, host.answered.cancelled()).await;
+            }
+            let permits = (own, host.permits.acquire().await, self.queue.requests.acquire().await);
+            let Some(mut waiting) = self.take(&id) else { return };
+            let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
+            let check = !is_first || waiting.since.elapsed() > STALE || age > self.delay + STALE;
+            // Boxed, because most tasks only wait.
+            let answer = Box::pin(self.attempt(&waiting.job, check, failures)).await;
+            drop(permits);
+            (waiting.untried, is_first) = (None, false);
+            host.answered.cancel();
+            let mut retry = None;
+            if let Some(answer) = answer {
+                host.failing.store(matches!(answer.verdict, Verdict::Retry { .. }), Ordering::Relaxed);
+                let may_retry = failures + 1 < ATTEMPTS && Arc::strong_count(&host) <= HOST_SLOTS / 2;
+                retry = Box::pin(self.settle(&waiting, &answer, &device, may_retry)).await;
+            }
+            failures = if retry.is_some() { failures + 1 } else { 0 };
+            if let Some(slot) = self.queue.slots.lock().get_mut(&id) {
+                slot.failing = retry.is_some();
+                if slot.failing && slot.next.is_none() {
+                    slot.next = Some(waiting);
+                    self.metrics.push_waiting.inc();
+                }
+            }
+            if !self.pause(Instant::now() + retry.unwrap_or(self.delay)).await && retry.is_some() {
+                break;
+            }
+            let mut slots = self.queue.slots.lock();
+            if slots.get(&id).is_none_or(|slot| slot.next.is_none()) {
+                slots.remove(&id);
+                return;
+            }
+        }
+        while let Some(waiting) = self.take(&id) {
+            self.conclude(&waiting.job, Outcome::Dropped, "the node shuts down");
+        }
+    }
+
+    /// Takes the notification of a slot, or removes the slot if it has none.
+    fn take(&self, id: &str) -> Option<Waiting> {
+        let mut slots = self.queue.slots.lock();
+        let next = slots.get_mut(id)?.next.take();
+        if next.is_some() {
+            self.metrics.push_waiting.dec();
+        } else {
+            slots.remove(id);
+        }
+        next
+    }
+
+    /// Returns `false` if the node shuts down before `end`.
+    async fn pause(&self, end: Instant) -> bool {
+        self.flushing.run_until_cancelled(tokio::time::sleep_until(end)).await.is_some()
+    }
+
+    /// `None` if the notification is no longer wanted.
+    async fn attempt(&self, job: &Job, check: bool, failures: u32) -> Option<Answer> {
+        if check && !self.is_wanted(job).await {
+            return None;
+        }
+        Some(self.send(&job.to, &job.notification, failures).await)
+    }
+
+    /// Waits until it is known whether a notification is still wanted. `false` if the node shuts down first.
+    async fn is_wanted(&self, job: &Job) -> bool {
+        loop {
+            match self.obsolete(job).await {
+                Ok(Some(outcome)) => {
+                    self.conclude(job, outcome, "");
+                    return false;
+                }
+                Err(error) if error.is_temporary() => {}
+                Ok(None) | Err(_) if self.hub.may_lack_erasures() => {}
+                Ok(None) | Err(_) => return true,
+            }
+            if !self.pause(Instant::now() + HELD).await {
+                return false;
+            }
+        }
+    }
+
+    /// Acts on an answer. Returns the time until the next attempt, if there is one.
+    async fn settle(
+        &self,
+        waiting: &Waiting,
+        answer: &Answer,
+        device: &Gate,
+        may_retry: bool,
+    ) -> Option<Duration> {
+        let job = &waiting.job;
+        let (outcome, retry) = match answer.verdict {
+            Verdict::Sent => (Outcome::Sent, None),
+            Verdict::Failed => (Outcome::Failed, None),
+            Verdict::Gone => {
+                if let Err(error) = self.end(&job.to.owner, &job.to).await {
+                    tracing::debug!(%error, "cannot remove a dead push registration");
+                }
+                (Outcome::Gone, None)
+            }
+            Verdict::Retry { after, demanded } => {
+                if demanded {
+                    *device.paused.lock() = Instant::now() + after.min(RETRY_TIME);
+                }
+                if may_retry && waiting.since.elapsed().saturating_add(after) <= RETRY_TIME {
+                    (Outcome::Retrying, Some(after))
+                } else {
+                    (Outcome::Failed, None)
+                }
+            }
+        };
+        self.conclude(job, outcome, &answer.text);
+        retry
+    }
+}

@@ -1,0 +1,214 @@
+//! Registrations: where a user's devices get notifications.
+//!
+//! An address belongs to the user who has registered it last. The registration of an earlier user stays in the store, but is not
+//! [`active`]. A user's records have at most 256 different names, because a removed record leaves a mark.
+
+use super::{Ended, Push, Registration, Removal, Service, providers::base64};
+use hongyan_core::{
+    account::Account,
+    log::{FactKey, FactValue, Table},
+    model::{DeviceId, UserId, UserKey},
+    read::{
+        View,
+        records::{self, Record},
+    },
+    replica::Refused,
+    store::StoreError,
+};
+use hongyan_hub::{Hub, NotRegistered};
+use serde::Serialize;
+use sha2::{Digest as _, Sha256};
+
+/// Registrations that a user can have.
+pub const MAX_REGISTRATIONS: usize = 20;
+/// See [`Push::ended_for`]. In microseconds.
+const SHARED_TIME: u64 = 30 * 86_400_000_000;
+
+type ActiveAndStale = [Vec<Record<Registration>>; 2];
+type Write = (FactKey, Option<FactValue>);
+
+fn write<T: Serialize>(key: FactKey, value: &T) -> Write {
+    (key, serde_json::to_string(value).ok().map(|json| FactValue::Text(json.into())))
+}
+
+fn key(table: Table, user: &UserKey, name: &str) -> FactKey {
+    FactKey::Record(table, user.clone(), name.into())
+}
+
+fn address_key(user: &UserKey, address: &str) -> FactKey {
+    key(Table::PUSH_ADDRESSES, &UserKey::of_app(user.app()), &base64(&Sha256::digest(address)[..18]))
+}
+
+/// The names for the record of an address, in the order of preference. Two nodes rarely choose the same for different addresses.
+fn names(address: &str) -> impl Iterator<Item = String> + use<> {
+    let first = Sha256::digest(address)[0];
+    (0..=u8::MAX).map(move |step| format!("{:02x}", first.wrapping_add(step)))
+}
+
+/// A user's registrations: the active ones, and those that another user has taken or whose tokens were revoked.
+fn all(view: View<'_>, user: &UserKey) -> Result<ActiveAndStale, StoreError> {
+    let found = records::of::<Registration>(view, Table::PUSH_REGISTRATIONS, user)?;
+    let [mut active, mut stale] = [Vec::new(), Vec::new()];
+    if found.is_empty() {
+        return Ok([active, stale]);
+    }
+    let keys: Vec<_> = found.iter().map(|record| address_key(user, &record.value.address)).collect();
+    let (account, id) = (Account::read(view, user)?, UserId::of(user).short());
+    for (record, holder) in found.into_iter().zip(view.store.facts_of(&keys)?) {
+        let is_holder = holder.as_ref().and_then(records::value::<u64>) == Some(id);
+        if is_holder && !account.is_revoked(view, record.value.token_issued.unwrap_or(record.at))? {
+            active.push(record);
+        } else {
+            stale.push(record);
+        }
+    }
+    Ok([active, stale])
+}
+
+/// The registrations to which a user's notifications go.
+pub(super) fn active(view: View<'_>, user: &UserKey) -> Result<Vec<Record<Registration>>, StoreError> {
+    all(view, user).map(|[active, _]| active)
+}
+
+impl Push {
+    async fn lock(&self, user: &UserKey) -> tokio::sync::MutexGuard<'_, ()> {
+        self.locks[UserId::of(user).short() as usize % self.locks.len()].lock().await
+    }
+
+    async fn stored(&self, user: &UserKey) -> Result<(ActiveAndStale, Vec<Record<Ended>>), StoreError> {
+        let user = user.clone();
+        self.hub
+            .read(move |view| Ok((all(view, &user)?, records::of(view, Table::ENDED_REGISTRATIONS, &user)?)))
+            .await
+    }
+
+    async fn commit(&self, writes: Vec<Write>) -> Result<(), NotRegistered> {
+        if writes.is_empty() { Ok(()) } else { self.hub.set(writes).await }
+    }
+
+    /// The services of a user's registrations.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn services_of(&self, user: &UserKey) -> Result<Vec<Service>, StoreError> {
+        let ([active, _], _) = self.stored(user).await?;
+        Ok(active.iter().map(|record| record.value.service).collect())
+    }
+
+    /// Stores a registration that [`Self::validate`] has accepted. It replaces the device's earlier one with the same service.
+    /// Repeating it writes nothing.
+    ///
+    /// * `hub`: the handle of the user's session, which refuses the write after an erasure.
+    ///
+    /// # Errors
+    /// If the user has [`MAX_REGISTRATIONS`] others, or the store fails.
+    pub async fn register(&self, hub: &Hub, user: &UserKey, new: Registration) -> Result<(), NotRegistered> {
+        let _lock = self.lock(user).await;
+        let ([active, stale], ended) = self.stored(user).await?;
+        // Each tab of a browser is a device, and all have the same subscription.
+        let is_same = |old: &Registration| match new.service {
+            Service::WebPush => new == Registration { device: new.device.clone(), ..old.clone() },
+            _ => new == *old,
+        };
+        if active.iter().any(|record| is_same(&record.value)) {
+            return Ok(());
+        }
+        let is_replaced = |service: Service, address: &str, device: &DeviceId| {
+            address == new.address || (service == new.service && *device == new.device)
+        };
+        let (replaced, kept): (Vec<_>, Vec<_>) = active
+            .into_iter()
+            .partition(|old| is_replaced(old.value.service, &old.value.address, &old.value.device));
+        let free = names(&new.address).find(|name| kept.iter().all(|other| *other.name != **name));
+        let Some(name) = free.filter(|_| kept.len() < MAX_REGISTRATIONS) else {
+            return Err(Refused::Full { what: "push registrations of a user", max: MAX_REGISTRATIONS }.into());
+        };
+        let mut writes = vec![
+            write(address_key(user, &new.address), &UserId::of(user).short()),
+            write(key(Table::PUSH_REGISTRATIONS, user, &name), &new),
+        ];
+        let removed = replaced.iter().chain(&stale).filter(|old| *old.name != *name);
+        writes.extend(removed.map(|old| (key(Table::PUSH_REGISTRATIONS, user, &old.name), None)));
+        let told =
+            ended.iter().filter(|old| is_replaced(old.value.service, &old.value.address, &old.value.device));
+        writes.extend(told.map(|old| (key(Table::ENDED_REGISTRATIONS, user, &old.name), None)));
+        hub.set(writes).await?;
+        self.registered.add(user);
+        Ok(())
+    }
+
+    /// Removes registrations. It is no error if there is none.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn unregister(
+        &self,
+        user: &UserKey,
+        device: &str,
+        which: Removal,
+    ) -> Result<(), NotRegistered> {
+        let _lock = self.lock(user).await;
+        let ([active, stale], ended) = self.stored(user).await?;
+        let matches = |address: &str, by: &str| match &which {
+            Removal::Address(wanted) => wanted == address,
+            Removal::Device => by == device,
+            Removal::All => true,
+        };
+        let removed =
+            active.iter().filter(|old| matches(&old.value.address, &old.value.device)).chain(&stale);
+        let mut writes: Vec<Write> =
+            removed.map(|old| (key(Table::PUSH_REGISTRATIONS, user, &old.name), None)).collect();
+        let told = ended.iter().filter(|old| matches(&old.value.address, &old.value.device));
+        writes.extend(told.map(|old| (key(Table::ENDED_REGISTRATIONS, user, &old.name), None)));
+        if let Removal::Address(address) = &which {
+            let holder = address_key(user, address);
+            let wanted = holder.clone();
+            if self
+                .hub
+                .read(move |view| view.store.fact(&wanted))
+                .await?
+                .is_some_and(|fact| fact.value.is_some())
+            {
+                writes.push((holder, None));
+            }
+        }
+        self.commit(writes).await
+    }
+
+    /// Removes a registration that its service has declared dead, and remembers this for the client.
+    pub(super) async fn end(&self, user: &UserKey, dead: &Record<Registration>) -> Result<(), NotRegistered> {
+        let _lock = self.lock(user).await;
+        if self.hub.record::<Registration>(Table::PUSH_REGISTRATIONS, user, &dead.name).await?.as_ref()
+            != Some(&dead.value)
+        {
+            return Ok(());
+        }
+        let Registration { service, address, device, .. } = dead.value.clone();
+        let ended =
+            write(key(Table::ENDED_REGISTRATIONS, user, &dead.name), &Ended { service, address, device });
+        self.ended.add(user);
+        self.commit(vec![ended, (key(Table::PUSH_REGISTRATIONS, user, &dead.name), None)]).await
+    }
+
+    /// Whether [`Self::ended_for`] may find something. It reads no store.
+    #[must_use]
+    pub fn may_have_ended(&self, user: &UserKey) -> bool {
+        self.ended.is_used() && self.ended.may_have(UserId::of(user))
+    }
+
+    /// The dead registrations of which a device has to learn, until it registers or unregisters. A browser's subscription is shared by
+    /// its tabs, so other devices learn of those of Web Push for 30 days.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn ended_for(&self, user: &UserKey, device: &str) -> Result<Vec<Ended>, StoreError> {
+        let (all, now) = (self.hub.records::<Ended>(Table::ENDED_REGISTRATIONS, user).await?, self.hub.now());
+        let is_shared =
+            |of: &Record<Ended>| of.value.service == Service::WebPush && now.since(of.at) < SHARED_TIME;
+        Ok(all
+            .into_iter()
+            .filter(|of| *of.value.device == *device || is_shared(of))
+            .map(|of| of.value)
+            .collect())
+    }
+}

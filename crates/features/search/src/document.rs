@@ -1,0 +1,147 @@
+//! What is searched in a message: its text in a normal form, and the keys of its users, conversation and class.
+//!
+//! A change here needs a new version of the index's files (`crates/index/src/file.rs`).
+
+use hongyan_core::{
+    log::{Amend, Body, Item},
+    model::{Content, ConversationId, Flags, Timestamp, UserId},
+    store::Seq,
+};
+use hongyan_index::Document;
+use hongyan_support::normal::normalise;
+use serde_json::value::RawValue;
+use std::collections::BTreeMap;
+use unicode_normalization::{IsNormalized, UnicodeNormalization as _, is_nfc_quick};
+
+/// An edit does not name the class of its message. It has this key instead, and all members that any class has.
+pub(super) const EDIT: u64 = 0;
+const ALL_MEMBERS: &[&str] = &["content", "title", "text", "name", "poi", "message", "summaryList"];
+
+/// The members of a class's content that are searched.
+fn members(class: &str) -> &'static [&'static str] {
+    match class {
+        "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
+        "RC:ImgTextMsg" => &["title", "content"],
+        "RC:FileMsg" => &["name"],
+        "RC:LBSMsg" => &["poi"],
+        "RC:InfoNtf" => &["message"],
+        "RC:CombineMsg" => &["summaryList"],
+        _ if class.starts_with("RC:") => &[],
+        _ => &["content", "title", "text"],
+    }
+}
+
+/// The form in which texts are compared: without differences of case, width and accents, and without invisible characters.
+#[must_use]
+pub fn fold(text: &str) -> String {
+    let mut text = normalise(text);
+    if text.is_ascii() {
+        return text;
+    }
+    text.retain(|c| !matches!(c, '\u{300}'..='\u{36f}'));
+    // Syllables of Korean and Japanese are put together again, so that one does not match a part of another.
+    if is_nfc_quick(text.chars()) == IsNormalized::Yes { text } else { text.nfc().collect() }
+}
+
+/// Appends the texts in a JSON value, each on a line.
+fn collect(json: &str, members: &[&str], out: &mut String) {
+    if let Ok(object) = serde_json::from_str::<BTreeMap<String, &RawValue>>(json) {
+        for value in members.iter().filter_map(|name| object.get(*name)).map(|value| value.get()) {
+            if let Ok(text) = serde_json::from_str::<String>(value) {
+                out.push_str(&text);
+            } else if let Ok(lines) = serde_json::from_str::<Vec<String>>(value) {
+                out.push_str(&lines.join("\n"));
+            } else if serde_json::from_str::<f64>(value).is_ok() {
+                out.push_str(value);
+            }
+            out.push('\n');
+        }
+    } else if let Ok(text) = serde_json::from_str::<String>(json) {
+        // Clients parse a content that is a string, if they can.
+        if serde_json::from_str::<BTreeMap<String, &RawValue>>(&text).is_ok() {
+            collect(&text, members, out);
+        } else {
+            out.push_str(&text);
+        }
+    }
+}
+
+/// A message in a history, or an edit.
+pub(super) struct Searched<'a> {
+    item: &'a Item,
+    content: &'a Content,
+    /// `None` for an edit.
+    pub class: Option<&'a str>,
+    /// The id of the message's sender.
+    pub sender: &'a str,
+    /// When the message was accepted.
+    pub at: Timestamp,
+    pub is_between_two: bool,
+}
+
+impl<'a> Searched<'a> {
+    /// `None` for other items, and for those that have lost their content.
+    pub fn of(item: &'a Item) -> Option<Self> {
+        let (content, class, sender, at, kind) = match &item.body {
+            Body::Message(of) if of.flags.has(Flags::STORED) && !of.flags.has(Flags::RECALLED) => {
+                (&of.content, Some(&*of.class), of.from.id(), of.at, of.kind)
+            }
+            Body::Amendment(of) => {
+                let Amend::Edit(content) = &of.change else { return None };
+                (content, None, &*of.sender, of.sent, of.conversation.kind)
+            }
+            _ => return None,
+        };
+        Some(Self { item, content, class, sender, at, is_between_two: kind.is_between_two() })
+    }
+
+    /// Its text, [folded](fold).
+    pub fn text(&self) -> String {
+        let (members, mut text) = (self.class.map_or(ALL_MEMBERS, members), String::new());
+        if !members.is_empty() {
+            collect(std::str::from_utf8(self.content.json()).unwrap_or_default(), members, &mut text);
+        }
+        fold(&text)
+    }
+
+    /// What the index gets. Times are in milliseconds.
+    pub fn document(&self, seq: Seq) -> Document {
+        let about = self.item.concerned();
+        let sender = self.item.erased_by().map_or(about.user, |(_, _, sender)| sender);
+        let mut keys = vec![
+            conversation_key(about.conversation),
+            sender_key(sender),
+            self.class.map_or(EDIT, class_key),
+        ];
+        if self.is_between_two {
+            keys.extend([Some(about.user), about.other].into_iter().flatten().map(user_key));
+        }
+        Document { seq, time: about.message.time().millis(), at: self.at.millis(), keys, text: self.text() }
+    }
+}
+
+// Keys only select candidates, so a collision does no harm.
+
+pub(super) const fn conversation_key(id: ConversationId) -> u64 {
+    (id.0 >> 64) as u64
+}
+
+/// The key of all private and system messages from and to a user.
+pub(super) const fn user_key(user: UserId) -> u64 {
+    user.short()
+}
+
+pub(super) const fn sender_key(user: UserId) -> u64 {
+    user.short() ^ 1
+}
+
+pub(super) fn class_key(class: &str) -> u64 {
+    hash(class.as_bytes())
+}
+
+/// FNV-1a.
+pub(super) fn hash(bytes: &[u8]) -> u64 {
+    bytes
+        .iter()
+        .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3))
+}

@@ -1,0 +1,170 @@
+//! Searches the messages of a user.
+//!
+//! Each node builds an index of its log in the background (`indexer`). The index only names candidates: the store and
+//! [`Reader`](hongyan_core::access::Reader) decide what a user gets (`find`). What is not indexed yet is read from the log.
+
+mod document;
+mod find;
+mod indexer;
+mod metrics;
+mod pace;
+
+pub use document::fold;
+use hongyan_config::Config;
+use hongyan_core::{
+    model::UserKey,
+    read::View,
+    store::{Result as StoreResult, Seq},
+};
+use hongyan_hub::Hub;
+use hongyan_interfaces::search::{Cursor, Found, SearchRequest, Searcher};
+
+use hongyan_index::Index;
+use indexer::Indexer;
+use parking_lot::Mutex;
+use std::{
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// The index leaves this much disk space free in addition to `store.reserve`, so that messages do not lack it, in MiB.
+const RESERVE: u64 = 64;
+/// Time between two checks whether there is something to do.
+const CHECK: Duration = Duration::from_secs(1);
+/// Time until a step that has failed is repeated.
+const RETRY: Duration = Duration::from_secs(30);
+
+/// See the module documentation.
+pub struct Search {
+    hub: Hub,
+    metrics: Arc<metrics::Metrics>,
+    enabled: bool,
+    index: Arc<Index>,
+    /// The end of the log at the start, until the index is loaded.
+    unloaded: Mutex<Option<Seq>>,
+    /// Held during each step of the background work, and during a purge.
+    indexer: Mutex<Indexer>,
+    signals: Arc<pace::Signals>,
+}
+
+impl Searcher for Search {
+    fn is_enabled(&self) -> bool {
+        self.enabled
+    }
+
+    fn is_blank(&self, text: &str) -> bool {
+        fold(text).trim().is_empty()
+    }
+
+    fn find(
+        &self,
+        view: View<'_>,
+        user: &UserKey,
+        request: &SearchRequest,
+        bytes: usize,
+    ) -> StoreResult<Option<Found>> {
+        let started = Instant::now();
+        self.load(view)?;
+        let found = find::find(view, &self.index, user, request, bytes, self.hub.now());
+        self.metrics.search_duration.observe_time(started.elapsed());
+        found
+    }
+}
+
+impl Search {
+    /// Reads and writes nothing until [`Self::run`] or the first search.
+    #[must_use]
+    pub fn new(config: &Config, hub: &Hub) -> Arc<Self> {
+        let index =
+            Arc::new(Index::new(config.data.join("search"), (config.store.reserve as u64 + RESERVE) << 20));
+        let signals = Arc::<pace::Signals>::default();
+        let pace = pace::Pace::new(hub, &signals);
+        Arc::new(Self {
+            hub: hub.clone(),
+            metrics: hub.metrics().add(),
+            enabled: config.search.enabled,
+            unloaded: Mutex::new(Some(hub.end())),
+            indexer: Mutex::new(Indexer::new(&index, pace, config.retention.purge)),
+            index,
+            signals,
+        })
+    }
+
+    /// Loads the parts that belong to this log, and deletes the others.
+    fn load(&self, view: View<'_>) -> StoreResult<()> {
+        let mut unloaded = self.unloaded.lock();
+        let Some(end) = *unloaded else { return Ok(()) };
+        self.index.load();
+        for part in self.index.parts() {
+            if !self.enabled || part.span().upto > end || !indexer::is_of_log(view, part.span())? {
+                self.index.discard(&part);
+            }
+        }
+        *unloaded = None;
+        Ok(())
+    }
+
+    /// Removes from the files of the index what the store no longer has.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or a file cannot be deleted.
+    pub async fn purge(self: &Arc<Self>) -> anyhow::Result<()> {
+        let (this, now) = (self.clone(), self.hub.now());
+        let purge = self.hub.read(move |view| {
+            this.load(view)?;
+            let _hurry = this.signals.hurry();
+            let mut indexer = this.indexer.lock();
+            Ok(indexer.purge(view, now))
+        });
+        purge.await?
+    }
+
+    /// Keeps the index up to date. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        let _running = self.signals.run();
+        let (mut done, mut has_failed) = (None, false);
+        loop {
+            let (now, state) = (self.hub.now(), (self.hub.end(), self.index.discarded()));
+            let is_due = done != Some(state) || self.indexer.try_lock().is_some_and(|of| of.is_due(now));
+            if !is_due {
+                tokio::time::sleep(CHECK).await;
+                continue;
+            }
+            let this = self.clone();
+            let step = self.hub.read(move |view| {
+                this.load(view)?;
+                Ok(if this.enabled { this.step(view) } else { Ok(false) })
+            });
+            match step.await.unwrap_or_else(|error| Err(error.into())) {
+                Ok(false) if !self.enabled => std::future::pending::<()>().await,
+                Ok(true) => (done, has_failed) = (None, false),
+                Ok(false) => {
+                    (done, has_failed) = (Some(state), false);
+                    tokio::time::sleep(CHECK).await;
+                }
+                Err(error) => {
+                    if !std::mem::replace(&mut has_failed, true) {
+                        tracing::warn!(%error, "cannot update the search index. The node tries again");
+                    }
+                    done = None;
+                    tokio::time::sleep(RETRY).await;
+                }
+            }
+        }
+    }
+
+    /// Does a step of the background work, and updates the metrics. Returns whether there may be more to do.
+    fn step(&self, view: View<'_>) -> anyhow::Result<bool> {
+        let trimmed = view.store.state()?.trimmed;
+        let measure = || {
+            let (parts, metrics) = (self.index.parts(), &self.metrics);
+            let gaps = Index::gaps(&parts, trimmed, self.hub.end());
+            metrics.search_unindexed.set(gaps.iter().map(|(after, upto)| upto - after).sum::<u64>() as usize);
+            metrics.search_index_size.set(parts.iter().map(|part| part.size()).sum::<u64>() as usize);
+        };
+        measure();
+        let more = self.indexer.lock().step(view, trimmed, self.hub.now());
+        measure();
+        more
+    }
+}

@@ -1,0 +1,114 @@
+//! Why a sign-in fails. The page has a text for each reason.
+
+use axum::{
+    Json,
+    http::StatusCode,
+    response::{IntoResponse, Response},
+};
+use hongyan_core::{replica::Refused, store::StoreError};
+use hongyan_hub::NotRegistered;
+use hongyan_oidc::Kind;
+use serde_json::json;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Reason {
+    BadRequest,
+    InvitationInvalid,
+    InvitationExpired,
+    InvitationUsed,
+    /// The app has no provider.
+    NotConfigured,
+    /// The sign-in has taken too long, was finished, or was begun in another browser.
+    Expired,
+    ProviderUnreachable,
+    /// The provider refuses this server, or its response is invalid.
+    ProviderFailed,
+    /// The settings do not admit this person.
+    NotAdmitted,
+    Banned,
+    Deactivated,
+    /// A node of the cluster is too old.
+    NotSupported,
+    Busy,
+}
+
+impl Reason {
+    const fn row(self) -> (&'static str, StatusCode) {
+        match self {
+            Self::BadRequest => ("bad_request", StatusCode::BAD_REQUEST),
+            Self::InvitationInvalid => ("invitation_invalid", StatusCode::UNAUTHORIZED),
+            Self::InvitationExpired => ("invitation_expired", StatusCode::GONE),
+            Self::InvitationUsed => ("invitation_used", StatusCode::GONE),
+            Self::NotConfigured => ("not_configured", StatusCode::NOT_FOUND),
+            Self::Expired => ("sign_in_expired", StatusCode::BAD_REQUEST),
+            // Not 502, whose body some proxies replace.
+            Self::ProviderUnreachable => ("provider_unreachable", StatusCode::FAILED_DEPENDENCY),
+            Self::ProviderFailed => ("provider_failed", StatusCode::FAILED_DEPENDENCY),
+            Self::NotAdmitted => ("not_admitted", StatusCode::FORBIDDEN),
+            Self::Banned => ("banned", StatusCode::FORBIDDEN),
+            Self::Deactivated => ("deactivated", StatusCode::FORBIDDEN),
+            Self::NotSupported => ("not_supported", StatusCode::BAD_REQUEST),
+            Self::Busy => ("busy", StatusCode::SERVICE_UNAVAILABLE),
+        }
+    }
+}
+
+/// A reason and its explanation, which contains no secret.
+#[derive(Clone, Debug, thiserror::Error)]
+#[error("{message}")]
+pub(super) struct Failure {
+    pub reason: Reason,
+    pub message: String,
+}
+
+impl Failure {
+    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
+        Self { reason, message: message.into() }
+    }
+
+    /// Whether the operator has to act. The explanation is then for the log.
+    pub const fn concerns_provider(&self) -> bool {
+        matches!(self.reason, Reason::ProviderUnreachable | Reason::ProviderFailed)
+    }
+}
+
+impl From<Refused> for Failure {
+    fn from(why: Refused) -> Self {
+        let reason = if matches!(why, Refused::Outdated(_)) { Reason::NotSupported } else { Reason::Busy };
+        Self::new(reason, why.to_string())
+    }
+}
+
+impl From<hongyan_oidc::Error> for Failure {
+    fn from(error: hongyan_oidc::Error) -> Self {
+        let reason = match error.kind {
+            Kind::Unreachable => Reason::ProviderUnreachable,
+            Kind::Failed => Reason::ProviderFailed,
+            Kind::BadCode => Reason::Expired,
+            Kind::Busy => Reason::Busy,
+        };
+        Self::new(reason, error.message)
+    }
+}
+
+impl From<StoreError> for Failure {
+    fn from(error: StoreError) -> Self {
+        tracing::error!(%error, "the store cannot be read");
+        Refused::from(error).into()
+    }
+}
+
+impl From<NotRegistered> for Failure {
+    fn from(why: NotRegistered) -> Self {
+        Refused::from(why).into()
+    }
+}
+
+impl IntoResponse for Failure {
+    fn into_response(self) -> Response {
+        let (code, status) = self.reason.row();
+        let hidden = "the identity provider cannot be used. `hongyan check` and the log of the node say why";
+        let message = if self.concerns_provider() { hidden } else { self.message.as_str() };
+        (status, Json(json!({ "code": code, "msg": message }))).into_response()
+    }
+}

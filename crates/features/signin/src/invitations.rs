@@ -1,0 +1,160 @@
+//! Invitations: links that sign a user in once.
+//!
+//! An invitation has the format of a user token, but another key. It is not stored, so every node accepts it at once. Its use is a record.
+//! Of the nodes that are linked, rendezvous hashing selects the one that writes this record, so two browsers cannot both be first.
+
+use super::{
+    SignIn, digest,
+    failure::{Failure, Reason},
+    hash,
+};
+use hongyan_core::{
+    log::Table,
+    model::{NodeId, Timestamp, UserKey},
+    read,
+    token::{self, Claims, TokenError},
+};
+use hongyan_hub::{
+    Hub,
+    peer_calls::{PeerCalls, Service},
+};
+use serde::{Deserialize, Serialize};
+use std::{sync::Arc, time::Duration};
+use tokio::sync::Mutex;
+
+/// The request is a digest and a [`Use`]. The answer is the first use, or `None` after an error.
+const SERVICE: Service = Service(120);
+/// If the selected node does not answer in this time, the next one decides.
+const TIMEOUT: Duration = Duration::from_secs(3);
+/// For this many microseconds, the browser that has used an invitation can repeat its request.
+const REPEAT_US: u64 = 600_000_000;
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+struct Use {
+    /// The hash of the browser's key.
+    browser: String,
+    /// The time of issue of the token.
+    at: Timestamp,
+}
+
+/// Creates an invitation.
+///
+/// * `secret`: that of the user's app.
+#[must_use]
+pub fn issue(secret: &str, user: UserKey, issued: Timestamp, expires: Timestamp) -> String {
+    token::issue(&signing_key(secret), &Claims { user, issued, expires: Some(expires) })
+}
+
+fn signing_key(secret: &str) -> Arc<str> {
+    format!("hongyan-invitation\0{secret}").into()
+}
+
+fn browser(key: &str) -> String {
+    format!("{:032x}", hash(&[key.as_bytes()]))
+}
+
+/// Records the first use of each invitation.
+pub(super) struct Ledger {
+    hub: Hub,
+    /// Held from the read of a record until its write.
+    writing: Mutex<()>,
+}
+
+impl Ledger {
+    pub fn new(hub: &Hub, calls: &PeerCalls) -> Arc<Self> {
+        let ledger = Arc::new(Self { hub: hub.clone(), writing: Mutex::new(()) });
+        // The handler belongs to `calls`, and must not keep the node alive.
+        let weak = Arc::downgrade(&ledger);
+        calls.answer(SERVICE, move |_: NodeId, (id, wanted): (u128, Use)| {
+            let ledger = weak.upgrade();
+            async move { ledger?.enter(id, wanted).await.ok() }
+        });
+        ledger
+    }
+
+    async fn find(&self, id: u128) -> Result<Option<Use>, Failure> {
+        Ok(self.hub.record(Table::INVITATIONS, &UserKey::of_cluster(), &format!("{id:032x}")).await?)
+    }
+
+    /// Records a use, unless there is one. Returns the first.
+    async fn enter(&self, id: u128, wanted: Use) -> Result<Use, Failure> {
+        let _writing = self.writing.lock().await;
+        if let Some(first) = self.find(id).await? {
+            return Ok(first);
+        }
+        self.hub
+            .set_record(Table::INVITATIONS, &UserKey::of_cluster(), &format!("{id:032x}"), Some(&wanted))
+            .await?;
+        Ok(wanted)
+    }
+}
+
+impl SignIn {
+    /// The user of an invitation and the user's name, if the browser with this key can accept it. Changes nothing.
+    pub(super) async fn invited(&self, invitation: &str, key: &str) -> Result<(UserKey, Arc<str>), Failure> {
+        let (Claims { user, .. }, _) = self.usable(invitation, key).await?;
+        let of = user.clone();
+        Ok((user, self.hub.read(move |view| read::profile(view, &of)).await?.name))
+    }
+
+    /// Uses an invitation, and returns a token. If the response is lost, the same `key` gets the same token again.
+    pub(super) async fn accept(&self, invitation: &str, key: &str) -> Result<(UserKey, String), Failure> {
+        let (Claims { user, issued, .. }, known) = self.usable(invitation, key).await?;
+        let wanted = Use { browser: browser(key), at: self.hub.now().max(issued) };
+        let first = match known {
+            Some(first) => first,
+            None => self.enter(digest(&user, issued), wanted).await?,
+        };
+        self.check_use(&user, &first, key)?;
+        let token = self.token(&user, first.at)?;
+        Ok((user, token))
+    }
+
+    async fn usable(&self, invitation: &str, key: &str) -> Result<(Claims, Option<Use>), Failure> {
+        let claims = self.verify(invitation)?;
+        if claims.issued < self.account(&claims.user).await?.valid_from {
+            return Err(Failure::new(Reason::InvitationInvalid, "the invitation was revoked"));
+        }
+        let first = self.ledger.find(digest(&claims.user, claims.issued)).await?;
+        if let Some(first) = &first {
+            self.check_use(&claims.user, first, key)?;
+        }
+        Ok((claims, first))
+    }
+
+    /// Verifies an invitation with all valid secrets of its app.
+    fn verify(&self, invitation: &str) -> Result<Claims, Failure> {
+        match self.apps.now().verify_derived(invitation, self.hub.now(), |secret| signing_key(secret)) {
+            Ok((claims, _)) => Ok(claims),
+            Err(TokenError::Expired { .. }) => {
+                Err(Failure::new(Reason::InvitationExpired, "the invitation has expired"))
+            }
+            Err(_) => Err(Failure::new(Reason::InvitationInvalid, "the invitation is not valid")),
+        }
+    }
+
+    /// Fails unless the browser with this key has just made the first use.
+    fn check_use(&self, user: &UserKey, first: &Use, key: &str) -> Result<(), Failure> {
+        let is_recent = self.hub.now().since(first.at) < REPEAT_US;
+        if first.browser == browser(key) && is_recent && !self.sign_outs.contains(user, first.at) {
+            return Ok(());
+        }
+        Err(Failure::new(Reason::InvitationUsed, "the invitation has been used"))
+    }
+
+    /// Lets the responsible node record a use. Returns the first.
+    async fn enter(&self, id: u128, wanted: Use) -> Result<Use, Failure> {
+        let mut nodes = self.calls.linked();
+        nodes.push(self.node);
+        nodes.sort_by_key(|node| hash(&[&id.to_be_bytes(), &node.0.to_be_bytes()]));
+        let request = (id, wanted);
+        // If the first node fails, the others agree on the second.
+        for node in nodes.into_iter().take_while(|node| *node != self.node).take(2) {
+            if let Ok(Some(first)) = self.calls.call::<_, Option<Use>>(node, SERVICE, &request, TIMEOUT).await
+            {
+                return Ok(first);
+            }
+        }
+        self.ledger.enter(id, request.1).await
+    }
+}

@@ -1,0 +1,125 @@
+//! How people get a token without a back end, and give it up: invitations and OpenID Connect. `docs/sign-in.md` describes them.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `settings` | the keys `oidc` and `profile` of an app |
+//! | `invitations` | links that work once |
+//! | `oidc`, `identity` | the code flow, and the user behind the claims. `hongyan-oidc` makes the requests |
+//! | `sign_outs` | single tokens that were revoked |
+//! | `routes`, `failure` | HTTP for the chat page |
+//!
+//! Invariants: no node keeps the state of an unfinished sign-in, so any node can finish it. Records are named after hashes, and contain
+//! neither secrets nor user ids.
+
+mod failure;
+mod identity;
+pub mod invitations;
+mod oidc;
+mod routes;
+mod sign_outs;
+
+pub use sign_outs::SignOuts;
+
+use failure::{Failure, Reason};
+use hongyan_config::Config;
+use hongyan_core::{
+    account::{Account, Denied, token_digest as digest},
+    log::FactKey,
+    model::{NodeId, Timestamp, UserKey},
+    token::{self, Claims},
+};
+use hongyan_hub::{Hub, apps::SharedApps, peer_calls::PeerCalls};
+use hongyan_interfaces::sign_in::{MAX_NAME, SignIns};
+use sha2::{Digest as _, Sha256};
+use std::sync::Arc;
+
+const DAY_US: u64 = 86_400_000_000;
+
+/// See the module documentation.
+pub struct SignIn {
+    hub: Hub,
+    apps: SharedApps,
+    node: NodeId,
+    calls: PeerCalls,
+    /// `tokens.lifetime` in microseconds. 0: tokens never expire.
+    lifetime: u64,
+    ledger: Arc<invitations::Ledger>,
+    providers: hongyan_oidc::Providers,
+    /// The tokens that were signed out.
+    pub sign_outs: SignOuts,
+}
+
+/// What the store knows about a user who may sign in.
+struct Known {
+    is_registered: bool,
+    /// Whether name and picture were set, even to an empty text.
+    has_name: bool,
+    has_portrait: bool,
+    /// Earlier tokens and invitations are revoked.
+    valid_from: Timestamp,
+}
+
+fn hash(parts: &[&[u8]]) -> u128 {
+    let digest = Sha256::digest(parts.concat());
+    u128::from_be_bytes(std::array::from_fn(|i| digest[i]))
+}
+
+impl SignIns for SignIn {
+    fn providers(&self) -> Vec<serde_json::Value> {
+        Self::providers(self)
+    }
+
+    fn is_signed_out(&self, user: &UserKey, issued: Timestamp) -> bool {
+        self.sign_outs.contains(user, issued)
+    }
+}
+
+impl SignIn {
+    /// Answers other nodes from now on. Contacts no provider.
+    #[must_use]
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Arc<Self> {
+        Arc::new(Self {
+            hub: hub.clone(),
+            apps: apps.clone(),
+            node: NodeId::of(&config.node),
+            calls: calls.clone(),
+            lifetime: u64::from(config.tokens.lifetime) * DAY_US,
+            ledger: invitations::Ledger::new(hub, calls),
+            providers: hongyan_oidc::Providers::default(),
+            sign_outs: SignOuts::new(hub),
+        })
+    }
+
+    /// Refuses users who are banned or deactivated.
+    async fn account(&self, user: &UserKey) -> Result<Known, Failure> {
+        let (user, now) = (user.clone(), self.hub.now());
+        let read = self.hub.read(move |view| {
+            let is_set = |key: fn(UserKey) -> FactKey| {
+                view.store.fact(&key(user.clone())).map(|fact| fact.is_some_and(|fact| fact.value.is_some()))
+            };
+            let account = Account::read(view, &user)?;
+            let known = Known {
+                is_registered: is_set(FactKey::Registered)?,
+                has_name: is_set(FactKey::Name)?,
+                has_portrait: is_set(FactKey::Portrait)?,
+                valid_from: account.valid_from.unwrap_or_default(),
+            };
+            Ok((known, account.denies(now)))
+        });
+        match read.await? {
+            (known, None) => Ok(known),
+            (_, Some(why @ Denied::Deactivated)) => Err(Failure::new(Reason::Deactivated, why.to_string())),
+            (_, Some(why @ (Denied::Banned(_) | Denied::Revoked))) => {
+                Err(Failure::new(Reason::Banned, why.to_string()))
+            }
+        }
+    }
+
+    /// A token like those of the server API.
+    fn token(&self, user: &UserKey, issued: Timestamp) -> Result<String, Failure> {
+        let unknown = || Failure::new(Reason::NotConfigured, "the app is unknown or disabled");
+        let secret = self.apps.secret(user.app()).ok_or_else(unknown)?;
+        let expires = (self.lifetime > 0).then(|| issued.plus(self.lifetime));
+        Ok(token::issue(&secret, &Claims { user: user.clone(), issued, expires }))
+    }
+}

@@ -1,0 +1,137 @@
+//! The authorization code flow of OpenID Connect, with PKCE.
+//!
+//! The browser keeps a random *flow* from the beginning to the end of a sign-in, and shows it to nobody else. State, nonce and code verifier are
+//! HMACs of the flow with the app's secret. So every node can finish a sign-in, and only for the browser that has begun it.
+
+use super::{
+    SignIn,
+    failure::{Failure, Reason},
+    identity::{Claims, Identity},
+};
+use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
+use hongyan_config::BaseUrl;
+use hongyan_core::{
+    model::{Timestamp, UserKey},
+    signature::Purpose,
+};
+use hongyan_hub::apps::{App, Secret};
+use hongyan_oidc::Attempt;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use subtle::ConstantTimeEq as _;
+
+/// Time for a sign-in at the provider, in microseconds: 30 minutes.
+const FLOW_US: u64 = 1_800_000_000;
+
+/// A page begins a sign-in.
+#[derive(Deserialize)]
+pub(super) struct Begin {
+    app: String,
+    /// The address of the page. The provider checks that it is registered.
+    redirect_uri: String,
+    /// Whether the provider has to ask who is signing in, even if it has a session.
+    #[serde(default)]
+    again: bool,
+}
+
+/// The provider has sent the browser back.
+#[derive(Deserialize)]
+pub(super) struct Callback {
+    flow: String,
+    state: String,
+    code: String,
+    /// The issuer, if the provider names it (RFC 9207).
+    iss: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Flow {
+    app: String,
+    redirect_uri: String,
+    expires: Timestamp,
+    random: [u8; 16],
+}
+
+fn attempt(secret: &Secret, flow: &str, redirect_uri: &str) -> Attempt {
+    let derive =
+        |name: &str| URL_SAFE_NO_PAD.encode(Purpose::Oidc.sign(secret.reveal(), format!("{name}\0{flow}")));
+    let redirect_uri = redirect_uri.to_owned();
+    Attempt { state: derive("state"), nonce: derive("nonce"), verifier: derive("verifier"), redirect_uri }
+}
+
+impl SignIn {
+    /// The apps that have a provider, for the page's buttons.
+    #[must_use]
+    pub fn providers(&self) -> Vec<Value> {
+        let apps = self.apps.now();
+        let mut apps: Vec<_> = apps.iter().filter(|app| !app.disabled && app.oidc.is_on()).collect();
+        apps.sort_by(|a, b| a.key.cmp(&b.key));
+        apps.iter().map(|app| json!({ "app": &*app.key, "label": app.oidc.label })).collect()
+    }
+
+    fn app(&self, key: &str) -> Result<App, Failure> {
+        let app = self.apps.now().get(key).filter(|app| !app.disabled && app.oidc.is_on()).cloned();
+        app.ok_or_else(|| Failure::new(Reason::NotConfigured, "this app has no sign-in with OpenID Connect"))
+    }
+
+    /// The address at the provider, and the flow.
+    pub(super) async fn begin(&self, begin: Begin) -> Result<(String, String), Failure> {
+        let app = self.app(&begin.app)?;
+        if BaseUrl::parse(&begin.redirect_uri).is_none() {
+            return Err(Failure::new(
+                Reason::BadRequest,
+                "redirect_uri must be the address of the page, without a query",
+            ));
+        }
+        let mut random = [0; 16];
+        getrandom::fill(&mut random).expect("the operating system provides random bytes");
+        let expires = self.hub.now().plus(FLOW_US);
+        let flow = Flow { app: begin.app, redirect_uri: begin.redirect_uri, expires, random };
+        let text = URL_SAFE_NO_PAD.encode(json!(flow).to_string());
+        let attempt = attempt(&app.secret, &text, &flow.redirect_uri);
+        Ok((self.providers.authorization_url(app.oidc.registration(), attempt, begin.again).await?, text))
+    }
+
+    /// Exchanges the code, registers the user, and returns a token.
+    pub(super) async fn finish(&self, callback: Callback) -> Result<(UserKey, String), Failure> {
+        let expired =
+            || Failure::new(Reason::Expired, "the sign-in has expired, or was begun in another browser");
+        let bytes = URL_SAFE_NO_PAD.decode(&callback.flow).map_err(|_| expired())?;
+        let flow: Flow = serde_json::from_slice(&bytes).map_err(|_| expired())?;
+        let app = self.app(&flow.app)?;
+        let attempt = app
+            .secrets()
+            .map(|secret| attempt(secret, &callback.flow, &flow.redirect_uri))
+            .find(|attempt| attempt.state.as_bytes().ct_eq(callback.state.as_bytes()).into());
+        let is_valid = flow.expires > self.hub.now() && callback.iss.is_none_or(|iss| iss == app.oidc.issuer);
+        let attempt = attempt.filter(|_| is_valid).ok_or_else(expired)?;
+
+        let person = self.providers.person(app.oidc.registration(), attempt, callback.code).await?;
+        let mut claims = Claims(person.id_token);
+        let incomplete = person.user_info.map(|more| claims.add(more)).err();
+        if let Some(error) = &incomplete {
+            tracing::warn!(app = &*app.key, %error, "a sign-in has only the claims of the ID token");
+        }
+        let Identity { user, name, portrait } = claims.identity(&app.key, &app.oidc).map_err(|refusal| {
+            tracing::info!(app = &*app.key, reason = %refusal, "a sign-in was refused");
+            incomplete.map_or(refusal, Failure::from)
+        })?;
+        let account = self.account(&user).await?;
+        if !account.is_registered && !app.oidc.register {
+            return Err(Failure::new(
+                Reason::NotAdmitted,
+                format!("the user {} is not registered", user.id()),
+            ));
+        }
+        // What users can change themselves, the provider sets only once.
+        let name = if account.has_name {
+            name.filter(|_| !app.profile.name)
+        } else {
+            Some(name.unwrap_or_else(|| claims.substitute_name(&user)))
+        };
+        let portrait = portrait.filter(|_| !(account.has_portrait && app.profile.portrait));
+        self.hub.register(&user, name, portrait).await?;
+        let token = self.token(&user, self.hub.now())?;
+        Ok((user, token))
+    }
+}

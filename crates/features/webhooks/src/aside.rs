@@ -1,0 +1,291 @@
+//! Events that a receiver keeps refusing. They are records, so every node can list them and send them again.
+//!
+//! The record of a message only refers to it. A recall or retention therefore removes the content.
+//!
+//! The name of a record is the id of its event. If a client has used that id in several conversations, the names of the further records
+//! also contain their conversation.
+
+use super::{
+    Webhooks,
+    endpoint::Endpoint,
+    events::{self, Event, Source},
+    reader_name,
+    request::Payload,
+};
+use hongyan_config::webhooks::Hook;
+use hongyan_core::{
+    log::{Item, Table},
+    model::{ConversationId, MessageId, UserKey},
+    read::{
+        self, View,
+        records::{self, Record},
+    },
+    store::StoreError,
+};
+use hongyan_hub::{
+    NotRegistered,
+    follow::{self, Progress},
+};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, fmt, str::FromStr, sync::Arc, time::Duration};
+use tokio::time::{Instant, sleep};
+
+/// Events are counted up to this number.
+const MAX_COUNTED: usize = 10_000;
+/// The pauses after which the event of a message is tried again without an operator. Events of the other webhooks would be outdated.
+const RETRIES: [Duration; 3] =
+    [Duration::from_secs(60), Duration::from_secs(600), Duration::from_secs(3_600)];
+/// Maximum number of events per webhook that wait for such an attempt.
+const MAX_RETRIES: usize = 10_000;
+const SECOND: Duration = Duration::from_secs(1);
+
+/// The value of a record.
+#[derive(Serialize, Deserialize)]
+pub(super) struct SetAside {
+    webhook: Hook,
+    reason: String,
+    /// The conversation of a message.
+    #[serde(default)]
+    conversation: Option<ConversationId>,
+    /// The body of any other event.
+    #[serde(default)]
+    pub body: Option<Arc<str>>,
+}
+
+/// An event that is set aside, for operators.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Listed {
+    /// The key of the app.
+    pub app: String,
+    /// The id of the event. For a message, that of the message, with a suffix if another event has the same id.
+    pub id: String,
+    /// Its webhook.
+    pub webhook: Hook,
+    /// Seconds since it was set aside.
+    pub age: u64,
+    /// The last failure.
+    pub reason: String,
+}
+
+/// What has become of the event of a message.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Outcome {
+    /// The app did not have the webhook `messages` when the message was sent.
+    Off,
+    /// It has not been delivered, or only within the last seconds.
+    Waiting,
+    /// It was delivered. This includes events that an operator has discarded, or that `server_messages` omits.
+    Delivered,
+    /// The receiver has refused it for this reason.
+    SetAside(String),
+}
+
+impl fmt::Display for Outcome {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Off => f.write_str("no webhook"),
+            Self::Waiting => f.write_str("waiting"),
+            Self::Delivered => f.write_str("delivered"),
+            Self::SetAside(reason) => write!(f, "set aside: {reason}"),
+        }
+    }
+}
+
+impl Webhooks {
+    /// What has become of the event of a message, on any node.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn outcome(&self, app: &str, message: &Item) -> Result<Outcome, StoreError> {
+        let (owner, reader) = (UserKey::of_app(app), reader_name(app));
+        let (item, about) = (message.id, *message.concerned());
+        let read = move |view: View<'_>| {
+            if let (_, Some(record)) = find(view, &owner, about.message, about.conversation)? {
+                return Ok(Outcome::SetAside(record.reason));
+            }
+            Ok(match follow::progress(view, &reader, item)? {
+                Progress::NotRead => Outcome::Off,
+                Progress::Waiting => Outcome::Waiting,
+                Progress::Handled => Outcome::Delivered,
+            })
+        };
+        self.hub.read(read).await
+    }
+
+    /// Stores the record of an event, however long this takes. Returns the event.
+    pub(super) async fn set_aside(&self, endpoint: &Endpoint, event: Event, reason: String) -> Event {
+        let (app, webhook) = (&*endpoint.app, endpoint.hook);
+        let id = event.id.to_string();
+        tracing::warn!(
+            app,
+            webhook = webhook.name(),
+            id,
+            reason,
+            "an event was set aside. See: hongyan webhooks"
+        );
+        let (conversation, body) = match &event.source {
+            Source::Log(item, _) => (Some(item.concerned().conversation), None),
+            Source::Json(body) => (None, Some(body.clone())),
+        };
+        let record = SetAside { webhook, reason, conversation, body };
+        let name = loop {
+            match self.store_event(endpoint, event.id, &record).await {
+                Ok(name) => break name,
+                Err(_) => sleep(5 * SECOND).await,
+            }
+        };
+        if webhook == Hook::Messages {
+            endpoint.retry_later(name, 0);
+        }
+        event
+    }
+
+    /// Writes the record of an event, and returns its name.
+    async fn store_event(
+        &self,
+        endpoint: &Endpoint,
+        id: MessageId,
+        record: &SetAside,
+    ) -> Result<String, NotRegistered> {
+        let _naming = endpoint.naming.lock().await;
+        let owner = UserKey::of_app(&endpoint.app);
+        let name = match (owner.clone(), record.conversation) {
+            (owner, Some(conversation)) => {
+                self.hub.read(move |view| find(view, &owner, id, conversation)).await?.0
+            }
+            (_, None) => id.to_string(),
+        };
+        self.hub.set_record(Table::EVENTS_SET_ASIDE, &owner, &name, Some(record)).await?;
+        Ok(name)
+    }
+
+    /// Tries the events that this process has set aside a few more times. Never returns.
+    pub(super) async fn retry_set_aside(&self, endpoint: &Endpoint) {
+        loop {
+            hongyan_hub::follow::ready(&self.hub).await;
+            let Some((name, round)) = endpoint.due_retry() else {
+                sleep(5 * SECOND).await;
+                continue;
+            };
+            if self.send_again(&endpoint.app, &name).await.is_err() {
+                endpoint.retry_later(name, round + 1);
+            }
+        }
+    }
+
+    /// Sends an event that is set aside, and removes it if the receiver accepts it. Returns whether there is such an event.
+    pub(super) async fn send_again(&self, app: &str, name: &str) -> Result<bool, String> {
+        let (owner, of) = (UserKey::of_app(app), name.to_owned());
+        let found = self.hub.read(move |view| load(view, &owner, &of)).await;
+        let Some((hook, payload)) = found.map_err(|error| error.to_string())? else { return Ok(false) };
+        let payload = payload.ok_or("the message was deleted")?;
+        self.post(app, hook, &payload).await.map_err(|failure| failure.text)?;
+        self.discard(app, name).await?;
+        Ok(true)
+    }
+
+    /// Removes an event that is set aside. Returns whether there was one.
+    pub(super) async fn discard(&self, app: &str, name: &str) -> Result<bool, String> {
+        let owner = UserKey::of_app(app);
+        let record = self.hub.record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, name).await;
+        if record.map_err(|error| error.to_string())?.is_none() {
+            return Ok(false);
+        }
+        let removed = self.hub.set_record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, name, None).await;
+        removed.map(|()| true).map_err(|error| error.to_string())
+    }
+
+    /// Up to `limit` events that are set aside, by app and time. `after`: the app and the id of the last one of the previous page.
+    pub(super) async fn list(
+        &self,
+        after: Option<(String, String)>,
+        limit: usize,
+    ) -> Result<Vec<Listed>, StoreError> {
+        let now = self.hub.now();
+        let page = self.hub.read(move |view| {
+            let after = after.map(|(app, id)| (UserKey::of_app(&app), id));
+            let after = after.as_ref().map(|(owner, id)| (owner, id.as_str()));
+            records::page::<SetAside>(view, Table::EVENTS_SET_ASIDE, None, after, limit)
+        });
+        let listed = |Record { owner, name, at, value }: Record<SetAside>| Listed {
+            app: owner.app().to_owned(),
+            id: name.to_string(),
+            webhook: value.webhook,
+            age: now.since(at) / 1_000_000,
+            reason: value.reason,
+        };
+        Ok(page.await?.into_iter().map(listed).collect())
+    }
+
+    /// Counts the events that are set aside after each change. Never returns.
+    pub(super) async fn count_set_aside(&self) {
+        let mut watch = self.hub.watch(&[Table::EVENTS_SET_ASIDE], Duration::ZERO);
+        loop {
+            watch.next().await;
+            watch.done("count the webhook events that are set aside", self.update_counts().await);
+            sleep(SECOND).await;
+        }
+    }
+
+    async fn update_counts(&self) -> Result<(), StoreError> {
+        let mut counts = BTreeMap::new();
+        for listed in self.list(None, MAX_COUNTED).await? {
+            *counts.entry((Arc::<str>::from(listed.app), listed.webhook)).or_insert(0) += 1;
+        }
+        *self.set_aside.lock() = counts;
+        Ok(())
+    }
+}
+
+impl Endpoint {
+    fn retry_later(&self, name: String, round: usize) {
+        let mut retries = self.retries.lock();
+        if let Some(pause) = RETRIES.get(round).filter(|_| retries.len() < MAX_RETRIES) {
+            retries.insert((Instant::now() + *pause, name), round);
+        }
+    }
+
+    fn due_retry(&self) -> Option<(String, usize)> {
+        let mut retries = self.retries.lock();
+        let due = retries.first_entry().filter(|entry| entry.key().0 <= Instant::now())?;
+        let ((_, name), round) = due.remove_entry();
+        Some((name, round))
+    }
+}
+
+/// The id of the event whose record has this name.
+pub(super) fn event_id(name: &str) -> Result<MessageId, <MessageId as FromStr>::Err> {
+    name.split_once('_').map_or(name, |(id, _)| id).parse()
+}
+
+/// The name for the record of a message's event, and the record if it exists.
+fn find(
+    view: View<'_>,
+    owner: &UserKey,
+    id: MessageId,
+    conversation: ConversationId,
+) -> Result<(String, Option<SetAside>), StoreError> {
+    let get = |name: &str| records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name);
+    let long = format!("{id}{}", events::conversation_suffix(conversation));
+    if let Some(record) = get(&long)? {
+        return Ok((long, Some(record)));
+    }
+    let short = id.to_string();
+    Ok(match get(&short)? {
+        Some(other) if other.conversation != Some(conversation) => (long, None),
+        record => (short, record),
+    })
+}
+
+/// The webhook of an event that is set aside, and its payload unless the message was deleted.
+fn load(view: View<'_>, owner: &UserKey, name: &str) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
+    let record = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name)?;
+    let (Some(record), Ok(id)) = (record, event_id(name)) else { return Ok(None) };
+    let payload = match record.conversation {
+        Some(conversation) => {
+            read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item))
+        }
+        None => record.body.map(|body| events::of_json(id, &body)),
+    };
+    Ok(Some((record.webhook, payload)))
+}

@@ -1,0 +1,104 @@
+//! Removes the events about erased users that are set aside. Those of `presence` and `rooms` contain an id and an address.
+//!
+//! An erasure ends the user's sessions, which causes further events. They are removed, too, unless the id is registered again.
+
+use super::{Webhooks, aside::SetAside};
+use hongyan_core::{
+    log::Table,
+    model::{MessageId, UserId, UserKey},
+    read::{
+        self,
+        records::{self, Record},
+    },
+    store::Erasing,
+};
+use hongyan_hub::{Changed, NotRegistered, follow};
+use serde_json::Value;
+use std::{sync::Arc, time::Duration};
+
+/// Records that are read at a time.
+const PAGE: usize = 1_000;
+/// One search serves all erasures of this time.
+const DELAY: Duration = Duration::from_secs(3);
+
+/// An event that is set aside, and names an id that was erased.
+struct Erased {
+    app: UserKey,
+    name: Arc<str>,
+    user: UserKey,
+    /// Whether the event is later than the erasure.
+    is_later: bool,
+}
+
+impl Erased {
+    fn of(erasures: &Erasing, app: UserKey, name: Arc<str>, event: &SetAside) -> Option<Self> {
+        let body: Value = serde_json::from_str(event.body.as_ref()?).ok()?;
+        let named = body[0]["userid"].as_str().or_else(|| body[0]["userIds"][0].as_str())?;
+        let user = app.sibling(named).ok()?;
+        let is_later = name.parse::<MessageId>().ok()?.time() > erasures.erased_at(UserId::of(&user))?;
+        Some(Self { app, name, user, is_later })
+    }
+}
+
+impl Webhooks {
+    /// Removes all events about erased users that are set aside.
+    ///
+    /// # Errors
+    /// If the store fails. The call can be repeated.
+    pub async fn remove_erased(&self) -> Result<(), NotRegistered> {
+        let erasures = self.hub.erasing();
+        let mut events = Vec::new();
+        let select =
+            |Record { owner, name, value, .. }| events.extend(Erased::of(&erasures, owner, name, &value));
+        self.hub.each_record(Table::EVENTS_SET_ASIDE, PAGE, select).await?;
+        self.remove(events).await
+    }
+
+    /// The same for the events with these apps and names.
+    async fn remove_erased_among(&self, names: Vec<(UserKey, Arc<str>)>) -> Result<(), NotRegistered> {
+        let erasures = self.hub.erasing();
+        let events = self.hub.read(move |view| {
+            let mut events = Vec::new();
+            for (app, name) in names {
+                let event = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, &app, &name)?;
+                events.extend(event.and_then(|event| Erased::of(&erasures, app, name, &event)));
+            }
+            Ok(events)
+        });
+        self.remove(events.await?).await
+    }
+
+    /// Removes these events, except those about a new user with the same id.
+    async fn remove(&self, events: Vec<Erased>) -> Result<(), NotRegistered> {
+        let removals = self.hub.read(move |view| {
+            let mut removals = Vec::new();
+            for Erased { app, name, user, is_later } in events {
+                if !is_later || read::profile(view, &user)?.registered.is_none() {
+                    removals.push((app, name, None::<()>));
+                }
+            }
+            Ok(removals)
+        });
+        for removals in removals.await?.chunks(PAGE) {
+            self.hub.set_records(Table::EVENTS_SET_ASIDE, removals.to_vec()).await?;
+        }
+        Ok(())
+    }
+
+    /// Removes such events after the start, after each erasure, and when one is set aside. Never returns.
+    pub(super) async fn follow_erasures(&self) {
+        let mut watch = self.hub.watch(&[Table::ERASURES, Table::EVENTS_SET_ASIDE], DELAY);
+        loop {
+            let changed = watch.next().await;
+            follow::ready(&self.hub).await;
+            let removed = match changed {
+                Changed::Records(records) if records.iter().all(|(table, ..)| *table != Table::ERASURES) => {
+                    self.remove_erased_among(records.into_iter().map(|(_, app, name)| (app, name)).collect())
+                        .await
+                }
+                Changed::Records(_) | Changed::All => self.remove_erased().await,
+            };
+            watch.done("remove the webhook events about erased users", removed);
+        }
+    }
+}

@@ -1,0 +1,202 @@
+//! Events and their bodies. The fields are those of RongCloud's callbacks.
+
+use super::request::Payload;
+use bytes::Bytes;
+use hongyan_core::{
+    log::Item,
+    model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserKey},
+    replica::{Outgoing, RoomEvent, RoomEventKind},
+    store::Erasing,
+};
+use hongyan_hub::follow::Ticket;
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+use std::{
+    net::{IpAddr, SocketAddr},
+    sync::Arc,
+};
+use url::form_urlencoded::Serializer;
+
+/// The platform that RongCloud reports for web clients.
+pub(super) const CLIENT: &str = "Websocket";
+
+/// An event that waits for its receiver.
+pub(super) struct Event {
+    /// The id of the message, or a random one.
+    pub id: MessageId,
+    /// Events of the same conversation, user or chatroom keep their order.
+    pub lane: u128,
+    pub source: Source,
+}
+
+pub(super) enum Source {
+    /// A message, and its batch.
+    Log(Arc<Item>, Arc<Ticket>),
+    /// A JSON body.
+    Json(Arc<str>),
+}
+
+impl Event {
+    /// An event that is not in the log. Its body is a list with one entry.
+    pub fn json(lane: u128, entry: &Value, now: Timestamp) -> Self {
+        let mut random = [0_u8; 16];
+        let filled = getrandom::fill(&mut random);
+        debug_assert!(filled.is_ok(), "the operating system provides random bytes");
+        let id = MessageId(u128::from_be_bytes(random)).with_time(now);
+        Self { id, lane, source: Source::Json(format!("[{entry}]").into()) }
+    }
+
+    pub fn of_room(event: &RoomEvent, now: Timestamp) -> Self {
+        let (kind, status) = match event.kind {
+            RoomEventKind::Created => (0, 0),
+            RoomEventKind::Joined => (1, 0),
+            RoomEventKind::Left => (2, 0),
+            RoomEventKind::Absent => (2, 1),
+            RoomEventKind::Banned => (2, 2),
+            RoomEventKind::Closed => (3, 0),
+            RoomEventKind::Expired => (3, 3),
+        };
+        let (room, users) = (event.room.key.id(), event.user.as_slice());
+        let entry = json!({ "chatRoomId": room, "userIds": users, "status": status, "type": kind, "time": now.millis() });
+        Self::json(event.room.conversation().0, &entry, now)
+    }
+
+    /// Its size in memory, approximately.
+    pub fn bytes(&self) -> usize {
+        match &self.source {
+            Source::Log(item, _) => item.bytes().len(),
+            Source::Json(body) => body.len(),
+        }
+    }
+
+    /// A message whose user was erased while its event has waited counts as recalled.
+    pub fn payload(&self, erasures: &Erasing) -> Payload {
+        match &self.source {
+            Source::Log(item, _) if item.is_erased(|user| erasures.erased_at(user)) => {
+                let recalled = |of: &Message| Message {
+                    content: Content::empty(),
+                    flags: of.flags.with(Flags::RECALLED, true),
+                    ..of.clone()
+                };
+                of_message(self.id, item.message().map(recalled).as_ref())
+            }
+            Source::Log(item, _) => stored(item),
+            Source::Json(body) => of_json(self.id, body),
+        }
+    }
+
+    /// The event was delivered or set aside. The last one of a batch finishes it.
+    pub fn finish(self) {
+        if let Source::Log(_, ticket) = self.source
+            && let Some(ticket) = Arc::into_inner(ticket)
+        {
+            ticket.finish();
+        }
+    }
+}
+
+pub(super) fn of_json(id: MessageId, body: &str) -> Payload {
+    Payload { id: format!("evt_{id}"), body: Bytes::copy_from_slice(body.as_bytes()) }
+}
+
+/// The event of a stored message.
+pub(super) fn stored(item: &Item) -> Payload {
+    of_message(item.concerned().message, item.message())
+}
+
+fn of_message(id: MessageId, message: Option<&Message>) -> Payload {
+    let body = message.map(|message| message_form(id, message)).unwrap_or_default();
+    Payload { id: format!("msg_{id}{}", message.map(suffix).unwrap_or_default()), body: body.into() }
+}
+
+pub(super) fn conversation_suffix(conversation: ConversationId) -> String {
+    format!("_{:016x}", conversation.0 >> 64)
+}
+
+/// Distinguishes the events of messages that can have the same id. A client can use an id in several conversations, and a complete
+/// message replaces an interrupted one.
+fn suffix(message: &Message) -> String {
+    let mut suffix = String::new();
+    if !message.flags.has(Flags::FROM_SERVER) {
+        suffix = conversation_suffix(message.conversation_id());
+    }
+    if message.is_interrupted() {
+        suffix.push_str("_interrupted");
+    }
+    suffix
+}
+
+fn message_form(id: MessageId, message: &Message) -> String {
+    let (uid, mut form) = (id.to_string(), Serializer::new(String::new()));
+    form.append_pair("fromUserId", message.from.id())
+        .append_pair("toUserId", &message.to)
+        .append_pair("objectName", &message.class)
+        .append_pair("content", &message.content.text())
+        .append_pair("channelType", channel(message.kind))
+        // Clients and the server API name a message by the time in its id, which all copies share.
+        .append_pair("msgTimestamp", &id.time().millis().to_string())
+        .append_pair("msgUID", &uid)
+        .append_pair("originalMsgUID", &uid)
+        .append_pair("sensitiveType", "0")
+        .append_pair("source", if message.flags.has(Flags::FROM_SERVER) { "Server" } else { CLIENT })
+        .append_pair("busChannel", "")
+        .extend_pairs(message.only.iter().map(|user| ("groupUserIds", &**user)));
+    if message.flags.has(Flags::RECALLED) {
+        form.append_pair("recalled", "true");
+    }
+    form.finish()
+}
+
+/// The request to check a message. `with_title`: whether it includes the title of the notification.
+pub(super) fn check(
+    from: &UserKey,
+    address: IpAddr,
+    message: &Outgoing,
+    now: Timestamp,
+    with_title: bool,
+) -> Payload {
+    let (id, mut form) = (MessageId::of(from, message.cid), Serializer::new(String::new()));
+    form.append_pair("appKey", from.app())
+        .append_pair("fromUserId", from.id())
+        .append_pair("targetId", &message.to)
+        .append_pair("msgType", &message.class)
+        .append_pair("content", &message.content.text())
+        .append_pair("channelType", channel(message.kind))
+        .append_pair("msgTimeStamp", &now.millis().to_string())
+        .append_pair("messageId", &id.to_string())
+        .append_pair("os", CLIENT)
+        .append_pair("clientIp", &client_ip(address))
+        .extend_pairs(message.push.iter().map(|push| ("pushContent", push.text.as_str())))
+        .extend_pairs(message.only.iter().map(|user| ("groupUserIds", &**user)));
+    let title = message
+        .push
+        .as_ref()
+        .map(|push| push.options.title.as_str())
+        .filter(|title| with_title && !title.is_empty());
+    form.extend_pairs(title.map(|title| ("pushTitle", title)));
+    // An edit has the id of its message, and a client can repeat an id. A receiver that remembers its answers must not take these for repeats.
+    let content =
+        Sha256::new().chain_update(channel(message.kind)).chain_update([0]).chain_update(&*message.to);
+    let content = content.chain_update([0]).chain_update(&*message.class).chain_update([0]);
+    let content = message.push.iter().fold(content, |hash, push| hash.chain_update(&push.text));
+    let content = title.iter().fold(content, |hash, title| hash.chain_update([0]).chain_update(title));
+    let content = content.chain_update([0]).chain_update(message.content.json()).finalize();
+    let content: String = content[..8].iter().map(|byte| format!("{byte:02x}")).collect();
+    Payload { id: format!("check_{id}_{content}"), body: form.finish().into() }
+}
+
+/// Receivers expect a port. That of a client behind a proxy is unknown, so it is always 0.
+pub(super) fn client_ip(address: IpAddr) -> String {
+    SocketAddr::new(address, 0).to_string()
+}
+
+const fn channel(kind: Kind) -> &'static str {
+    match kind {
+        Kind::Private => "PERSON",
+        Kind::Discussion => "PERSONS",
+        Kind::Group => "GROUP",
+        Kind::Chatroom => "TEMPGROUP",
+        Kind::CustomerService => "CUSTOMERSERVICE",
+        Kind::System => "NOTIFY",
+    }
+}

@@ -1,0 +1,50 @@
+//! What the edge uses.
+
+use super::Webhooks;
+use async_trait::async_trait;
+use hongyan_config::webhooks::Hook;
+use hongyan_core::{
+    model::{Conversation, UserKey},
+    replica::{Outgoing, SessionId},
+};
+use hongyan_interfaces::webhooks::{BackEnds, Rejected};
+use std::{net::IpAddr, sync::Arc};
+
+#[async_trait]
+impl BackEnds for Webhooks {
+    fn checks_messages(&self, app: &str) -> bool {
+        self.has(app, Hook::BeforeSend)
+    }
+
+    fn checks_texts(&self, app: &str) -> bool {
+        Self::checks_texts(self, app)
+    }
+
+    async fn before_send(
+        &self,
+        from: &UserKey,
+        address: IpAddr,
+        message: &mut Outgoing,
+    ) -> Result<(), Rejected> {
+        Self::before_send(self, from, address, message).await
+    }
+
+    async fn before_text(
+        &self,
+        from: &UserKey,
+        address: IpAddr,
+        conversation: Option<&Conversation>,
+        class: &str,
+        text: &str,
+    ) -> Result<Arc<str>, Rejected> {
+        Self::before_text(self, from, address, conversation, class, text).await
+    }
+
+    fn session_began(&self, id: SessionId, user: &UserKey, address: IpAddr) {
+        Self::session_began(self, id, user, address);
+    }
+
+    fn session_ended(&self, id: SessionId, by_client: bool) {
+        Self::session_ended(self, id, by_client);
+    }
+}

@@ -1,0 +1,219 @@
+//! Webhooks: tells the back end of an app about messages, sessions and chatrooms, and lets it check messages (`docs/webhooks.md`).
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `settings` | the URLs of an app |
+//! | `events`, `request` | the form of events, and signed requests |
+//! | `endpoint` | sends the events of one webhook, and repeats failed requests |
+//! | `aside`, `erasure` | events that a receiver keeps refusing, and their removal with their user |
+//! | `presence` | events of sessions, including those of lost nodes |
+//! | `before_send` | the check of a message |
+//! | `status` | what operators see |
+//!
+//! The log is the queue of `messages`. The events of `presence` and `rooms` wait in memory.
+
+mod aside;
+mod before_send;
+mod endpoint;
+mod erasure;
+mod events;
+mod interface;
+mod metrics;
+mod presence;
+mod request;
+mod status;
+
+pub use aside::{Listed, Outcome};
+use hongyan_config::webhooks::Hook;
+pub use status::{EndpointStatus, Listing};
+
+use endpoint::Endpoint;
+use events::Event;
+use hongyan_config::Config;
+use hongyan_http::{Client, Options};
+use hongyan_hub::{
+    Hub,
+    apps::{Apps, SharedApps},
+    follow::{self, Begin},
+    peer_calls::PeerCalls,
+};
+use parking_lot::Mutex;
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
+use tokio::{
+    sync::Notify,
+    task::{AbortHandle, JoinSet},
+    time::{Instant, sleep, timeout},
+};
+
+/// How often the gauges are updated.
+const INTERVAL: Duration = Duration::from_millis(500);
+/// A node that has caught up may have got newer apps from its cluster. They are in effect after this time.
+const APPS_LOADED: Duration = Duration::from_secs(10);
+/// During a shutdown, the events in memory have this time.
+const LAST_EVENTS: Duration = Duration::from_secs(2);
+
+/// One webhook of one app.
+type Key = (Arc<str>, Hook);
+
+/// The webhooks of all apps.
+pub struct Webhooks {
+    hub: Hub,
+    metrics: Arc<metrics::Metrics>,
+    apps: SharedApps,
+    calls: PeerCalls,
+    client: Client,
+    /// `limits.content`.
+    max_content: usize,
+    endpoints: Mutex<BTreeMap<Key, Arc<Endpoint>>>,
+    /// The number of events that are set aside, in the whole cluster.
+    set_aside: Mutex<BTreeMap<Key, usize>>,
+    sessions: presence::Sessions,
+    /// The end of the log before the node has served anybody.
+    begin: Begin,
+    apps_changed: Notify,
+}
+
+impl Webhooks {
+    /// Nothing is sent until [`Self::run`].
+    #[must_use]
+    pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Arc<Self> {
+        let this = Arc::new(Self {
+            hub: hub.clone(),
+            metrics: hub.metrics().add(),
+            apps: apps.clone(),
+            calls: calls.clone(),
+            client: Client::new(Options { use_proxy: true, ..Options::default() }),
+            max_content: config.limits.content,
+            endpoints: Mutex::default(),
+            set_aside: Mutex::default(),
+            sessions: presence::Sessions::new(hub.now()),
+            begin: hub.readers().begin(),
+            apps_changed: Notify::new(),
+        });
+        this.answer_peers();
+        let weak = Arc::downgrade(&this);
+        hub.on_room_event(move |event| {
+            if let Some(this) = weak.upgrade() {
+                this.emit(event.room.key.app(), Hook::Rooms, || Event::of_room(&event, this.hub.now()));
+            }
+        });
+        this
+    }
+
+    /// Sends the events. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        tokio::join!(
+            self.follow_apps(),
+            self.count_set_aside(),
+            self.follow_erasures(),
+            self.report_sessions(),
+            self.end_lost_sessions()
+        );
+    }
+
+    /// Waits until the events in memory are sent, and other nodes know that the sessions have ended. For a shutdown.
+    pub async fn finish(&self, deadline: Instant) {
+        let deadline = deadline.min(Instant::now() + LAST_EVENTS);
+        let is_waiting = |endpoint: &Arc<Endpoint>| endpoint.hook != Hook::Messages && endpoint.waiting() > 0;
+        while (self.all().iter().any(is_waiting) || !self.sessions.is_reported()) && Instant::now() < deadline
+        {
+            sleep(Duration::from_millis(5)).await;
+        }
+    }
+
+    /// The apps have changed. New webhooks start at once.
+    pub fn apps_changed(&self) {
+        self.apps_changed.notify_one();
+    }
+
+    /// Whether an app has this webhook.
+    #[must_use]
+    pub fn has(&self, app: &str, hook: Hook) -> bool {
+        self.apps.now().get(app).is_some_and(|app| app.webhooks.url(hook).is_some())
+    }
+
+    fn endpoint(&self, app: &str, hook: Hook) -> Arc<Endpoint> {
+        let app: Arc<str> = app.into();
+        let mut endpoints = self.endpoints.lock();
+        endpoints.entry((app.clone(), hook)).or_insert_with(|| Arc::new(Endpoint::new(app, hook))).clone()
+    }
+
+    fn all(&self) -> Vec<Arc<Endpoint>> {
+        self.endpoints.lock().values().cloned().collect()
+    }
+
+    /// Queues an event that is not in the log, if the app has the webhook. Does not block.
+    fn emit(&self, app: &str, hook: Hook, event: impl FnOnce() -> Event) {
+        if self.has(app, hook) && !self.endpoint(app, hook).offer(event()) {
+            self.metrics.webhook_dropped.get(hook.name()).inc();
+        }
+    }
+
+    /// Runs a task for each configured webhook. Panics if one of these tasks panics.
+    async fn follow_apps(self: &Arc<Self>) {
+        // After a panic, the queues of the previous tasks are closed.
+        self.endpoints.lock().retain(|_, endpoint| !endpoint.is_taken());
+        let (mut tasks, mut running) = (JoinSet::new(), BTreeMap::new());
+        let (mut known, mut begin): (Option<Arc<Apps>>, _) = (None, self.begin.clone());
+        loop {
+            // A new webhook starts before the last look at the apps, so it misses no message since it was configured.
+            let (next, apps) = (self.hub.readers().begin(), self.apps.now());
+            if !known.as_ref().is_some_and(|known| Arc::ptr_eq(known, &apps)) {
+                self.apply(&apps, &begin, &mut tasks, &mut running);
+            }
+            (known, begin) = (Some(apps), next);
+            while let Some(ended) = tasks.try_join_next() {
+                if let Some(panic) = ended.err().and_then(|error| error.try_into_panic().ok()) {
+                    std::panic::resume_unwind(panic);
+                }
+            }
+            self.update_gauges();
+            let _ = timeout(INTERVAL, self.apps_changed.notified()).await;
+        }
+    }
+
+    /// Starts and ends tasks. `running` has the task of each webhook, and whether the webhook is on.
+    fn apply(
+        self: &Arc<Self>,
+        apps: &Apps,
+        begin: &Begin,
+        tasks: &mut JoinSet<()>,
+        running: &mut BTreeMap<Key, (bool, AbortHandle)>,
+    ) {
+        let mut wanted: BTreeMap<Key, bool> = running.keys().map(|key| (key.clone(), false)).collect();
+        for app in apps.iter() {
+            wanted.extend(Hook::ALL.map(|hook| ((app.key.clone(), hook), app.webhooks.url(hook).is_some())));
+        }
+        self.endpoints.lock().retain(|key, _| wanted.get(key) == Some(&true));
+        for (key, is_on) in wanted {
+            let was_on = running.get(&key).map(|(was_on, _)| *was_on);
+            if was_on == Some(is_on) || (was_on.is_none() && !is_on && key.1 != Hook::Messages) {
+                continue;
+            }
+            if let Some((_, task)) = running.remove(&key) {
+                task.abort();
+            }
+            let (this, (app, hook), begin) = (self.clone(), key.clone(), begin.clone());
+            let task = if is_on {
+                let endpoint = self.endpoint(&app, hook);
+                tasks.spawn(async move { this.serve(&endpoint, begin).await })
+            } else {
+                tasks.spawn(async move {
+                    if hook == Hook::Messages {
+                        if was_on.is_none() {
+                            follow::ready(&this.hub).await;
+                            sleep(APPS_LOADED).await;
+                        }
+                        follow::stop(&this.hub, &reader_name(&app)).await;
+                    }
+                })
+            };
+            running.insert(key, (is_on, task));
+        }
+    }
+}
+
+/// The name of the log reader of an app's webhook `messages`.
+fn reader_name(app: &str) -> String {
+    format!("webhook/{app}")
+}

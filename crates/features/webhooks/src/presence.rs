@@ -1,0 +1,285 @@
+//! The webhook `presence`: one event when a session begins, and one when it ends.
+//!
+//! The node of the session queues both, and the user's owner sends them. Nodes tell each other their sessions, because the presence table
+//! has only hashes of users. If a node is lost or restarts, its successor queues the end of its sessions.
+
+use super::{
+    Webhooks,
+    events::{CLIENT, Event, client_ip},
+    request::{Failure, Payload, TIMEOUT},
+};
+use futures_util::future::join_all;
+use hongyan_config::webhooks::Hook;
+use hongyan_core::{
+    model::{NodeId, Timestamp, UserId, UserKey},
+    replica::SessionId,
+};
+use hongyan_hub::{follow::successor, peer_calls::Service};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    net::IpAddr,
+    sync::Arc,
+    time::Duration,
+};
+use tokio::{
+    sync::{Notify, Semaphore},
+    time::{Instant, sleep, timeout},
+};
+
+/// Takes a [`Report`]. Answers `false` if it needs all sessions.
+const REPORT: Service = Service(10);
+/// Sends an event once. Answers `None` if the app does not have the webhook there.
+const POST: Service = Service(11);
+/// Maximum number of events that wait for other nodes. The node sends further ones itself.
+const FORWARDED: usize = 32;
+/// Maximum number of changes in a report, and of sessions that are kept for another node.
+const PER_REPORT: usize = 2_000;
+const MAX_REMOTE: usize = 1_000_000;
+/// The sessions of a node end when it has had no link for this time. Its users are offline by then.
+const LOST_AFTER: Duration = Duration::from_secs(6);
+/// How often links are checked, and the shortest time between two reports.
+const CHECK: Duration = Duration::from_secs(1);
+const PAUSE: Duration = Duration::from_millis(20);
+
+/// The values of `status`.
+const ONLINE: &str = "0";
+const OFFLINE: &str = "1";
+const LOGGED_OUT: &str = "2";
+
+#[derive(Clone, Debug, Serialize, Deserialize)]
+struct Session {
+    user: UserKey,
+    address: IpAddr,
+}
+
+/// Sessions of a node that have begun or ended.
+#[derive(Debug, Serialize, Deserialize)]
+struct Report {
+    /// When its process started.
+    started: Timestamp,
+    /// Whether it replaces all earlier reports.
+    reset: bool,
+    changes: Vec<(u64, Option<Session>)>,
+}
+
+/// The sessions of another node.
+#[derive(Default)]
+struct Remote {
+    started: Timestamp,
+    sessions: BTreeMap<u64, Session>,
+    /// Since when there is no link.
+    unlinked: Option<Instant>,
+    is_lost: bool,
+    /// The sessions whose end this node has reported. They continue if the node was only cut off.
+    ended: BTreeSet<u64>,
+}
+
+#[derive(Default)]
+struct Local {
+    sessions: BTreeMap<u64, Session>,
+    /// Those that have changed since the last report.
+    changed: BTreeSet<u64>,
+    /// Whether a report with changes is on its way.
+    is_reporting: bool,
+}
+
+/// The sessions of apps that have the webhook.
+pub(super) struct Sessions {
+    started: Timestamp,
+    local: Mutex<Local>,
+    changed: Notify,
+    remote: Mutex<BTreeMap<NodeId, Remote>>,
+    forwarded: Semaphore,
+}
+
+impl Sessions {
+    pub fn new(started: Timestamp) -> Self {
+        let (changed, forwarded) = (Notify::new(), Semaphore::new(FORWARDED));
+        Self { started, local: Mutex::default(), changed, remote: Mutex::default(), forwarded }
+    }
+
+    /// Whether other nodes have been told of all changes.
+    pub fn is_reported(&self) -> bool {
+        let local = self.local.lock();
+        local.changed.is_empty() && !local.is_reporting
+    }
+
+    /// The changes since the last call, and all sessions if they are wanted.
+    fn take(&self, all: bool) -> [Vec<(u64, Option<Session>)>; 2] {
+        let mut local = self.local.lock();
+        let changed = std::mem::take(&mut local.changed);
+        local.is_reporting = !changed.is_empty();
+        let entry = |id: &u64| (*id, local.sessions.get(id).cloned());
+        let all = if all { local.sessions.keys().map(entry).collect() } else { Vec::new() };
+        [changed.iter().map(entry).collect(), all]
+    }
+}
+
+impl Webhooks {
+    /// A session has begun. Does not block.
+    pub fn session_began(&self, id: SessionId, user: &UserKey, address: IpAddr) {
+        if !self.has(user.app(), Hook::Presence) {
+            return;
+        }
+        let session = Session { user: user.clone(), address };
+        self.emit_status((self.hub.node(), self.sessions.started, id.0), &session, ONLINE);
+        let mut local = self.sessions.local.lock();
+        local.sessions.insert(id.0, session);
+        local.changed.insert(id.0);
+        self.sessions.changed.notify_one();
+    }
+
+    /// A session has ended, whether it had begun or not. `by_client`: the client has ended it on purpose.
+    pub fn session_ended(&self, id: SessionId, by_client: bool) {
+        let mut local = self.sessions.local.lock();
+        let Some(session) = local.sessions.remove(&id.0) else { return };
+        local.changed.insert(id.0);
+        drop(local);
+        self.sessions.changed.notify_one();
+        let status = if by_client { LOGGED_OUT } else { OFFLINE };
+        self.emit_status((self.hub.node(), self.sessions.started, id.0), &session, status);
+    }
+
+    fn emit_status(&self, (node, started, id): (NodeId, Timestamp, u64), session: &Session, status: &str) {
+        let Session { user, address } = session;
+        self.emit(user.app(), Hook::Presence, || {
+            let now = self.hub.now();
+            let entry = json!({
+                "userid": user.id(),
+                "status": status,
+                "os": CLIENT,
+                "time": now.millis(),
+                "clientIp": client_ip(*address),
+                "sessionId": format!("{node}-{:x}-{id}", started.millis()),
+            });
+            Event::json(UserId::of(user).0, &entry, now)
+        });
+    }
+
+    /// Lets the user's owner send an event. `None` if this node has to send it: it is the owner, or the owner does not answer.
+    pub(super) async fn post_by_owner(
+        &self,
+        app: &str,
+        user: UserId,
+        payload: &Payload,
+    ) -> Option<Result<(), Failure>> {
+        if self.calls.linked().is_empty() {
+            return None;
+        }
+        let owner = self.hub.owners(vec![user]).await?.pop().filter(|owner| *owner != self.hub.node())?;
+        let _permit = self.sessions.forwarded.try_acquire().ok()?;
+        let request = (app.to_owned(), payload.clone());
+        self.calls
+            .call::<_, Option<Result<(), Failure>>>(owner, POST, &request, TIMEOUT + 2 * CHECK)
+            .await
+            .ok()?
+    }
+
+    pub(super) fn answer_peers(self: &Arc<Self>) {
+        let weak = Arc::downgrade(self);
+        self.calls.answer(REPORT, move |from: NodeId, report: Report| {
+            std::future::ready(weak.upgrade().is_some_and(|this| this.take_report(from, report)))
+        });
+        let weak = Arc::downgrade(self);
+        self.calls.answer(POST, move |_: NodeId, (app, payload): (String, Payload)| {
+            let this = weak.upgrade().filter(|this| this.has(&app, Hook::Presence));
+            async move { Some(this?.post(&app, Hook::Presence, &payload).await) }
+        });
+    }
+
+    /// Tells the other nodes about the sessions of this one. Never returns.
+    pub(super) async fn report_sessions(&self) {
+        let mut informed = BTreeSet::new();
+        loop {
+            let is_used = self.all().iter().any(|endpoint| endpoint.hook == Hook::Presence);
+            let linked = if is_used { self.calls.linked() } else { Vec::new() };
+            let [changes, all] = self.sessions.take(linked.iter().any(|node| !informed.contains(node)));
+            let reports = linked.iter().map(|node| {
+                let reset = !informed.contains(node);
+                self.report_to(*node, reset, if reset { &all } else { &changes })
+            });
+            let reports: Vec<_> = reports.collect();
+            informed = join_all(reports).await.into_iter().flatten().collect();
+            self.sessions.local.lock().is_reporting = false;
+            sleep(PAUSE).await;
+            let _ = timeout(CHECK, self.sessions.changed.notified()).await;
+        }
+    }
+
+    /// Returns the node if it has all sessions now. A report without changes finds out whether it has dropped them after an outage that this
+    /// node has not noticed.
+    async fn report_to(
+        &self,
+        node: NodeId,
+        reset: bool,
+        changes: &[(u64, Option<Session>)],
+    ) -> Option<NodeId> {
+        let parts = changes.len().div_ceil(PER_REPORT).max(1);
+        for part in 0..parts {
+            let changes = changes.chunks(PER_REPORT).nth(part).unwrap_or_default().to_vec();
+            let report = Report { started: self.sessions.started, reset: reset && part == 0, changes };
+            if self.calls.call::<_, bool>(node, REPORT, &report, TIMEOUT).await != Ok(true) {
+                return None;
+            }
+        }
+        Some(node)
+    }
+
+    fn take_report(&self, node: NodeId, report: Report) -> bool {
+        let mut all = self.sessions.remote.lock();
+        let remote = all.entry(node).or_default();
+        if report.reset {
+            if remote.started != report.started {
+                self.end_sessions(node, remote);
+                *remote = Remote { started: report.started, ..Remote::default() };
+            }
+            remote.sessions.clear();
+            remote.is_lost = false;
+        } else if remote.is_lost || remote.started != report.started {
+            return false;
+        }
+        for (id, session) in report.changes {
+            let Some(session) = session.filter(|_| remote.sessions.len() < MAX_REMOTE) else {
+                remote.sessions.remove(&id);
+                continue;
+            };
+            if remote.ended.remove(&id) {
+                self.emit_status((node, remote.started, id), &session, ONLINE);
+            }
+            remote.sessions.insert(id, session);
+        }
+        true
+    }
+
+    /// Ends the sessions of nodes that have no link any more. Never returns.
+    pub(super) async fn end_lost_sessions(&self) {
+        loop {
+            sleep(CHECK).await;
+            let linked = self.calls.linked();
+            for (node, remote) in &mut *self.sessions.remote.lock() {
+                if linked.contains(node) {
+                    remote.unlinked = None;
+                } else if remote.unlinked.get_or_insert_with(Instant::now).elapsed() >= LOST_AFTER {
+                    self.end_sessions(*node, remote);
+                    remote.is_lost = true;
+                }
+            }
+        }
+    }
+
+    /// Forgets the sessions of a node. Its successor reports their end.
+    fn end_sessions(&self, node: NodeId, remote: &mut Remote) {
+        let (sessions, this) = (std::mem::take(&mut remote.sessions), self.hub.node());
+        if !sessions.is_empty()
+            && successor(node, self.calls.linked().into_iter().chain([this])) == Some(this)
+        {
+            for (id, session) in sessions {
+                self.emit_status((node, remote.started, id), &session, OFFLINE);
+                remote.ended.insert(id);
+            }
+        }
+    }
+}

@@ -1,0 +1,128 @@
+//! Signs and sends the request of a webhook.
+//!
+//! Each request has RongCloud's signature, in the query and in headers, and the headers of Standard Webhooks
+//! (<https://www.standardwebhooks.com>). Only the latter cover the body.
+
+use super::Webhooks;
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use bytes::Bytes;
+use hongyan_config::webhooks::Hook;
+use hongyan_core::{model::Timestamp, signature::Purpose};
+use hongyan_http::http::{self, Request, StatusCode, header};
+use hongyan_hub::apps::App;
+use hongyan_server::api::auth;
+use http_body_util::{BodyExt as _, Limited};
+use serde::{Deserialize, Serialize};
+use std::time::Duration;
+
+/// How long a receiver may take to answer an event.
+pub(super) const TIMEOUT: Duration = Duration::from_secs(5);
+/// The body of such an answer is read within these limits, so that the connection can be used again.
+const IGNORED_BYTES: usize = 64 << 10;
+const IGNORED_TIME: Duration = Duration::from_secs(1);
+
+/// What a request carries. It is the same in every attempt.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Payload {
+    /// `webhook-id`. It contains no text of users.
+    pub id: String,
+    pub body: Bytes,
+}
+
+/// Why a request has failed.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(super) struct Failure {
+    /// Whether the receiver names the event as the cause.
+    pub is_invalid: bool,
+    /// For operators. Contains neither the URL nor the response.
+    pub text: String,
+}
+
+impl Failure {
+    pub fn new(text: impl std::fmt::Display) -> Self {
+        Self { is_invalid: false, text: text.to_string() }
+    }
+
+    /// Succeeds for a status of 200 to 299.
+    pub fn check(status: StatusCode) -> Result<(), Self> {
+        let is_invalid = matches!(status.as_u16(), 400 | 413 | 422);
+        if status.is_success() { Ok(()) } else { Err(Self { is_invalid, text: format!("HTTP {status}") }) }
+    }
+}
+
+/// A signed request.
+pub(super) fn build(
+    app: &App,
+    hook: Hook,
+    payload: &Payload,
+    now: Timestamp,
+) -> Result<Request<Bytes>, Failure> {
+    let url = app.webhooks.url(hook).ok_or_else(|| Failure::new("the app does not have this webhook"))?;
+    let secret = app.secret.reveal();
+    // RongCloud's nonces have at most 18 characters.
+    let nonce = format!("{}{:013x}", auth::WEBHOOK_NONCE, getrandom::u64().map_err(Failure::new)? >> 12);
+    let (millis, seconds) = (now.millis().to_string(), now.millis() / 1_000);
+    let signature = auth::signature(secret, &nonce, &millis);
+    let signature: String = signature.iter().flat_map(|byte| [byte >> 4, byte & 15]).map(hex_digit).collect();
+    // During a rotation, a receiver with either secret finds its signature.
+    let standard: Vec<_> =
+        app.secrets().map(|secret| standard_signature(secret.reveal(), payload, seconds)).collect();
+    let separator = if url.contains('?') { '&' } else { '?' };
+    let key = &*app.key;
+    let url = format!(
+        "{url}{separator}appKey={key}&nonce={nonce}&timestamp={millis}&signTimestamp={millis}&signature={signature}"
+    );
+    let content_type = match hook {
+        Hook::Messages | Hook::BeforeSend => "application/x-www-form-urlencoded",
+        Hook::Presence | Hook::Rooms => "application/json",
+    };
+    http::Request::post(url)
+        .header(header::CONTENT_TYPE, content_type)
+        .header("rc-app-key", key)
+        .header("rc-nonce", nonce)
+        .header("rc-timestamp", millis)
+        .header("rc-signature", signature)
+        .header("webhook-id", &payload.id)
+        .header("webhook-timestamp", seconds)
+        .header("webhook-signature", standard.join(" "))
+        .body(payload.body.clone())
+        .map_err(Failure::new)
+}
+
+fn hex_digit(value: u8) -> char {
+    char::from(b"0123456789abcdef"[usize::from(value)])
+}
+
+fn standard_signature(secret: &str, payload: &Payload, seconds: u64) -> String {
+    let signed = [format!("{}.{seconds}.", payload.id).as_bytes(), &payload.body].concat();
+    format!("v1,{}", STANDARD.encode(Purpose::Webhook.sign(secret, signed)))
+}
+
+impl Webhooks {
+    /// Sends an event once, with the current URL and secret of the app.
+    pub(super) async fn post(&self, app: &str, hook: Hook, payload: &Payload) -> Result<(), Failure> {
+        let apps = self.apps.now();
+        let app = apps.get(app).ok_or_else(|| Failure::new("the app does not exist"))?;
+        let request = build(app, hook, payload, self.hub.now())?.map(hongyan_http::full);
+        let result = match self.client.stream(request, TIMEOUT).await {
+            Ok(response) => {
+                let status = response.status();
+                let body = Limited::new(response.into_body(), IGNORED_BYTES).collect();
+                let _ = tokio::time::timeout(IGNORED_TIME, body).await;
+                Failure::check(status)
+            }
+            Err(error) => Err(Failure::new(error)),
+        };
+        self.count(hook, result.is_ok());
+        result
+    }
+
+    /// Counts a request.
+    pub(super) fn count(&self, hook: Hook, is_ok: bool) {
+        let metrics = &self.metrics;
+        metrics.webhook_requests.get(hook.name()).inc();
+        if !is_ok {
+            metrics.webhook_failures.get(hook.name()).inc();
+        }
+    }
+}

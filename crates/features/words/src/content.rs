@@ -1,0 +1,104 @@
+//! Which parts of a message are checked: the texts that clients display. Pictures, links and the classes of applications are
+//! not, because their encoded data can contain any word by chance.
+
+use super::Verdict;
+use hongyan_core::model::Content;
+use hongyan_support::json_strings::{self, Found};
+use serde::de::IgnoredAny;
+
+/// A word blocks the message.
+struct Blocked;
+
+/// The members of a class's content that clients display as text.
+fn displayed(class: &str) -> &'static [&'static str] {
+    match class {
+        "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
+        "RC:ImgTextMsg" => &["title", "content"],
+        "RC:FileMsg" | "RC:SightMsg" | "RC:CmdNtf" => &["name"],
+        "RC:CombineMsg" | "RC:CombineV2Msg" => &["title", "nameList", "summaryList"],
+        "RC:LBSMsg" => &["poi"],
+        "RC:InfoNtf" => &["message"],
+        "RC:GrpNtf" | "RC:ContactNtf" | "RC:ProfileNtf" => &["message", "data"],
+        "RC:DizNtf" => &["extension"],
+        _ => &[],
+    }
+}
+
+/// Whether a string is a text of the message that a reply quotes. If that is a picture, `content` has its thumbnail.
+fn is_quote(found: Found<'_>) -> bool {
+    const THUMBNAIL: usize = 200;
+    let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=\r\n".contains(&byte);
+    found.member == "referMsg"
+        && matches!(found.name, "referMsg" | "content" | "title" | "name" | "poi" | "message")
+        && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
+}
+
+/// Whether a message of this class displays a string of its content.
+fn is_displayed(class: &str, found: Found<'_>) -> bool {
+    // Push notifications show the text of a mention in every class.
+    let is_mention = (found.member, found.name) == ("mentionedInfo", "mentionedContent");
+    let is_sender_name = (found.member, found.name) == ("user", "name");
+    // The numbers in the data of a notice are times and types.
+    if found.is_number && found.member == "data" {
+        return false;
+    }
+    is_mention
+        || class.starts_with("RC:")
+            && (displayed(class).contains(&found.member) || is_quote(found) || is_sender_name)
+}
+
+/// Checks a content with `check_text`. A result of more than `max` bytes is blocked.
+pub(super) fn check(
+    class: &str,
+    content: &Content,
+    max: usize,
+    check_text: impl Fn(&str) -> Verdict<String>,
+) -> Verdict {
+    let Ok(json) = std::str::from_utf8(content.json()) else { return Verdict::Blocked };
+    match rewrite(json, class, &check_text) {
+        Ok(None) => Verdict::Pass,
+        Ok(Some(json)) if json.len() <= max => Verdict::Replaced(Content::trusted(json.into())),
+        Ok(Some(_)) | Err(Blocked) => Verdict::Blocked,
+    }
+}
+
+fn is_json_object(text: &str) -> bool {
+    text.trim_start().starts_with('{') && serde_json::from_str::<IgnoredAny>(text).is_ok()
+}
+
+fn replacement(verdict: Verdict<String>) -> Result<Option<String>, Blocked> {
+    match verdict {
+        Verdict::Pass => Ok(None),
+        Verdict::Replaced(text) => Ok(Some(text)),
+        Verdict::Blocked => Err(Blocked),
+    }
+}
+
+fn rewrite(
+    json: &str,
+    class: &str,
+    check_text: &dyn Fn(&str) -> Verdict<String>,
+) -> Result<Option<String>, Blocked> {
+    let is_object = json.trim_start().starts_with('{');
+    json_strings::rewrite(json, |found| {
+        if found.is_name || is_object && !is_displayed(class, found) {
+            return Ok(None);
+        }
+        // Clients parse a content that is a string.
+        if !is_object && is_json_object(found.text) {
+            return rewrite(found.text, class, check_text);
+        }
+        if !is_object && displayed(class).is_empty() {
+            return Ok(None);
+        }
+        // They parse the data of a notice, too.
+        if found.member == "data" && is_json_object(found.text) {
+            let is_text = |inner: Found<'_>| !inner.is_name && !inner.is_number;
+            let check = |inner: Found<'_>| {
+                if is_text(inner) { replacement(check_text(inner.text)) } else { Ok(None) }
+            };
+            return json_strings::rewrite(found.text, check);
+        }
+        replacement(check_text(found.text))
+    })
+}

@@ -1,0 +1,215 @@
+//! Sensitive words: each blocks the messages of clients that contain it, or is replaced in them.
+//!
+//! Each word is a record of its app. Every node keeps all words in memory, so a check does not wait for anything.
+
+mod api;
+mod content;
+mod finder;
+mod list;
+
+use hongyan_support::normal::normalise;
+pub use list::Word;
+
+use hongyan_core::{
+    log::{FactKey, Table},
+    model::{Content, UserKey},
+    read::records,
+    store::StoreError,
+};
+use hongyan_hub::{Changed, Hub, NotRegistered};
+use hongyan_interfaces::words::{Verdict, WordFilter};
+use list::{Index, List};
+use parking_lot::RwLock;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
+
+/// After this time without changes, the recent words of a list are added to its main index.
+const QUIET: Duration = Duration::from_secs(1);
+
+/// Why words were not changed.
+#[derive(Debug, thiserror::Error)]
+pub enum NotChanged {
+    /// The app would have more than this number of words. Nothing was changed.
+    #[error("the app can have at most {0} words (api.max_words)")]
+    TooMany(usize),
+    /// The store has failed, or the change was refused.
+    #[error(transparent)]
+    Store(#[from] NotRegistered),
+}
+
+/// The sensitive words of all apps.
+pub struct Words {
+    hub: Hub,
+    max_words: usize,
+    max_content: usize,
+    lists: RwLock<BTreeMap<Arc<str>, List>>,
+    /// Held from a read of the store until `lists` has its result, so that an older result cannot replace a newer one.
+    updating: tokio::sync::Mutex<()>,
+    /// Held from the check of `max_words` until the new words are counted.
+    changing: tokio::sync::Mutex<()>,
+}
+
+impl WordFilter for Words {
+    fn check(&self, app: &str, class: &str, content: &Content) -> Verdict {
+        let lists = self.lists.read();
+        let Some(list) = lists.get(app) else { return Verdict::Pass };
+        content::check(class, content, self.max_content, |text| list.check(text, self.max_content))
+    }
+
+    fn has(&self, app: &str) -> bool {
+        self.lists.read().contains_key(app)
+    }
+
+    fn check_text(&self, app: &str, text: &str) -> Verdict<String> {
+        self.lists.read().get(app).map_or(Verdict::Pass, |list| list.check(text, self.max_content))
+    }
+}
+
+impl Words {
+    /// No words until [`Self::load`].
+    ///
+    /// * `max_words`: limit per app.
+    /// * `max_content`: a message is blocked if replacements make it larger than this, in bytes.
+    #[must_use]
+    pub fn new(hub: &Hub, max_words: usize, max_content: usize) -> Arc<Self> {
+        Arc::new(Self {
+            hub: hub.clone(),
+            max_words,
+            max_content,
+            lists: RwLock::default(),
+            updating: tokio::sync::Mutex::default(),
+            changing: tokio::sync::Mutex::default(),
+        })
+    }
+
+    /// The words of an app, in the order of their normalised forms.
+    #[must_use]
+    pub fn all(&self, app: &str) -> Vec<Word> {
+        self.lists.read().get(app).map(List::all).unwrap_or_default()
+    }
+
+    /// Adds or replaces words. On this node, they are in effect when it returns. The result is the number of words that can still
+    /// be added.
+    ///
+    /// # Errors
+    /// If there would be too many, or they cannot be stored.
+    pub async fn add(&self, app: &str, words: Vec<Word>) -> Result<usize, NotChanged> {
+        let words: BTreeMap<Arc<str>, _> =
+            words.into_iter().map(|word| (Arc::from(normalise(&word.word)), Some(word))).collect();
+        let _changing = self.changing.lock().await;
+        let (old, new) = match self.lists.read().get(app) {
+            Some(list) => (list.len(), words.keys().filter(|name| !list.has(name)).count()),
+            None => (0, words.len()),
+        };
+        if new > 0 && old + new > self.max_words {
+            return Err(NotChanged::TooMany(self.max_words));
+        }
+        self.write(app, words).await?;
+        Ok(self.max_words.saturating_sub(old + new))
+    }
+
+    /// Removes words, in any spelling with the same normalised form.
+    ///
+    /// # Errors
+    /// If the change cannot be stored.
+    pub async fn remove(&self, app: &str, words: &[Arc<str>]) -> Result<(), NotRegistered> {
+        self.write(app, words.iter().map(|word| (normalise(word).into(), None)).collect()).await
+    }
+
+    async fn write(&self, app: &str, words: BTreeMap<Arc<str>, Option<Word>>) -> Result<(), NotRegistered> {
+        let (owner, names) = (UserKey::of_app(app), words.keys().cloned().collect());
+        let records = words.into_iter().map(|(name, word)| (owner.clone(), name, word)).collect();
+        self.hub.set_records(Table::WORDS, records).await?;
+        Ok(self.update(&owner, names).await?)
+    }
+
+    /// Reads all words from the store.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn load(&self) -> Result<(), StoreError> {
+        let _updating = self.updating.lock().await;
+        let lists = self.hub.read(|view| {
+            let mut words: BTreeMap<Arc<str>, BTreeMap<_, _>> = BTreeMap::new();
+            for record in records::page::<Word>(view, Table::WORDS, None, None, usize::MAX)? {
+                words.entry(record.owner.app().into()).or_default().insert(record.name, record.value);
+            }
+            Ok(words.into_iter().map(|(app, words)| (app, List::new(words))).collect())
+        });
+        let lists = lists.await?;
+        let old = std::mem::replace(&mut *self.lists.write(), lists);
+        drop(old);
+        Ok(())
+    }
+
+    /// Reads some words of an app from the store.
+    async fn update(&self, owner: &UserKey, names: BTreeSet<Arc<str>>) -> Result<(), StoreError> {
+        let _updating = self.updating.lock().await;
+        let keys: Vec<_> =
+            names.iter().map(|name| FactKey::Record(Table::WORDS, owner.clone(), name.clone())).collect();
+        let facts = self.hub.read(move |view| view.store.facts_of(&keys)).await?;
+        let words = facts.iter().map(|fact| fact.as_ref().and_then(records::value::<Word>));
+        let changes: Vec<_> = names.into_iter().zip(words).collect();
+        let plan = self.lists.read().get(owner.app()).unwrap_or(&List::default()).plan(&changes);
+        let index = match plan {
+            Some(plan) => Some(self.hub.read(move |_| Ok(Index::new(plan))).await?),
+            None => None,
+        };
+        let mut lists = self.lists.write();
+        let list = lists.entry(owner.app().into()).or_default();
+        list.apply(changes, index);
+        if list.len() == 0 {
+            lists.remove(owner.app());
+        }
+        Ok(())
+    }
+
+    /// Gives each list a single index, so that a check reads a text once.
+    async fn merge(&self) -> Result<(), StoreError> {
+        let _updating = self.updating.lock().await;
+        let plans: Vec<_> = self
+            .lists
+            .read()
+            .iter()
+            .filter_map(|(app, list)| Some((app.clone(), list.plan_merge()?)))
+            .collect();
+        for (app, plan) in plans {
+            let index = self.hub.read(move |_| Ok(Index::new(plan))).await?;
+            if let Some(list) = self.lists.write().get_mut(&app) {
+                list.apply(Vec::new(), Some(index));
+            }
+        }
+        Ok(())
+    }
+
+    /// Loads the words, and then the changes that any node makes. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        let mut watch = self.hub.watch(&[Table::WORDS], Duration::ZERO);
+        loop {
+            let done = tokio::select! {
+                changed = watch.next() => self.follow(changed).await,
+                () = tokio::time::sleep(QUIET), if self.has_recent() => self.merge().await,
+            };
+            watch.done("read the changes of the sensitive words", done);
+        }
+    }
+
+    fn has_recent(&self) -> bool {
+        self.lists.read().values().any(List::has_recent)
+    }
+
+    async fn follow(&self, changed: Changed) -> Result<(), StoreError> {
+        let Changed::Records(records) = changed else { return self.load().await };
+        let mut names: BTreeMap<UserKey, BTreeSet<_>> = BTreeMap::new();
+        for (_, owner, name) in records {
+            names.entry(owner).or_default().insert(name);
+        }
+        for (owner, names) in names {
+            self.update(&owner, names).await?;
+        }
+        Ok(())
+    }
+}

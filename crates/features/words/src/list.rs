@@ -1,0 +1,160 @@
+//! The words of one app, and the search for them in a text.
+//!
+//! Indexing many words takes long. New words therefore get a small index of their own first. An index can contain words that were
+//! removed: only the map of words says what a match means.
+
+use super::{Verdict, finder::Finder};
+use hongyan_support::normal::{normalise, positions};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, sync::Arc};
+
+/// Largest number of words in the index of recent words.
+const MAX_RECENT: usize = 2_000;
+
+/// A sensitive word.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Word {
+    /// The word as the back end has written it.
+    pub word: Arc<str>,
+    /// What replaces it. `None`: it blocks the message.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replacement: Option<Arc<str>>,
+}
+
+/// A normalised word and what it is now. `None`: it was removed.
+pub(super) type Changed = (Arc<str>, Option<Word>);
+
+/// The normalised words of an index.
+pub(super) enum Plan {
+    /// All words of the list.
+    All(Vec<Arc<str>>),
+    /// Those that the main index may lack.
+    Recent(Vec<Arc<str>>),
+}
+
+/// Finds the words of a plan.
+pub(super) struct Index {
+    plan: Plan,
+    finder: Option<Finder>,
+}
+
+impl Index {
+    /// Blocks, see [`Finder::new`].
+    pub fn new(plan: Plan) -> Self {
+        let (Plan::All(words) | Plan::Recent(words)) = &plan;
+        let finder = Finder::new(words);
+        let finder = finder.inspect_err(|error| tracing::error!(%error, "cannot index the sensitive words"));
+        Self { finder: finder.ok(), plan }
+    }
+}
+
+/// The words of an app.
+#[derive(Default)]
+pub(super) struct List {
+    /// By their normalised form.
+    words: BTreeMap<Arc<str>, Word>,
+    main: Option<Finder>,
+    recent: Option<Finder>,
+    recent_words: Vec<Arc<str>>,
+}
+
+impl List {
+    /// Blocks, see [`Index::new`].
+    pub fn new(words: BTreeMap<Arc<str>, Word>) -> Self {
+        let main = Index::new(Plan::All(words.keys().cloned().collect())).finder;
+        Self { words, main, ..Self::default() }
+    }
+
+    pub fn len(&self) -> usize {
+        self.words.len()
+    }
+
+    pub fn has(&self, normalised: &str) -> bool {
+        self.words.contains_key(normalised)
+    }
+
+    pub fn all(&self) -> Vec<Word> {
+        self.words.values().cloned().collect()
+    }
+
+    pub const fn has_recent(&self) -> bool {
+        !self.recent_words.is_empty()
+    }
+
+    /// The index that these changes need. `None` if they add no word.
+    pub fn plan(&self, changes: &[Changed]) -> Option<Plan> {
+        let new = changes.iter().filter(|(name, word)| word.is_some() && !self.has(name));
+        let mut words: Vec<_> = new.map(|(name, _)| name.clone()).collect();
+        if words.is_empty() {
+            return None;
+        }
+        if self.recent_words.len() + words.len() > MAX_RECENT {
+            words.extend(self.words.keys().cloned());
+            return Some(Plan::All(words));
+        }
+        words.extend(self.recent_words.iter().cloned());
+        Some(Plan::Recent(words))
+    }
+
+    /// The index that replaces both. `None` if there is only one.
+    pub fn plan_merge(&self) -> Option<Plan> {
+        self.has_recent().then(|| Plan::All(self.words.keys().cloned().collect()))
+    }
+
+    /// Makes changes. `index` is that of their plan.
+    pub fn apply(&mut self, changes: Vec<Changed>, index: Option<Index>) {
+        for (name, word) in changes {
+            match word {
+                Some(word) => self.words.insert(name, word),
+                None => self.words.remove(&name),
+            };
+        }
+        match index {
+            Some(Index { plan: Plan::All(_), finder }) => {
+                (self.main, self.recent, self.recent_words) = (finder, None, Vec::new());
+            }
+            Some(Index { plan: Plan::Recent(words), finder }) => {
+                (self.recent, self.recent_words) = (finder, words);
+            }
+            None => {}
+        }
+    }
+
+    /// Checks a text. Any blocking word blocks it, and so does a result of more than `max` bytes. Of words that overlap, the first
+    /// is replaced, and of those that begin together, the longest.
+    pub fn check(&self, text: &str, max: usize) -> Verdict<String> {
+        let normal = normalise(text);
+        let finders = self.main.iter().chain(&self.recent);
+        if !finders.clone().any(|finder| finder.is_match(&normal)) {
+            return Verdict::Pass;
+        }
+        let characters = positions(text);
+        // A word consists of whole characters: it does not match the first letters of a Korean syllable.
+        let character = |at: usize| match characters.binary_search_by_key(&at, |(start, ..)| *start) {
+            Ok(number) => Some(number),
+            Err(number) => (at == normal.len()).then_some(number),
+        };
+        // For each character, the end and the replacement of the longest word that begins there.
+        let mut longest: Vec<Option<(usize, &str)>> = vec![None; characters.len()];
+        for found in finders.flat_map(|finder| finder.all(&normal)) {
+            let (Some(start), Some(end)) = (character(found.start()), character(found.end())) else {
+                continue;
+            };
+            match self.words.get(&normal[found.range()]).map(|word| word.replacement.as_deref()) {
+                None => {}
+                Some(None) => return Verdict::Blocked,
+                Some(Some(replacement)) => longest[start] = longest[start].max(Some((end, replacement))),
+            }
+        }
+        let (mut out, mut copied) = (String::new(), 0);
+        for ((_, start, _), word) in characters.iter().zip(longest) {
+            let Some((end, replacement)) = word.filter(|_| *start >= copied) else { continue };
+            out.extend([&text[copied..*start], replacement]);
+            copied = characters[end - 1].2;
+            if out.len() > max {
+                return Verdict::Blocked;
+            }
+        }
+        if copied == 0 { Verdict::Pass } else { Verdict::Replaced(out + &text[copied..]) }
+    }
+}

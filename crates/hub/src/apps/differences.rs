@@ -1,0 +1,186 @@
+//! Compares the configured apps of linked nodes. A node that lacks an app, or has another secret, refuses the users who move to it.
+//!
+//! Nodes exchange hashes, and only a single one while their apps are the same.
+
+use super::cluster::ClusterApps;
+use crate::peer_calls::{PeerCalls, Service};
+use futures_util::future::join_all;
+use hongyan_config as config;
+use hongyan_core::model::NodeId;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use sha2::{Digest as _, Sha256};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+    time::Duration,
+};
+
+/// The request is the hash of the caller's [`Summary`]. The answer is that of the other node, if it differs.
+const SERVICE: Service = Service(70);
+const INTERVAL: Duration = Duration::from_secs(2);
+const TIMEOUT: Duration = Duration::from_secs(5);
+
+type Hash = [u8; 16];
+
+/// What is compared of an app.
+#[derive(Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+enum Entry {
+    Configured {
+        secret: Hash,
+        disabled: bool,
+        settings: Hash,
+    },
+    /// The cluster stores it.
+    Stored,
+    /// The cluster stores it, but the node cannot decrypt it.
+    Unreadable,
+}
+
+/// The apps of a node, by key.
+type Summary = BTreeMap<String, Entry>;
+
+fn hash(value: &impl Serialize) -> Hash {
+    let digest = Sha256::digest(serde_json::to_vec(value).unwrap_or_default());
+    std::array::from_fn(|i| digest[i])
+}
+
+/// The hash of the settings that differ from their defaults, so that versions with further settings get the same one.
+fn settings(app: &config::App) -> Hash {
+    let (key, secret, name) = Default::default();
+    let own = config::App { key, secret, name, disabled: false, ..app.clone() };
+    let [mut own, defaults] =
+        [own, config::App::default()].map(|app| serde_json::to_value(app).unwrap_or_default());
+    remove_defaults(&mut own, &defaults);
+    hash(&own)
+}
+
+fn remove_defaults(value: &mut Value, defaults: &Value) {
+    let Some(members) = value.as_object_mut() else { return };
+    members.retain(|name, value| {
+        let differs = *value != defaults[name];
+        remove_defaults(value, &defaults[name]);
+        differs
+    });
+}
+
+/// How the apps of other nodes differ from those of this one.
+pub struct Differences {
+    apps: Arc<ClusterApps>,
+    calls: PeerCalls,
+    /// The apps of the linked nodes whose apps differ.
+    others: Mutex<BTreeMap<NodeId, Summary>>,
+}
+
+impl Differences {
+    /// Answers other nodes from now on. Nothing is compared until [`Self::run`].
+    #[must_use]
+    pub fn new(apps: &Arc<ClusterApps>, calls: &PeerCalls) -> Arc<Self> {
+        // The handler belongs to `calls`, and must not keep the node alive.
+        let own = Arc::downgrade(apps);
+        calls.answer(SERVICE, move |_: NodeId, theirs: Hash| {
+            let own = own.upgrade().map(|apps| summary(&apps));
+            async move { own.filter(|own| hash(own) != theirs) }
+        });
+        Arc::new(Self { apps: apps.clone(), calls: calls.clone(), others: Mutex::default() })
+    }
+
+    /// Compares the apps every two seconds. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        loop {
+            tokio::time::sleep(INTERVAL).await;
+            self.compare().await;
+        }
+    }
+
+    /// Compares the apps with those of all linked nodes.
+    pub async fn compare(&self) {
+        let nodes = self.calls.linked();
+        let own = if nodes.is_empty() { Hash::default() } else { hash(&summary(&self.apps)) };
+        let mut answers = Vec::new();
+        for node in &nodes {
+            answers.push(self.calls.call::<Hash, Option<Summary>>(*node, SERVICE, &own, TIMEOUT));
+        }
+        let answers = join_all(answers).await;
+        let differing = nodes.iter().zip(answers).filter_map(|(node, answer)| Some((*node, answer.ok()??)));
+        *self.others.lock() = differing.collect();
+    }
+
+    /// The keys of the apps of other nodes, as far as these differ.
+    #[must_use]
+    pub fn other_keys(&self) -> BTreeSet<String> {
+        self.others.lock().values().flat_map(|apps| apps.keys().cloned()).collect()
+    }
+
+    /// One sentence for each difference.
+    ///
+    /// * `node`: the name of this node.
+    /// * `name`: returns that of another one.
+    pub fn problems(&self, node: &str, name: impl Fn(NodeId) -> String) -> Vec<String> {
+        let unreadable = |node: &str, key: &str| {
+            format!("{node} cannot decrypt the app {key}. Give all nodes the same store.key_file")
+        };
+        let own_unreadable = |state: &super::cluster::State| -> Vec<String> {
+            state
+                .stored
+                .iter()
+                .filter(|(_, app)| app.is_none())
+                .map(|(key, _)| unreadable(node, key))
+                .collect()
+        };
+        let mut problems = own_unreadable(&self.apps.state.lock());
+        let others = self.others.lock().clone();
+        let own = if others.is_empty() { Summary::new() } else { summary(&self.apps) };
+        for (other, theirs) in &others {
+            let other = name(*other);
+            for key in own.keys().chain(theirs.keys()).collect::<BTreeSet<_>>() {
+                let difference = match (own.get(key), theirs.get(key)) {
+                    (_, Some(Entry::Unreadable)) => {
+                        problems.push(unreadable(&other, key));
+                        continue;
+                    }
+                    // Replication brings it to the other node.
+                    (Some(Entry::Stored | Entry::Unreadable), _) | (_, Some(Entry::Stored)) => continue,
+                    (own, theirs) if own == theirs => continue,
+                    (None, _) => format!("is configured on {other}, but not on {node}"),
+                    (_, None) => format!("is configured on {node}, but not on {other}"),
+                    (Some(own), Some(theirs)) => {
+                        format!("{} on {node} and {other}", what_differs(*own, *theirs))
+                    }
+                };
+                problems.push(format!(
+                    "the app {key} {difference}. Correct the configuration, or run on the node that is right: hongyan app share {key}"
+                ));
+            }
+        }
+        problems
+    }
+}
+
+fn what_differs(own: Entry, theirs: Entry) -> &'static str {
+    match (own, theirs) {
+        (Entry::Configured { secret: a, .. }, Entry::Configured { secret: b, .. }) if a != b => {
+            "has different secrets"
+        }
+        (Entry::Configured { disabled: a, .. }, Entry::Configured { disabled: b, .. }) if a != b => {
+            "has different values of disabled"
+        }
+        _ => "has different settings",
+    }
+}
+
+fn summary(apps: &ClusterApps) -> Summary {
+    let state = apps.state.lock();
+    let configured = state.configured.iter().map(|app| {
+        let secret = hash(&("hongyan-app", &app.key, &app.secret));
+        (app.key.clone(), Entry::Configured { secret, disabled: app.disabled, settings: settings(app) })
+    });
+    let stored = state
+        .stored
+        .iter()
+        .map(|(key, app)| (key.clone(), app.as_ref().map_or(Entry::Unreadable, |_| Entry::Stored)));
+    let mut summary: Summary = configured.collect();
+    summary.extend(stored);
+    summary
+}

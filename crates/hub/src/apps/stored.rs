@@ -1,0 +1,164 @@
+//! An app as the cluster stores it, and its encryption with `store.key_file`.
+
+use super::{
+    Secret,
+    versions::{History, touch},
+};
+use anyhow::{Context as _, ensure};
+use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use hongyan_config::{self as config, Config};
+use hongyan_core::model::Timestamp;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+
+/// Shortest content of the key file, in bytes.
+const MIN_KEY: usize = 32;
+
+/// An app of the cluster.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Stored {
+    pub app: config::App,
+    /// Earlier secrets, and until when each is valid.
+    #[serde(default)]
+    pub previous: Vec<(String, Timestamp)>,
+    /// `None` in the records of earlier releases.
+    #[serde(default)]
+    pub history: Option<History>,
+}
+
+impl Stored {
+    /// An app whose parts were all set at this time.
+    pub const fn new(app: config::App, at: Timestamp) -> Self {
+        Self { app, previous: Vec::new(), history: Some(History::at(at)) }
+    }
+
+    /// Changes what is given. `settings` include the name, but not the secret or `disabled`.
+    pub fn update(
+        &mut self,
+        name: Option<String>,
+        disabled: Option<bool>,
+        settings: Option<config::App>,
+        now: Timestamp,
+    ) {
+        let history = self.history.get_or_insert_default();
+        let name = name.or_else(|| Some(settings.as_ref()?.name.clone()));
+        if let Some(settings) = settings {
+            let config::App { key, secret, disabled, .. } = std::mem::take(&mut self.app);
+            self.app = config::App { key, secret, disabled, ..settings };
+            touch(&mut history.settings, now);
+        }
+        if let Some(name) = name {
+            self.app.name = name;
+            touch(&mut history.name, now);
+        }
+        if let Some(disabled) = disabled {
+            self.app.disabled = disabled;
+            touch(&mut history.disabled, now);
+        }
+    }
+
+    /// Replaces the secret. The earlier ones stay valid for at most `overlap` seconds.
+    pub fn rotate(&mut self, secret: String, overlap: u64, now: Timestamp) {
+        let end = now.plus(overlap.saturating_mul(1_000_000).min(Timestamp::MAX.0));
+        self.previous.push((std::mem::replace(&mut self.app.secret, secret), end));
+        for (_, until) in &mut self.previous {
+            *until = end.min(*until);
+        }
+        touch(&mut self.history.get_or_insert_default().secret, now);
+        self.drop_ended(now);
+    }
+
+    /// Removes the earlier secrets that are no longer valid.
+    pub fn drop_ended(&mut self, now: Timestamp) {
+        for (secret, _) in self.previous.extract_if(.., |(_, until)| *until <= now) {
+            self.history.get_or_insert_default().end(&secret);
+        }
+    }
+
+    /// The app at the time `now`.
+    pub fn at(&self, now: Timestamp) -> super::App {
+        let valid = self.previous.iter().filter(|(_, until)| *until > now);
+        let previous = valid.map(|(secret, _)| Secret::from(secret.as_str())).collect();
+        super::App { previous, ..super::App::from(&self.app) }
+    }
+
+    /// Decodes the JSON of this or a later version. Settings that this one does not know are left out.
+    fn decode(mut stored: Value) -> Option<Self> {
+        if let Ok(stored) = Self::deserialize(&stored) {
+            return Some(stored);
+        }
+        let is_known = |name: &str, value: Value| config::App::deserialize(json!({name: value})).is_ok();
+        stored.get_mut("app")?.as_object_mut()?.retain(|name, value| {
+            if let Some(table) = value.as_object_mut() {
+                table.retain(|key, value| is_known(name, json!({key: value})));
+            }
+            is_known(name, value.clone())
+        });
+        let stored = Self::deserialize(&stored).ok()?;
+        tracing::warn!(
+            app = stored.app.key,
+            "an app has settings that this version ignores. Upgrade the node"
+        );
+        Some(stored)
+    }
+}
+
+/// The value of an app's record.
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Sealed {
+    /// A [`Stored`].
+    Plain(Value),
+    /// Base64 of a nonce and the same JSON in AES-256-GCM. The app key is the associated data.
+    Encrypted(String),
+}
+
+/// Encrypts and decrypts apps, if there is a key.
+pub(super) struct Cipher(Option<LessSafeKey>);
+
+impl Cipher {
+    /// Reads `store.key_file`.
+    pub fn load(config: &Config) -> anyhow::Result<Self> {
+        let path = &config.store.key_file;
+        if path.as_os_str().is_empty() {
+            return Ok(Self(None));
+        }
+        let name = format!("store.key_file = {}", path.display());
+        let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
+        let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(&bytes).trim_ascii();
+        ensure!(
+            bytes.len() >= MIN_KEY,
+            "{name} has fewer than {MIN_KEY} bytes. Create it with: openssl rand -hex 32"
+        );
+        let digest = Sha256::new().chain_update(b"hongyan-apps").chain_update(bytes).finalize();
+        let key = UnboundKey::new(&AES_256_GCM, &digest).ok().context("cannot create an AES key")?;
+        Ok(Self(Some(LessSafeKey::new(key))))
+    }
+
+    pub fn seal(&self, stored: &Stored) -> anyhow::Result<Sealed> {
+        let Some(key) = &self.0 else { return Ok(Sealed::Plain(serde_json::to_value(stored)?)) };
+        let (mut nonce, mut bytes) = ([0; NONCE_LEN], serde_json::to_vec(stored)?);
+        getrandom::fill(&mut nonce).ok().context("the system provides no random bytes")?;
+        let app = Aad::from(stored.app.key.as_bytes());
+        let sealed = key.seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), app, &mut bytes);
+        sealed.ok().context("cannot encrypt the app")?;
+        Ok(Sealed::Encrypted(STANDARD.encode([&nonce[..], &bytes].concat())))
+    }
+
+    /// The app with the key `app`. `None` if it was encrypted with another key.
+    pub fn open(&self, app: &str, sealed: Sealed) -> Option<Stored> {
+        let json = match sealed {
+            Sealed::Plain(json) => json,
+            Sealed::Encrypted(text) => {
+                let mut bytes = STANDARD.decode(text).ok()?;
+                let (nonce, rest) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
+                let nonce = Nonce::assume_unique_for_key(*nonce);
+                let plain = self.0.as_ref()?.open_in_place(nonce, Aad::from(app.as_bytes()), rest).ok()?;
+                serde_json::from_slice(plain).ok()?
+            }
+        };
+        Stored::decode(json).filter(|stored| stored.app.key == app && !stored.app.secret.is_empty())
+    }
+}

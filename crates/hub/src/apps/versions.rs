@@ -1,0 +1,172 @@
+//! Merges the changes of an app that nodes have made without knowing of each other.
+//!
+//! Of two records with the same name, only the later one is kept. Each change therefore also stores its result under a new name, as a
+//! *version*, and removes the versions that it has read. If several remain, each part of the app comes from the version that changed it last.
+//! Renaming an app at a node that is cut off thus does not undo a rotation elsewhere.
+
+use super::stored::Stored;
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use hongyan_config as config;
+use hongyan_core::model::Timestamp;
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+
+/// Ended secrets that an app remembers.
+const MAX_ENDED: usize = 32;
+
+/// What is needed to merge versions. The times say when each part was last changed, and are zero for values from the configuration.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct History {
+    pub name: Timestamp,
+    pub settings: Timestamp,
+    pub disabled: Timestamp,
+    pub secret: Timestamp,
+    /// Hashes of the latest secrets that have ended.
+    ended: Vec<String>,
+}
+
+impl History {
+    /// All parts were set at this time.
+    pub const fn at(time: Timestamp) -> Self {
+        Self { name: time, settings: time, disabled: time, secret: time, ended: Vec::new() }
+    }
+
+    /// Records that a secret has ended.
+    pub fn end(&mut self, secret: &str) {
+        self.ended.push(hash(secret));
+        self.ended.drain(..self.ended.len().saturating_sub(MAX_ENDED));
+    }
+}
+
+/// Records a change of a part. It is later than the previous one, whatever the clock says.
+pub(super) fn touch(changed: &mut Timestamp, now: Timestamp) {
+    *changed = now.max(changed.plus(1));
+}
+
+fn hash(secret: &str) -> String {
+    STANDARD.encode(Sha256::digest(secret))
+}
+
+/// The app that results from its record, which was written at `at`, and its versions. `None` stands for one that cannot be decrypted.
+pub(super) fn merge(
+    at: Timestamp,
+    mut record: Stored,
+    mut versions: Vec<(Timestamp, Option<Stored>)>,
+) -> Option<Stored> {
+    // Earlier releases write no history. Their change replaces all earlier ones.
+    if record.history.is_none() {
+        versions.retain(|(written, _)| *written > at);
+        record.history = Some(History::at(at));
+    }
+    versions.push((at, Some(record)));
+    versions.sort_by_key(|(written, _)| *written);
+    let with_history = |(_, version): (_, Option<Stored>)| {
+        version.and_then(|mut version| Some((version.history.take()?, version)))
+    };
+    let versions: Vec<_> = versions.into_iter().map(with_history).collect::<Option<_>>()?;
+    let latest = |part: fn(&History) -> Timestamp| versions.iter().max_by_key(|(history, _)| part(history));
+    let (name, settings) = (latest(|of| of.name)?, latest(|of| of.settings)?);
+    let (disabled, secret) = (latest(|of| of.disabled)?, latest(|of| of.secret)?);
+    let mut previous = secret.1.previous.clone();
+    for (history, other) in versions.iter().filter(|(history, _)| history.secret != secret.0.secret) {
+        // If both sides have rotated the secret, the shorter overlap applies.
+        for (secret, until) in &mut previous {
+            let ends = other.previous.iter().filter(|(known, _)| known == secret).map(|(_, end)| *end);
+            let has_ended = history.ended.contains(&hash(secret));
+            *until = if has_ended { Timestamp::ZERO } else { ends.fold(*until, Timestamp::min) };
+        }
+    }
+    let app = config::App {
+        name: name.1.app.name.clone(),
+        disabled: disabled.1.app.disabled,
+        secret: secret.1.app.secret.clone(),
+        ..settings.1.app.clone()
+    };
+    let history = History {
+        name: name.0.name,
+        settings: settings.0.settings,
+        disabled: disabled.0.disabled,
+        ..secret.0.clone()
+    };
+    Some(Stored { app, previous, history: Some(history) })
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const HOUR: u64 = 3_600;
+
+    fn second(number: u64) -> Timestamp {
+        Timestamp(number * 1_000_000)
+    }
+
+    fn shop() -> Stored {
+        let app = config::App { key: "shop".into(), secret: "first".into(), ..config::App::default() };
+        Stored { app, previous: Vec::new(), history: Some(History::default()) }
+    }
+
+    fn rotated(mut app: Stored, secret: &str, overlap: u64, at: u64) -> Stored {
+        app.rotate(secret.into(), overlap, second(at));
+        app
+    }
+
+    fn renamed(mut app: Stored, at: u64) -> Stored {
+        app.update(Some("Store".into()), None, None, second(at));
+        app
+    }
+
+    /// Two nodes have changed the app. The record of the second one has replaced that of the first.
+    fn merged(first: Stored, later: &Stored) -> Stored {
+        merge(second(20), later.clone(), vec![(second(10), Some(first)), (second(20), Some(later.clone()))])
+            .unwrap()
+    }
+
+    fn secrets(app: &Stored) -> Vec<String> {
+        app.at(second(30)).secrets().map(|secret| secret.reveal().to_string()).collect()
+    }
+
+    #[test]
+    fn changes_of_different_parts_are_all_kept() {
+        let mut first = rotated(shop(), "second", 0, 10);
+        let mut settings = config::App::default();
+        settings.webhooks.before_send = "http://127.0.0.1/".into();
+        first.update(None, Some(true), Some(settings.clone()), second(10));
+        let app = merged(first, &renamed(shop(), 20));
+        assert_eq!(secrets(&app), ["second"]);
+        assert!(app.app.disabled && app.app.name == "Store" && app.app.webhooks == settings.webhooks);
+    }
+
+    #[test]
+    fn of_two_rotations_the_later_secret_and_the_shorter_overlap_apply() {
+        let later = rotated(shop(), "third", HOUR, 20);
+        for (overlap, valid) in [(0, &["third"][..]), (5, &["third"]), (HOUR, &["third", "first"])] {
+            assert_eq!(secrets(&merged(rotated(shop(), "second", overlap, 10), &later)), valid);
+        }
+    }
+
+    #[test]
+    fn a_version_that_has_missed_rotations_ends_no_overlap() {
+        let first = rotated(rotated(shop(), "second", 0, 5), "third", HOUR, 10);
+        assert_eq!(secrets(&merged(first, &renamed(shop(), 20))), ["third", "second"]);
+    }
+
+    #[test]
+    fn a_change_is_later_than_the_one_it_has_read_even_if_the_clock_is_behind() {
+        let first = rotated(shop(), "second", 0, 10);
+        assert_eq!(secrets(&merged(rotated(first.clone(), "third", 0, 1), &first)), ["third"]);
+    }
+
+    #[test]
+    fn the_change_of_an_earlier_release_replaces_earlier_versions() {
+        let record = Stored { history: None, ..rotated(shop(), "third", 0, 20) };
+        let versions = vec![(second(5), None), (second(10), Some(rotated(shop(), "second", 0, 10)))];
+        assert_eq!(secrets(&merge(second(20), record, versions).unwrap()), ["third"]);
+    }
+
+    #[test]
+    fn an_app_with_a_version_that_cannot_be_decrypted_is_refused() {
+        assert!(merge(second(20), shop(), vec![(second(10), None)]).is_none());
+    }
+}

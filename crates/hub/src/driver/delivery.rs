@@ -1,0 +1,137 @@
+//! Passes the output of the state machine to sessions.
+//!
+//! The first `PORTION` sessions of a group get an item at once. Delivery to the others is deferred and done in portions, so that a
+//! large group does not delay private chats.
+
+use super::Driver;
+use crate::{Encoded, Port};
+use hongyan_core::{
+    log::{Item, Vector},
+    read::Entry,
+    replica::{MAX_RUN, SessionId},
+};
+use std::{collections::VecDeque, sync::Arc};
+
+/// Number of sessions that get the same item at a time.
+const PORTION: usize = 64;
+/// Maximum number of deferred items, for all sessions together. Beyond it, the sessions that have waited longest get theirs at once. This
+/// keeps the driver busy, so it accepts fewer new messages.
+const MAX_DEFERRED: usize = 100_000;
+/// The same for their size in bytes. An item counts once for each session.
+const MAX_DEFERRED_BYTES: usize = 64 << 20;
+/// A frame is about this many bytes larger than its item.
+const FRAME_OVERHEAD: usize = 128;
+
+/// Passes an item to a session.
+type Deliver = Arc<dyn Fn(&dyn Port) + Send + Sync>;
+
+/// An item that several sessions get.
+pub(super) struct Shared {
+    item: Arc<Item>,
+    deliver: Deliver,
+    /// Number of sessions so far.
+    sessions: usize,
+}
+
+/// Items that a session gets in a later turn.
+#[derive(Default)]
+pub(super) struct Deferred {
+    items: Vec<Deliver>,
+    bytes: usize,
+    /// The latest cursor. It covers the items.
+    pub cursor: Option<(u64, Arc<Vector>)>,
+}
+
+impl Driver {
+    /// Delivers a portion of the deferred items, and wakes all sessions that have something to write.
+    pub(super) fn flush(&mut self) {
+        if self.pause.is_empty() && !self.deferred_order.is_empty() {
+            let count = PORTION.min(self.deferred_order.len());
+            for session in self.deferred_order.drain(..count).collect::<Vec<_>>() {
+                if self.deferred.contains_key(&session) {
+                    self.tell(session, |_| {});
+                }
+            }
+            // The runtime polls up to 61 other tasks before it resumes a task that has yielded.
+            self.pause.spawn(async {
+                tokio::task::yield_now().await;
+                tokio::task::yield_now().await;
+            });
+        }
+        self.touched.sort_unstable();
+        self.touched.dedup();
+        for session in self.touched.drain(..) {
+            self.ports.get(&session).inspect(|port| port.flush());
+        }
+    }
+
+    /// Delivers an item that many sessions may get. The members of a group get the same few items, one member after the other.
+    pub(super) fn share(&mut self, session: SessionId, item: Arc<Item>, latest: &mut VecDeque<Shared>) {
+        let index = latest.iter().position(|shared| Arc::ptr_eq(&shared.item, &item)).unwrap_or_else(|| {
+            let (entry, encoded) = (Entry::Item(item.clone()), Encoded::default());
+            let deliver = Arc::new(move |port: &dyn Port| port.entry(&entry, &encoded));
+            latest.truncate(MAX_RUN - 1);
+            latest.push_front(Shared { item, deliver, sessions: 0 });
+            0
+        });
+        let shared = &mut latest[index];
+        shared.sessions += 1;
+        self.tell_or_defer(session, shared.sessions, shared.item.bytes().len(), &shared.deliver);
+        // The waiting cursor does not count this entry. A new one follows in this turn.
+        if shared.sessions > PORTION
+            && let Some(deferred) = self.deferred.get_mut(&session)
+        {
+            deferred.cursor = None;
+        }
+    }
+
+    /// Calls the session's port, after the delivery of its deferred items.
+    pub(super) fn tell(&mut self, session: SessionId, say: impl FnOnce(&dyn Port)) {
+        let deferred = if self.deferred.is_empty() { None } else { self.deferred.remove(&session) };
+        if let Some(Deferred { items, bytes, .. }) = &deferred {
+            self.deferred_size.0 -= items.len();
+            self.deferred_size.1 -= bytes;
+        }
+        let Some(port) = self.ports.get(&session) else { return };
+        if let Some(Deferred { items, cursor, bytes }) = deferred {
+            port.reserve(bytes + (items.len() + 1) * FRAME_OVERHEAD);
+            items.iter().for_each(|deliver| deliver(&**port));
+            cursor.inspect(|(n, cursor)| port.cursor(*n, cursor));
+        }
+        say(&**port);
+        self.touched.push(session);
+    }
+
+    /// Delivers something to many sessions. `bytes`: its size, if it can be large.
+    pub(super) fn tell_all(
+        &mut self,
+        sessions: Vec<SessionId>,
+        bytes: usize,
+        deliver: impl Fn(&dyn Port) + Send + Sync + 'static,
+    ) {
+        let deliver: Deliver = Arc::new(deliver);
+        for (before, session) in sessions.into_iter().enumerate() {
+            self.tell_or_defer(session, before + 1, bytes, &deliver);
+        }
+    }
+
+    /// Delivers an item of `bytes` bytes to the `count`-th session that gets it, now or in a later turn.
+    fn tell_or_defer(&mut self, session: SessionId, count: usize, bytes: usize, deliver: &Deliver) {
+        if count <= PORTION {
+            return self.tell(session, |port| deliver(port));
+        }
+        while (self.deferred_size.0 >= MAX_DEFERRED || self.deferred_size.1 >= MAX_DEFERRED_BYTES)
+            && let Some(oldest) = self.deferred_order.pop_front()
+        {
+            self.tell(oldest, |_| {});
+        }
+        let deferred = self.deferred.entry(session).or_default();
+        if deferred.items.is_empty() {
+            self.deferred_order.push_back(session);
+        }
+        deferred.items.push(deliver.clone());
+        deferred.bytes += bytes;
+        self.deferred_size.0 += 1;
+        self.deferred_size.1 += bytes;
+    }
+}

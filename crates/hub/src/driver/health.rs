@@ -1,0 +1,87 @@
+//! Tells the state machine when the store is full or does not respond, and reports the consequences to operators.
+
+use super::Driver;
+use hongyan_core::{
+    replica::{Input, Turn},
+    store::{Space, StoreError},
+};
+use std::{
+    sync::atomic::Ordering,
+    time::{Duration, Instant},
+};
+
+/// After this time, a write counts as stalled. Usually, writes take milliseconds.
+const STALLED: Duration = Duration::from_secs(5);
+const SUSPENDED: &str = "it serves nobody until it has stored a ban, revocation, erasure or deletion";
+
+/// What the state machine and the log have been told.
+#[derive(Default)]
+pub(super) struct Health {
+    space: Space,
+    /// When the last write that has stalled began.
+    stalled: Option<Instant>,
+    refuses: bool,
+}
+
+impl Driver {
+    /// Passes on changes of the store. Call it before the requests of a turn.
+    pub(super) fn check_store(&mut self, turn: &mut Turn) {
+        let space = self.appender.space();
+        if std::mem::replace(&mut self.health.space, space) != space {
+            self.replica.handle(turn, Input::Space(space));
+        }
+        // A repeated write keeps the reason why the last attempt has failed.
+        let has_failed = matches!(self.replica.store_error(), Some(StoreError::Unavailable(_)));
+        if !has_failed
+            && self.writing != self.health.stalled
+            && self.writing.is_some_and(|since| since.elapsed() >= STALLED)
+        {
+            self.health.stalled = self.writing;
+            self.replica.handle(turn, Input::Stalled);
+        }
+        let error = self.replica.store_error();
+        if std::mem::replace(&mut self.health.refuses, error.is_some()) == error.is_some() {
+            return;
+        }
+        self.metrics.store_refuses.set(error.is_some().into());
+        let seconds = STALLED.as_secs();
+        match error {
+            Some(StoreError::Stalled) => {
+                tracing::error!(
+                    "the store has not finished a write for {seconds} s. New messages fail as busy until it has"
+                );
+            }
+            Some(error) => {
+                tracing::error!(%error, "the store refuses writes. New messages fail as busy until it recovers");
+            }
+            None => tracing::info!("the store accepts writes again"),
+        }
+    }
+
+    /// Tells the handles whether the node serves users.
+    pub(super) fn publish_readiness(&self) {
+        let (is_ready, is_suspended) = (self.replica.is_ready(), self.replica.is_suspended());
+        self.observers.may_lack_erasures.store(self.replica.may_lack_erasures(), Ordering::Relaxed);
+        if self.observers.is_suspended.load(Ordering::Relaxed) != is_suspended {
+            self.observers.is_suspended.store(is_suspended, Ordering::Relaxed);
+            if is_suspended {
+                tracing::error!("the node is suspended: {SUSPENDED}");
+            } else {
+                tracing::info!("the node is no longer suspended");
+            }
+        }
+        if self.ready.load(Ordering::Relaxed) != is_ready {
+            self.ready.store(is_ready, Ordering::Relaxed);
+            self.observers.readers.ready.notify_waiters();
+        }
+    }
+
+    /// Why the node refuses messages.
+    pub(super) fn store_problem(&self) -> Option<String> {
+        match (self.replica.store_error(), self.replica.is_suspended()) {
+            (Some(error), true) => Some(format!("{error}. The node is suspended: {SUSPENDED}")),
+            (None, true) => Some(format!("the node is suspended: {SUSPENDED}")),
+            (error, false) => error.map(ToString::to_string),
+        }
+    }
+}

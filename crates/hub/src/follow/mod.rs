@@ -1,0 +1,204 @@
+//! Runs durable readers of the log, for webhooks and push notifications. [`hongyan_core::follow`] makes the decisions.
+//!
+//! A consumer gets the items that this node has authored or taken over, except for facts: in the order of the log, and at least once.
+
+mod readers;
+
+pub use hongyan_core::follow::{Attempt, Begin, Ended, Progress, Schedule, progress, successor};
+pub use readers::{ReaderStatus, Readers, needed_since};
+
+use crate::Hub;
+use hongyan_core::follow::{BatchId, Follower, Positions, position_key};
+use hongyan_core::{
+    log::{FactKey, Item},
+    model::Timestamp,
+    replica::Refused,
+};
+use readers::Reader;
+use std::{sync::Arc, time::Duration};
+use tokio::{
+    sync::mpsc,
+    time::{Instant, sleep, timeout},
+};
+
+/// Pause at the end of the log, so that a busy node reads many items at a time.
+const PAUSE: Duration = Duration::from_millis(5);
+/// How often a reader looks for absent authors, and repeats a read that has failed.
+const CHECK: Duration = Duration::from_secs(1);
+/// How often a reader checks whether the node is ready, or whether a position is due.
+const POLL: Duration = Duration::from_millis(100);
+
+/// Items for a consumer.
+pub struct Batch {
+    /// 1 to 1,024 items.
+    pub items: Vec<Arc<Item>>,
+    /// Marks them as handled.
+    pub ticket: Ticket,
+}
+
+/// Stands for an unfinished [`Batch`]. If it is dropped, the position stays before the batch.
+pub struct Ticket(Arc<Reader>, BatchId);
+
+impl Ticket {
+    /// All items of the batch were handled. Batches can finish in any order.
+    pub fn finish(self) {
+        self.0.follower.lock().finish(self.1);
+        self.0.progress.notify_one();
+    }
+}
+
+/// Runs the reader `name` for a consumer that handles one batch at a time. Items are at least `delay` old. Never returns.
+///
+/// The first time, the reader starts at the current end of the log.
+pub async fn run<F, Fut>(hub: Hub, name: &str, delay: Duration, mut consumer: F)
+where
+    F: FnMut(Vec<Arc<Item>>) -> Fut + Send,
+    Fut: Future<Output = ()> + Send,
+{
+    let (sender, mut batches) = mpsc::channel(1);
+    let consume = async {
+        while let Some(Batch { items, ticket }) = batches.recv().await {
+            consumer(items).await;
+            ticket.finish();
+        }
+    };
+    tokio::join!(feed(&hub, name, delay, hub.readers().begin(), sender), consume);
+}
+
+/// Runs the reader `name` for a consumer that works on several batches at a time. Never returns.
+///
+/// The first time, the reader starts at `begin`.
+pub async fn feed(hub: &Hub, name: &str, delay: Duration, begin: Begin, batches: mpsc::Sender<Batch>) {
+    ready(hub).await;
+    let positions = loop {
+        match positions(hub, name).await {
+            Some(positions) => break positions,
+            None => sleep(CHECK).await,
+        }
+    };
+    let reader = hub.readers().add(name, Follower::new(hub.node(), micros(delay), &positions, &begin));
+    tokio::join!(read(hub, &reader, PAUSE.max(delay / 10), batches), save(hub, &reader));
+}
+
+/// The first position of the new reader `name`, which the fact `switch` has enabled. `None` if the reader is not new, or there is no such fact.
+///
+/// The fact is on disk before the reader's first position is. A node that crashes in between still finds the items after it.
+pub async fn begin_at(hub: &Hub, name: &str, switch: FactKey) -> Option<Begin> {
+    ready(hub).await;
+    loop {
+        let (node, name, switch) = (hub.node(), name.to_owned(), switch.clone());
+        let begin = hub.read(move |view| {
+            let is_new = !Positions::read(view, &name)?.running.contains(&node);
+            match view.store.fact(&switch)? {
+                Some(fact) if is_new && fact.value.is_some() => Begin::at(view, node, fact.at),
+                _ => Ok(None),
+            }
+        });
+        match begin.await {
+            Ok(begin) => return begin,
+            Err(_) => sleep(CHECK).await,
+        }
+    }
+}
+
+/// Records that this node does not run the reader `name`. Nothing waits for it any more, and it starts at the present if it runs again.
+pub async fn stop(hub: &Hub, name: &str) {
+    ready(hub).await;
+    loop {
+        if let Some(positions) = positions(hub, name).await
+            && (!positions.running.contains(&hub.node())
+                || hub.set(vec![(position_key(hub.node(), name), None)]).await.is_ok())
+        {
+            return;
+        }
+        sleep(CHECK).await;
+    }
+}
+
+/// A monotonic time for the decisions of the core.
+pub fn steady(since: Instant) -> Timestamp {
+    Timestamp(micros(since.elapsed()))
+}
+
+fn micros(time: Duration) -> u64 {
+    u64::try_from(time.as_micros()).unwrap_or(u64::MAX)
+}
+
+/// Waits until the node is ready. Until then, it may lack the stored positions.
+pub async fn ready(hub: &Hub) {
+    while !hub.is_ready() {
+        // A new reader has to store its position before the first message arrives.
+        let _ = timeout(POLL, hub.readers().ready.notified()).await;
+    }
+}
+
+async fn positions(hub: &Hub, name: &str) -> Option<Positions> {
+    let name = name.to_owned();
+    hub.read(move |view| Positions::read(view, &name)).await.ok()
+}
+
+/// Reads the log as fast as the consumer takes batches.
+async fn read(hub: &Hub, reader: &Arc<Reader>, pause: Duration, batches: mpsc::Sender<Batch>) {
+    let (mut log, started) = (hub.readers().log(), Instant::now());
+    let mut next_check = started;
+    while let Ok(permit) = batches.reserve().await {
+        let end = log.borrow_and_update().clone();
+        if Instant::now() >= next_check && end.vector.nodes().any(|node| node != hub.node()) {
+            next_check = Instant::now() + CHECK;
+            let workers = hub.workers().await.unwrap_or_default();
+            let has_work = reader.follower.lock().observe(steady(started), &workers, &end.vector);
+            if has_work && let Some(positions) = positions(hub, &reader.name).await {
+                reader.follower.lock().take_over(&positions);
+            }
+        }
+        let scan = reader.follower.lock().scan(hub.now());
+        let page = match scan.skip(end.seq, &end.vector) {
+            Some(page) => Ok(page),
+            None => hub.read(move |view| scan.run(view)).await,
+        };
+        // The hub counts the error, and reports a store that does not respond.
+        let Ok(page) = page else {
+            sleep(CHECK).await;
+            continue;
+        };
+        if hub.readers().is_closed() {
+            return;
+        }
+        let next = page.next.map(|due| Duration::from_micros(due.since(hub.now())));
+        let taken = reader.follower.lock().take(page);
+        match taken {
+            Some((id, items)) => permit.send(Batch { items, ticket: Ticket(reader.clone(), id) }),
+            None => reader.progress.notify_one(),
+        }
+        reader.set_read(next.is_none_or(|wait| !wait.is_zero()).then_some(end.seq));
+        match next {
+            Some(Duration::ZERO) => {}
+            Some(wait) => sleep(wait.clamp(pause, CHECK.max(pause))).await,
+            None => {
+                sleep(pause).await;
+                let _ = timeout(CHECK, log.changed()).await;
+            }
+        }
+    }
+}
+
+/// Stores the position after progress.
+async fn save(hub: &Hub, reader: &Reader) {
+    let (started, mut has_warned) = (Instant::now(), false);
+    loop {
+        while reader.follower.lock().unsaved().is_none() {
+            reader.progress.notified().await;
+        }
+        let due = reader.follower.lock().due(steady(started));
+        if let Some(unsaved) = due {
+            let result = reader.store(hub, &unsaved).await;
+            // A new cluster needs a moment to reach its feature level.
+            let is_lasting = started.elapsed() > 10 * CHECK && !has_warned;
+            if is_lasting && let Err(error @ Refused::Outdated(_)) = result {
+                has_warned = true;
+                tracing::warn!(reader = &*reader.name, %error, "cannot store the position of a reader. A restart loses its unsent events");
+            }
+        }
+        sleep(POLL).await;
+    }
+}

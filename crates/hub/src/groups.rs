@@ -1,0 +1,105 @@
+//! Changes the members of groups, and dismisses groups and chatrooms. Clients and the server API share these rules.
+
+use super::{Hub, NotRegistered};
+use hongyan_core::{
+    log::{FactKey, FactValue, GroupKey, GroupSetting},
+    model::{Kind, UserKey},
+    read,
+    replica::{Refused, Request},
+    store::StoreError,
+};
+use std::sync::Arc;
+
+/// Members or settings that are removed at a time.
+const PAGE: usize = 1_000;
+
+impl Hub {
+    /// Adds members to a group. Nothing is stored for users who are members already. Returns the number of members.
+    ///
+    /// Concurrent calls, and calls on both sides of a partition, can together exceed `max`.
+    ///
+    /// # Errors
+    /// [`Refused::Full`] if the group would have more than `max` members. Nobody is added then.
+    pub async fn add_members(
+        &self,
+        group: &GroupKey,
+        users: Vec<UserKey>,
+        max: usize,
+    ) -> Result<usize, NotRegistered> {
+        let (users, key) = (self.changing(group, users, true).await?, group.clone());
+        let total =
+            users.len() + self.read(move |view| read::members(view, &key, "", usize::MAX)).await?.0.len();
+        if total > max && !users.is_empty() {
+            return Err(Refused::Full { what: "members in a group (groups.max_members)", max }.into());
+        }
+        self.change(group, users, true).await?;
+        Ok(total)
+    }
+
+    /// Removes members from a group. Nothing is stored for other users.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or the change was refused.
+    pub async fn remove_members(&self, group: &GroupKey, users: Vec<UserKey>) -> Result<(), NotRegistered> {
+        self.change(group, self.changing(group, users, false).await?, false).await
+    }
+
+    /// Dismisses a group or closes a chatroom. A later one with the same id has none of its members, settings and messages.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or a change was refused. The call can be repeated.
+    pub async fn dismiss(&self, group: &GroupKey) -> Result<(), NotRegistered> {
+        let (mut after, mut more): (Arc<str>, _) = ("".into(), group.kind != Kind::Chatroom);
+        while more {
+            let (key, from) = (group.clone(), after);
+            let members;
+            (members, more) = self.read(move |view| read::members(view, &key, &from, PAGE)).await?;
+            after = members.last().map(|(user, _)| user.clone()).unwrap_or_default();
+            let users = members.iter().filter_map(|(user, _)| group.key.sibling(user).ok());
+            self.change(group, users.collect(), false).await?;
+        }
+        let key = group.clone();
+        for keys in self.read(move |view| read::all_settings(view, &key)).await?.chunks(PAGE) {
+            self.set(keys.iter().map(|key| (key.clone(), None)).collect()).await?;
+        }
+        let setting = |which, value| (FactKey::Group(which, group.clone()), value);
+        let mut facts = vec![setting(GroupSetting::Dismissed, Some(FactValue::Time(self.now())))];
+        facts.extend((group.kind == Kind::Chatroom).then(|| setting(GroupSetting::Created, None)));
+        match self.set(facts).await {
+            // During an upgrade, everything else has been done: older nodes cannot hide the messages.
+            Err(NotRegistered::Refused(Refused::Outdated(_))) => Ok(()),
+            result => result,
+        }
+    }
+
+    /// Those of `users` whose membership would change, each once.
+    async fn changing(
+        &self,
+        group: &GroupKey,
+        mut users: Vec<UserKey>,
+        joined: bool,
+    ) -> Result<Vec<UserKey>, StoreError> {
+        let id = group.conversation();
+        users.sort_unstable();
+        users.dedup();
+        self.read(move |view| {
+            let mut changing = Vec::new();
+            for user in users {
+                if view.store.member(id, user.id())?.is_member() != joined {
+                    changing.push(user);
+                }
+            }
+            Ok(changing)
+        })
+        .await
+    }
+
+    async fn change(&self, group: &GroupKey, users: Vec<UserKey>, joined: bool) -> Result<(), NotRegistered> {
+        let request =
+            |user| (user, Request::Member { kind: group.kind, group: group.key.id().into(), joined });
+        for answer in self.call_all(users.into_iter().map(request).collect()).await {
+            answer?;
+        }
+        Ok(())
+    }
+}

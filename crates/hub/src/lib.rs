@@ -1,0 +1,443 @@
+//! Runs the state machine of this node.
+//!
+//! One task, the driver, feeds [`Replica`](hongyan_core::replica::Replica) with inputs from a bounded queue and carries out its
+//! effects: it hands batches to the store thread, entries to sessions, and frames to links. It never waits for a socket or the
+//! disk. [`Hub`] is the handle for all other modules.
+
+mod appender;
+pub mod apps;
+mod calls;
+mod clock;
+mod driver;
+pub mod follow;
+mod groups;
+pub mod metrics;
+mod observers;
+pub mod peer_calls;
+mod peers;
+mod reads;
+pub mod recalls;
+mod records;
+pub mod refusals;
+mod register;
+pub mod streams;
+pub mod supervisor;
+#[cfg(test)]
+mod tests;
+mod watch;
+
+pub use driver::DriverEnd;
+pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};
+pub use reads::ReadQuota;
+pub use records::MAX_RECORD;
+pub use register::NotRegistered;
+pub use watch::{Change, Changed, Changes, Watch};
+
+use hongyan_core::{
+    log::{ConversationSetting, Item},
+    model::{Conversation, Message, MessageId, NodeId, Timestamp, UserId, UserKey},
+    read::{Attribute, Entry, GroupLimits, View},
+    replica::{Answer, Backlog, Input, Kick, Open, Options, Refused, Request, RoomEnd, SessionId, Welcome},
+    store::{Erasing, Store, StoreError},
+};
+use metrics::Metrics;
+use parking_lot::Mutex;
+use std::{
+    sync::{
+        Arc,
+        atomic::{AtomicBool, AtomicU64, Ordering},
+    },
+    time::{Duration, SystemTime, UNIX_EPOCH},
+};
+use tokio::sync::{mpsc, oneshot};
+use tokio_util::task::TaskTracker;
+
+/// Sends the output of the state machine to a session. The driver calls the methods, so they must not block. What they send can
+/// wait until [`Port::flush`].
+pub trait Port: Send + Sync + 'static {
+    /// Limits the reads of the session's user. `None`: no limit.
+    fn read_quota(&self) -> Option<&Arc<ReadQuota>> {
+        None
+    }
+    /// How many messages of groups the session gets when it catches up.
+    fn group_limits(&self) -> GroupLimits {
+        GroupLimits::default()
+    }
+    /// Entries of about this many bytes follow in this turn.
+    fn reserve(&self, _bytes: usize) {}
+    /// Lets the session send, after the end of a turn. Until then, an entry and its cursor are kept together.
+    fn flush(&self);
+    /// The session has begun.
+    fn welcome(&self, welcome: &Welcome);
+    /// Sends an entry. `encoded` is shared by all sessions that get the same one.
+    fn entry(&self, entry: &Entry, encoded: &Encoded);
+    /// Sends the cursor after the first `n` entries of the session. It covers exactly what was sent so far.
+    fn cursor(&self, n: u64, cursor: &hongyan_core::log::Vector);
+    /// The device has caught up. From now on, it gets new entries at once.
+    fn live(&self);
+    /// Sends a message that is not stored, such as a typing indicator.
+    fn status(&self, message: &Message);
+    /// Sends a piece of a streamed message. Dropped if the client does not read.
+    fn piece(&self, _piece: &hongyan_core::replica::Piece) {}
+    /// Counts bytes for the rate limit of the session's user, see [`Effect::Charge`](hongyan_core::replica::Effect::Charge).
+    fn charge(&self, _bytes: usize) {}
+    /// A device of the receiver has received this message of the session's user.
+    fn delivered(&self, conversation: &Conversation, id: MessageId);
+    /// A watched user is now online or offline.
+    fn presence(&self, user: &str, online: bool);
+    /// Sends a message of a chatroom, or its recall. Dropped if the client does not read.
+    fn room_item(&self, item: &Item, encoded: &Encoded);
+    /// An attribute of a chatroom has changed.
+    fn room_attribute(&self, room: &str, changed: &Attribute);
+    /// The user is no longer in a chatroom.
+    fn room_ended(&self, room: &str, why: RoomEnd);
+    /// The user has changed a setting of a conversation.
+    fn setting(&self, conversation: &Conversation, setting: ConversationSetting, on: bool);
+    /// Ends the session and sends the reason to the client.
+    fn kick(&self, why: Kick);
+    /// Answers the request with the number `r`.
+    fn reply(&self, r: u64, answer: &Result<Answer, Refused>);
+}
+
+/// A frame that several sessions get. The first one encodes it for all that use the same encoding.
+#[derive(Default)]
+pub struct Encoded(Mutex<Vec<(&'static str, Vec<u8>)>>);
+
+impl Encoded {
+    /// Appends the frame to `out`. `encode` does this for the first session with this encoding.
+    pub fn write(&self, encoding: &'static str, out: &mut Vec<u8>, encode: impl FnOnce(&mut Vec<u8>)) {
+        let mut known = self.0.lock();
+        if let Some((_, bytes)) = known.iter().find(|(of, _)| *of == encoding) {
+            return out.extend_from_slice(bytes);
+        }
+        let start = out.len();
+        encode(out);
+        known.push((encoding, out[start..].to_vec()));
+    }
+}
+
+/// A job for the driver.
+pub enum Job {
+    /// Inputs of the state machine, in order.
+    Inputs(Vec<Input>),
+    /// A device connects.
+    Open(Open, Arc<dyn Port>),
+    /// Requests of the server API. The caller waits for all answers.
+    Call(Call),
+    /// Events of links to other nodes. The sender waits until they are processed.
+    Peers(Vec<PeerEvent>, oneshot::Sender<()>),
+    /// Asks for the state of the node.
+    Status(oneshot::Sender<HubStatus>),
+    /// Asks the state machine something else.
+    Inspect(observers::Inspect),
+    /// Stop when all accepted items are on disk.
+    Stop,
+}
+
+/// See [`Job::Call`].
+pub struct Call {
+    requests: Vec<(UserKey, Request)>,
+    caller: oneshot::Sender<Vec<Result<Answer, Refused>>>,
+    quota: Option<Arc<ReadQuota>>,
+}
+
+/// Delay before the next attempt that [`Refused::Busy`] suggests while the node starts or shuts down.
+const RETRY: Duration = Duration::from_secs(1);
+
+struct Inner {
+    queue: mpsc::Sender<Job>,
+    reads: reads::Reads,
+    erasing: Arc<Erasing>,
+    observers: Arc<observers::Observers>,
+    watchers: watch::Watchers,
+    next_session: AtomicU64,
+    /// Time in the last result of [`Hub::new_id`], in milliseconds since 1970.
+    last_id: AtomicU64,
+    metrics: Arc<Metrics>,
+    ready: Arc<AtomicBool>,
+    closed: AtomicBool,
+}
+
+/// The state of a node, for operators.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct HubStatus {
+    /// Users who are connected to this node.
+    pub online: usize,
+    /// For each linked node, the number of items that it lacks among the newest 8,192 of this node.
+    pub lag: Vec<(NodeId, usize)>,
+    /// When the oldest item that a linked node lacks was accepted.
+    pub oldest_missing: Option<Timestamp>,
+    /// Whether the node serves users. After its start, it first catches up with the others.
+    pub ready: bool,
+    /// Whether other nodes have everything that this node has stored.
+    pub replicated: bool,
+    /// Items in the log.
+    pub items: u64,
+    /// Why the store currently refuses writes. `None` if it accepts them.
+    pub store: Option<String>,
+    /// The linked nodes whose stores refuse messages.
+    pub refusing: Vec<NodeId>,
+    /// Number of timestamps from other nodes that were more than 5 s ahead, because a clock is wrong.
+    pub skewed: u64,
+    /// The feature level of the cluster.
+    pub level: u32,
+    /// The nodes that keep it from rising: they run an older version, or are not linked.
+    pub outdated: Vec<NodeId>,
+    /// The forgotten nodes, and when they were forgotten.
+    pub forgotten: Vec<(NodeId, Timestamp)>,
+    /// Number of epochs. The limit is [`MAX_ENTRIES`](hongyan_core::log::MAX_ENTRIES).
+    pub epochs: usize,
+    /// What each known node lacks, whether it is linked or not. `None` if it has not reported since this node started.
+    pub backlog: Vec<(NodeId, Option<Backlog>)>,
+}
+
+/// The handle of a running state machine. Clones refer to the same one.
+#[derive(Clone)]
+pub struct Hub {
+    inner: Arc<Inner>,
+    /// Limits the reads of this handle.
+    quota: Option<Arc<ReadQuota>>,
+    /// The user of this handle, and the time of the user's last erasure when the handle was created.
+    user: Option<(UserId, Option<Timestamp>)>,
+}
+
+/// Settings of a hub.
+#[derive(Clone)]
+pub struct HubOptions {
+    /// Settings of the state machine.
+    pub replica: Options,
+    /// The links to other nodes. `None` for a node without peers.
+    pub links: Option<Arc<dyn Links>>,
+    /// Maximum number of jobs that wait for the driver.
+    pub queue: usize,
+    /// Whether the cluster continues with the data of this node, even if it is incomplete (`--authoritative`).
+    pub authoritative: bool,
+}
+
+impl Hub {
+    /// Starts the driver and the store thread. The receiver gets the reason when the driver ends.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or no thread can be started.
+    pub async fn start(
+        store: Arc<dyn Store>,
+        options: HubOptions,
+        metrics: Arc<Metrics>,
+        tracker: &TaskTracker,
+    ) -> Result<(Self, oneshot::Receiver<DriverEnd>), StoreError> {
+        let (queue, jobs) = mpsc::channel(options.queue);
+        let erasing = tokio::task::spawn_blocking(move || Erasing::new(store)).await;
+        let erasing = Arc::new(erasing.map_err(|_| StoreError::Failed("a read was aborted".into()))??);
+        let driver = driver::Driver::new(erasing.clone(), options, metrics.clone(), queue.clone()).await?;
+        let (reads, ready, watchers) = (driver.reads.clone(), driver.ready.clone(), driver.watchers.clone());
+        let observers = driver.observers.clone();
+        let (sender, end) = oneshot::channel();
+        tracker.spawn(async move {
+            // An error means that the node no longer waits for the driver.
+            let _ = sender.send(driver.run(jobs).await);
+        });
+        let next_session = AtomicU64::new(1);
+        let closed = AtomicBool::new(false);
+        let last_id = AtomicU64::new(0);
+        let inner = Inner {
+            queue,
+            reads,
+            erasing,
+            observers,
+            watchers,
+            next_session,
+            last_id,
+            metrics,
+            ready,
+            closed,
+        };
+        Ok((Self { inner: Arc::new(inner), quota: None, user: None }, end))
+    }
+
+    /// A handle whose reads are subject to `quota`. Those of the original handle have no limit.
+    #[must_use]
+    pub fn with_quota(&self, quota: Arc<ReadQuota>) -> Self {
+        Self { quota: Some(quota), ..self.clone() }
+    }
+
+    /// A handle whose calls are refused once `user` is erased. A request with several steps, or one that waits for the back end, can
+    /// outlast its session.
+    #[must_use]
+    pub fn until_erasure_of(self, user: UserId) -> Self {
+        Self { user: Some((user, self.inner.erasing.erased_at(user))), ..self }
+    }
+
+    /// Sends a request on behalf of `user` and waits for the answer. By then, all its changes are on disk.
+    ///
+    /// # Errors
+    /// Why the request was refused.
+    pub async fn call(&self, user: UserKey, request: Request) -> Result<Answer, Refused> {
+        self.call_all(vec![(user, request)]).await.pop().unwrap_or(Err(Refused::Busy(RETRY)))
+    }
+
+    /// Sends several requests at once. The answers have the same order.
+    pub async fn call_all(&self, requests: Vec<(UserKey, Request)>) -> Vec<Result<Answer, Refused>> {
+        let count = requests.len();
+        let busy = || (0..count).map(|_| Err(Refused::Busy(RETRY))).collect();
+        if count == 0 || self.inner.closed.load(Ordering::Acquire) || !self.is_ready() {
+            return busy();
+        }
+        if self.user.is_some_and(|(user, erased)| self.inner.erasing.erased_at(user) != erased) {
+            return vec![Err(Refused::TokenRevoked); count];
+        }
+        let (sender, answers) = oneshot::channel();
+        if self
+            .inner
+            .queue
+            .send(Job::Call(Call { requests, caller: sender, quota: self.quota.clone() }))
+            .await
+            .is_err()
+        {
+            return busy();
+        }
+        answers.await.unwrap_or_else(|_| busy())
+    }
+
+    /// Refuses further calls. During a shutdown, their changes might not reach other nodes any more.
+    pub fn close(&self) {
+        self.inner.closed.store(true, Ordering::Release);
+    }
+
+    /// Runs `read` on the blocking thread pool. It sees all items that the state machine has processed.
+    ///
+    /// # Errors
+    /// If `read` fails or panics.
+    pub async fn read<T, F>(&self, read: F) -> Result<T, StoreError>
+    where
+        T: Send + 'static,
+        F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
+    {
+        let result = self.inner.reads.run(self.quota.as_ref(), read).await;
+        if result.is_err() {
+            self.inner.metrics.store_read_errors.inc();
+        }
+        result
+    }
+
+    /// The position of the last item that reads see.
+    #[must_use]
+    pub fn end(&self) -> hongyan_core::store::Seq {
+        self.inner.reads.end()
+    }
+
+    /// Returns an unused session id.
+    #[must_use]
+    pub fn next_session(&self) -> SessionId {
+        SessionId(self.inner.next_session.fetch_add(1, Ordering::Relaxed))
+    }
+
+    /// Opens a session. The result arrives through `port`.
+    ///
+    /// # Errors
+    /// If the node is shutting down.
+    pub async fn open(&self, open: Open, port: Arc<dyn Port>) -> Result<(), Refused> {
+        self.inner.queue.send(Job::Open(open, port)).await.map_err(|_| Refused::Busy(RETRY))
+    }
+
+    /// Queues inputs of sessions. Waits while the queue is full.
+    ///
+    /// # Errors
+    /// If the node is shutting down.
+    pub async fn submit(&self, inputs: Vec<Input>) -> Result<(), Refused> {
+        self.inner.queue.send(Job::Inputs(inputs)).await.map_err(|_| Refused::Busy(RETRY))
+    }
+
+    /// Queues inputs without waiting. Returns `false` if the queue is full or closed.
+    #[must_use]
+    pub fn submit_now(&self, inputs: Vec<Input>) -> bool {
+        self.inner.queue.try_send(Job::Inputs(inputs)).is_ok()
+    }
+
+    /// Waits until these events of links are processed. Users come first, so that other nodes cannot delay them.
+    ///
+    /// # Errors
+    /// If the node is shutting down.
+    pub async fn peers(&self, events: Vec<PeerEvent>) -> Result<(), Refused> {
+        let (done, processed) = oneshot::channel();
+        let queued = self.inner.queue.send(Job::Peers(events, done)).await;
+        queued.map_err(|_| Refused::Busy(RETRY))?;
+        processed.await.map_err(|_| Refused::Busy(RETRY))
+    }
+
+    /// Corrects the number of other nodes that start a new cluster together with this one.
+    pub async fn set_founders(&self, count: usize) {
+        // An error means that the node is shutting down.
+        let _ = self.submit(vec![Input::Founders(count)]).await;
+    }
+
+    /// Whether the node serves users.
+    #[must_use]
+    pub fn is_ready(&self) -> bool {
+        self.inner.ready.load(Ordering::Relaxed)
+    }
+
+    /// The state of the node. `None` if the driver has ended.
+    pub async fn status(&self) -> Option<HubStatus> {
+        let (sender, answer) = oneshot::channel();
+        self.inner.queue.send(Job::Status(sender)).await.ok()?;
+        answer.await.ok()
+    }
+
+    /// The driver's queue, for callers that poll it for free capacity.
+    pub fn queue(&self) -> mpsc::Sender<Job> {
+        self.inner.queue.clone()
+    }
+
+    /// Asks the driver to stop when all accepted items are on disk. Further requests are refused.
+    pub async fn stop(&self) {
+        self.close();
+        // An error means that the driver has already ended.
+        let _ = self.inner.queue.send(Job::Stop).await;
+    }
+
+    /// The store, as it obeys erasures. Its methods block.
+    #[must_use]
+    pub fn erasing(&self) -> Arc<Erasing> {
+        self.inner.erasing.clone()
+    }
+
+    /// The node's metrics.
+    #[must_use]
+    pub fn metrics(&self) -> &Metrics {
+        &self.inner.metrics
+    }
+
+    /// Deletes up to `limit` items that were stored before `before`. Returns whether there are more.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn trim(&self, before: Timestamp, limit: usize) -> Result<bool, StoreError> {
+        self.read(move |view| view.store.trim(before, limit)).await
+    }
+
+    /// The current system time.
+    #[must_use]
+    pub fn now(&self) -> Timestamp {
+        now()
+    }
+
+    /// A new ULID for a message of the server API. Each is at least one millisecond later than the previous one, so that
+    /// messages keep their order. Above 1,000 ids per second, some get the same time, at most one second ahead of the clock.
+    #[must_use]
+    pub fn new_id(&self) -> MessageId {
+        let mut random = [0_u8; 16];
+        let filled = getrandom::fill(&mut random[6..]);
+        debug_assert!(filled.is_ok(), "the operating system provides random bytes");
+        let now = now().millis();
+        let next = |last: u64| Some((last + 1).clamp(now, now + 1_000));
+        let last = self.inner.last_id.fetch_update(Ordering::Relaxed, Ordering::Relaxed, next);
+        let time = next(last.unwrap_or_default()).unwrap_or(now);
+        MessageId(u128::from_be_bytes(random)).with_time(Timestamp::from_millis(time))
+    }
+}
+
+/// The current system time.
+pub fn now() -> Timestamp {
+    let since = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();
+    Timestamp(u64::try_from(since.as_micros()).unwrap_or(u64::MAX))
+}

@@ -1,0 +1,199 @@
+//! What the state machine tells the features beside chat: new items, events of chatrooms, owners and links.
+
+use super::{Hub, Job};
+use crate::follow::Readers;
+use hongyan_core::{
+    log::Vector,
+    model::{NodeId, UserId},
+    replica::{Replica, RoomEvent},
+};
+use std::{
+    sync::{
+        OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+    time::Duration,
+};
+use tokio::sync::oneshot;
+
+/// How long [`Hub::settle`] waits, and the pause between its questions.
+const SETTLE_TIME: Duration = Duration::from_secs(3);
+const SETTLE_PAUSE: Duration = Duration::from_millis(10);
+
+/// How long [`Hub::catch_up`] waits.
+const CATCH_UP_TIME: Duration = Duration::from_secs(10);
+/// Every linked node reports its new items within this time.
+const REPORT_TIME: Duration = Duration::from_millis(1_500);
+
+/// A question to the state machine. It runs in the driver, so it has to be quick.
+pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
+
+/// Shared by the driver and the handles.
+pub(super) struct Observers {
+    node: NodeId,
+    pub readers: Readers,
+    pub is_suspended: AtomicBool,
+    pub may_lack_erasures: AtomicBool,
+    pub has_found_gap: AtomicBool,
+    rooms: OnceLock<Box<dyn Fn(RoomEvent) + Send + Sync>>,
+}
+
+impl Observers {
+    pub const fn new(node: NodeId, readers: Readers) -> Self {
+        Self {
+            node,
+            readers,
+            is_suspended: AtomicBool::new(false),
+            may_lack_erasures: AtomicBool::new(false),
+            has_found_gap: AtomicBool::new(false),
+            rooms: OnceLock::new(),
+        }
+    }
+
+    pub fn room_events(&self, events: Vec<RoomEvent>) {
+        if let Some(listener) = self.rooms.get() {
+            events.into_iter().for_each(listener);
+        }
+    }
+}
+
+impl Hub {
+    /// The id of this node.
+    #[must_use]
+    pub fn node(&self) -> NodeId {
+        self.inner.observers.node
+    }
+
+    /// The readers of the log on this node.
+    #[must_use]
+    pub fn readers(&self) -> &Readers {
+        &self.inner.observers.readers
+    }
+
+    /// The owner of each user, in the same order. `None` if the driver has ended. Ask for at most a few thousand at a time.
+    pub async fn owners(&self, users: Vec<UserId>) -> Option<Vec<NodeId>> {
+        self.inspect(move |replica| users.into_iter().map(|user| replica.owner(user)).collect()).await
+    }
+
+    /// The linked nodes. `None` if the driver has ended.
+    pub async fn linked(&self) -> Option<Vec<NodeId>> {
+        self.inspect(|replica| replica.peers().map(|(peer, _)| peer).collect()).await
+    }
+
+    /// Waits until the linked nodes have stored this node's facts, and this node has all that they had stored by then. Returns a vector
+    /// of these facts, or `None` after 3 s.
+    pub async fn settle(&self) -> Option<Vector> {
+        let settled = async {
+            let mut facts = self.inspect(|replica| Vector::clone(&replica.position().vector)).await?;
+            facts.retain(|item| item.series.facts);
+            let theirs = self.wait_for({
+                let facts = facts.clone();
+                move |replica| {
+                    let mut all = Vector::new();
+                    for (_, have) in replica.peers() {
+                        have.includes(&facts).then(|| all.merge(have))?;
+                    }
+                    Some(all)
+                }
+            });
+            let theirs = theirs.await?;
+            self.wait_for(move |replica| replica.position().vector.includes(&theirs).then_some(())).await?;
+            Some(facts)
+        };
+        tokio::time::timeout(SETTLE_TIME, settled).await.ok()?
+    }
+
+    /// Waits until this node has stored all that the linked nodes have reported. Returns `false` if it cannot, or after 10 s.
+    pub async fn catch_up(&self) -> bool {
+        let mut patience = CATCH_UP_TIME;
+        if self.status().await.is_some_and(|status| status.store.is_some()) {
+            // This node gets no messages, so only the next reports tell whether there are new ones.
+            tokio::time::sleep(REPORT_TIME).await;
+            patience = REPORT_TIME;
+        }
+        let caught_up = async {
+            let theirs = self.inspect(|replica| {
+                let mut all = Vector::new();
+                replica.peers().for_each(|(_, have)| all.merge(have));
+                all
+            });
+            let theirs = theirs.await?;
+            self.wait_for(move |replica| replica.position().vector.includes(&theirs).then_some(())).await
+        };
+        tokio::time::timeout(patience, caught_up).await.is_ok_and(|done| done.is_some())
+    }
+
+    /// Asks until there is an answer. `None` if the driver has ended.
+    async fn wait_for<T: Send + 'static>(
+        &self,
+        ask: impl Fn(&Replica) -> Option<T> + Clone + Send + 'static,
+    ) -> Option<T> {
+        loop {
+            if let Some(answer) = self.inspect(ask.clone()).await? {
+                return Some(answer);
+            }
+            tokio::time::sleep(SETTLE_PAUSE).await;
+        }
+    }
+
+    /// The nodes that can work, see [`Replica::workers`]. `None` if the driver has ended.
+    pub async fn workers(&self) -> Option<Vec<NodeId>> {
+        self.inspect(Replica::workers).await
+    }
+
+    /// Whether the node serves nobody, because it cannot store a revocation. It is not [ready](Self::is_ready) then.
+    #[must_use]
+    pub fn is_suspended(&self) -> bool {
+        self.inner.observers.is_suspended.load(Ordering::Relaxed)
+    }
+
+    /// Whether [`SkippedOwnItems`](hongyan_core::replica::Problem::SkippedOwnItems) was reported since the last call.
+    #[must_use]
+    pub fn take_found_gap(&self) -> bool {
+        self.inner.observers.has_found_gap.swap(false, Ordering::Relaxed)
+    }
+
+    /// See [`Replica::may_lack_erasures`].
+    #[must_use]
+    pub fn may_lack_erasures(&self) -> bool {
+        self.inner.observers.may_lack_erasures.load(Ordering::Relaxed)
+    }
+
+    /// Why the node serves nobody, as a sentence for clients. `None` if it is ready.
+    #[must_use]
+    pub fn why_not_ready(&self) -> Option<&'static str> {
+        match (self.is_ready(), self.is_suspended()) {
+            (true, _) => None,
+            (false, true) => Some("this node cannot write to its store"),
+            (false, false) => Some("this node is starting"),
+        }
+    }
+
+    /// Sets the listener for the events of chatrooms, unless there is one. The driver calls it, so it must not block.
+    pub fn on_room_event(&self, listener: impl Fn(RoomEvent) + Send + Sync + 'static) {
+        self.inner.observers.rooms.get_or_init(|| Box::new(listener));
+    }
+
+    /// Runs `load`, which has to put the stored apps into effect. Then users get the messages that have waited for this.
+    ///
+    /// # Errors
+    /// That of `load`.
+    pub async fn apply_apps<E>(&self, load: impl Future<Output = Result<(), E>>) -> Result<(), E> {
+        let end = self.inspect(|replica| replica.position().seq).await;
+        load.await?;
+        // An error means that the node is stopping.
+        let _ = self.submit(end.map(hongyan_core::replica::Input::AppsApplied).into_iter().collect()).await;
+        Ok(())
+    }
+
+    async fn inspect<T: Send + 'static>(
+        &self,
+        ask: impl FnOnce(&Replica) -> T + Send + 'static,
+    ) -> Option<T> {
+        let (sender, answer) = oneshot::channel();
+        // An error means that the caller no longer waits.
+        let job = Job::Inspect(Box::new(move |replica| drop(sender.send(ask(replica)))));
+        self.inner.queue.send(job).await.ok()?;
+        answer.await.ok()
+    }
+}

@@ -1,0 +1,188 @@
+//! Reads of the store. Users and back ends share the time that they take.
+//!
+//! A read occupies a thread, and a core if the data is in memory. Each payer has a [`ReadQuota`]: only some of its reads run at a time, and they
+//! wait if the payer has used too much time. All payers together get a fixed number of threads, in the order of their requests.
+
+use futures_util::future::BoxFuture;
+use hongyan_core::{
+    read::{Position, View},
+    store::{Store, StoreError},
+};
+use parking_lot::{Mutex, RwLock};
+use std::{
+    any::Any,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tokio::sync::Semaphore;
+
+/// After a pause, the reads of a payer can take this long before they have to wait.
+const BURST: Duration = Duration::from_secs(1);
+/// Maximum price of a read. One that takes longer has waited for the disk or the database.
+const MAX_CHARGE: Duration = Duration::from_secs(1);
+/// Minimum number of reads that run at a time.
+const MIN_RUNNING: usize = 4;
+
+/// Limits the reads of a user or of an app's back end.
+#[derive(Debug)]
+pub struct ReadQuota {
+    running: Arc<Semaphore>,
+    /// How many seconds pass for each second of reading, on average. 0: no limit.
+    cost: f64,
+    /// At this time, the reads until now are paid for.
+    paid: Mutex<Instant>,
+}
+
+impl ReadQuota {
+    /// * `concurrent`: number of reads that run at a time.
+    /// * `millis_per_second`: average time that the reads can take per second. 0: no limit.
+    #[must_use]
+    pub fn new(concurrent: usize, millis_per_second: u32) -> Self {
+        let cost = if millis_per_second == 0 { 0.0 } else { 1_000.0 / f64::from(millis_per_second) };
+        Self { running: Arc::new(Semaphore::new(concurrent)), cost, paid: Mutex::new(Instant::now()) }
+    }
+
+    /// When the next read can start.
+    fn next(&self) -> Instant {
+        let paid = *self.paid.lock();
+        paid.checked_sub(BURST.mul_f64(self.cost)).unwrap_or(paid)
+    }
+
+    fn charge(&self, time: Duration) {
+        let mut paid = self.paid.lock();
+        *paid = (*paid).max(Instant::now()) + time.min(MAX_CHARGE).mul_f64(self.cost);
+    }
+
+    /// Whether a new quota would allow no more than this one.
+    #[must_use]
+    pub fn is_full(&self) -> bool {
+        *self.paid.lock() <= Instant::now()
+    }
+}
+
+type Read = Box<dyn FnOnce(View<'_>) -> Result<Box<dyn Any + Send>, StoreError> + Send>;
+
+/// Runs reads on the blocking thread pool.
+#[derive(Clone)]
+pub(super) struct Reads {
+    store: Arc<dyn Store>,
+    /// Reads see only items up to this position.
+    position: Arc<RwLock<Position>>,
+    running: Arc<Semaphore>,
+}
+
+impl Reads {
+    pub fn new(store: Arc<dyn Store>, position: Arc<RwLock<Position>>) -> Self {
+        let cores = std::thread::available_parallelism().map_or(1, usize::from);
+        Self { store, position, running: Arc::new(Semaphore::new((2 * cores).max(MIN_RUNNING))) }
+    }
+
+    /// The position of the last item that reads see.
+    pub fn end(&self) -> u64 {
+        self.position.read().seq
+    }
+
+    /// Runs `read` at the expense of `quota`. Reads without a quota start at once. Use them only for the node itself.
+    ///
+    /// # Errors
+    /// If `read` fails or panics.
+    pub async fn run<T, F>(&self, quota: Option<&Arc<ReadQuota>>, read: F) -> Result<T, StoreError>
+    where
+        T: Send + 'static,
+        F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
+    {
+        let read: Read = Box::new(|view| Ok(Box::new(read(view)?)));
+        Ok(*self.start(quota, read).await?.downcast().expect("`read` returns this type"))
+    }
+
+    /// Not generic, because a copy of the task for each read would add megabytes to the program.
+    fn start<'a>(
+        &'a self,
+        quota: Option<&'a Arc<ReadQuota>>,
+        read: Read,
+    ) -> BoxFuture<'a, Result<Box<dyn Any + Send>, StoreError>> {
+        Box::pin(self.wait_and_read(quota, read))
+    }
+
+    async fn wait_and_read(
+        &self,
+        quota: Option<&Arc<ReadQuota>>,
+        read: Read,
+    ) -> Result<Box<dyn Any + Send>, StoreError> {
+        let mut permits = None;
+        if let Some(quota) = quota {
+            // The semaphores are never closed.
+            let own = quota.running.clone().acquire_owned().await;
+            // A timer takes up to a millisecond, even if its time has passed.
+            let next = quota.next();
+            if next > Instant::now() {
+                tokio::time::sleep_until(next.into()).await;
+            }
+            permits = Some((own, self.running.clone().acquire_owned().await, quota.clone()));
+        }
+        let (store, end) = (self.store.clone(), self.position.read().clone());
+        let run = tokio::task::spawn_blocking(move || {
+            let started = Instant::now();
+            let result = read(View { store: &*store, end: &end });
+            // Here, because the caller may no longer wait.
+            if let Some((_, _, quota)) = &permits {
+                quota.charge(started.elapsed());
+            }
+            drop(permits);
+            result
+        });
+        run.await.unwrap_or_else(|_| Err(StoreError::Failed("a read was aborted".into())))
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn reads_wait_until_their_time_is_paid() {
+        let quota = ReadQuota::new(1, 250);
+        quota.charge(Duration::from_millis(900));
+        assert!(quota.next() <= Instant::now(), "a burst is allowed");
+        assert!(!quota.is_full());
+        (0..10).for_each(|_| quota.charge(Duration::from_secs(1)));
+        let wait = quota.next() - Instant::now();
+        assert!((38..=40).contains(&wait.as_secs()), "{wait:?}");
+        let unlimited = ReadQuota::new(1, 0);
+        unlimited.charge(Duration::from_secs(1_000));
+        assert!(unlimited.next() <= Instant::now());
+    }
+
+    #[test]
+    fn users_do_not_pay_while_the_store_does_not_respond() {
+        let quota = ReadQuota::new(1, 250);
+        quota.charge(Duration::from_secs(15));
+        assert!(quota.next() <= Instant::now());
+    }
+
+    #[tokio::test]
+    async fn a_payer_with_many_reads_does_not_delay_others() {
+        let store: Arc<dyn Store> =
+            Arc::new(hongyan_core::store::MemoryStore::new(hongyan_core::store::Indexer::default()));
+        let reads = Reads::new(store, Arc::default());
+        let (release, gate) = std::sync::mpsc::channel::<()>();
+        let gate = Arc::new(Mutex::new(gate));
+        let greedy = Arc::new(ReadQuota::new(1, 0));
+        let blocked: Vec<_> = (0..50)
+            .map(|_| {
+                let (reads, greedy, gate) = (reads.clone(), greedy.clone(), gate.clone());
+                let read = move |_: View<'_>| {
+                    let _ = gate.lock().recv();
+                    Ok(())
+                };
+                tokio::spawn(async move { reads.run(Some(&greedy), read).await })
+            })
+            .collect();
+        let other = Arc::new(ReadQuota::new(1, 0));
+        assert!(reads.run(Some(&other), |view| Ok(view.end.seq)).await.is_ok());
+        drop(release);
+        for read in blocked {
+            assert!(read.await.unwrap().is_ok());
+        }
+    }
+}

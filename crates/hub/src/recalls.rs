@@ -1,0 +1,111 @@
+//! Lets a full node obey the recalls of other nodes.
+//!
+//! A recall follows the messages of its author, which a full node does not store. The node therefore asks its peers for the recalls that it
+//! lacks, and repeats those whose messages it has. Its own recalls may use the reserve (`crates/core/src/replica/reserve.rs`).
+
+use crate::{
+    Hub,
+    peer_calls::{PeerCalls, Service},
+};
+use hongyan_core::{
+    log::{Body, Recall, RecallMarks, Vector},
+    model::{ConversationId, NodeId},
+    read::View,
+    replica::{Refused, Request},
+    store::{Result, Seq},
+};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeMap, time::Duration};
+
+/// Takes a [`Wanted`]. Answers with a [`Page`], or `None` if the store cannot be read.
+const SERVICE: Service = Service(13);
+const TIMEOUT: Duration = Duration::from_secs(5);
+/// The pause at the end of the peers' logs, and before it.
+const PAUSE: Duration = Duration::from_millis(500);
+const SHORT_PAUSE: Duration = Duration::from_millis(10);
+/// Items that a peer reads for one page, and their size in bytes.
+const ITEMS: usize = 2_048;
+const BYTES: usize = 2 << 20;
+
+#[derive(Serialize, Deserialize)]
+struct Wanted {
+    /// What the full node has stored.
+    have: Vector,
+    /// [`Page::upto`] of the previous page.
+    after: Option<Seq>,
+}
+
+#[derive(Serialize, Deserialize)]
+struct Page {
+    recalls: Vec<(Recall, RecallMarks)>,
+    /// The position up to which the peer has read its log.
+    upto: Seq,
+    /// Whether the log continues.
+    more: bool,
+}
+
+fn page(view: View<'_>, Wanted { have, after }: Wanted) -> Result<Page> {
+    let after = match after.filter(|after| *after <= view.end.seq) {
+        Some(after) => after,
+        None => view.last_checkpoint(|checkpoint| have.includes(&checkpoint.vector))?.seq,
+    };
+    let items = view.store.log(after, view.end.seq, ITEMS, BYTES)?;
+    let upto = items.last().map_or(view.end.seq, |(seq, _)| *seq);
+    let recalls = items.iter().filter_map(|(_, item)| match &item.body {
+        Body::Recall(recall) if !have.covers(item.id) => Some((recall.clone(), recall.marks)),
+        _ => None,
+    });
+    Ok(Page { recalls: recalls.collect(), upto, more: upto < view.end.seq })
+}
+
+fn has_message(view: View<'_>, Recall { from, kind, to, id, .. }: &Recall) -> Result<bool> {
+    let conversation = ConversationId::of(*kind, from.app(), from.id(), to);
+    Ok(!view.store.messages(conversation, *id..=*id, false, view.end.seq, 1)?.is_empty())
+}
+
+/// Answers the calls of full nodes.
+pub fn answer(hub: &Hub, calls: &PeerCalls) {
+    let hub = hub.clone();
+    calls.answer(SERVICE, move |_, wanted: Wanted| {
+        let hub = hub.clone();
+        async move { hub.read(move |view| page(view, wanted)).await.ok() }
+    });
+}
+
+/// Repeats the recalls of peers while this node refuses messages. Never returns.
+pub async fn run(hub: Hub, calls: PeerCalls) {
+    let mut positions = BTreeMap::new();
+    loop {
+        let is_full = hub.metrics().store_refuses.get() > 0 && hub.is_ready();
+        let peers = if is_full { calls.linked() } else { Vec::new() };
+        positions.retain(|peer, _| peers.contains(peer));
+        let mut pause = PAUSE;
+        for peer in peers {
+            if let Some((upto, more)) = repeat(&hub, &calls, peer, positions.get(&peer).copied()).await {
+                positions.insert(peer, upto);
+                pause = if more { SHORT_PAUSE } else { pause };
+            }
+        }
+        tokio::time::sleep(pause).await;
+    }
+}
+
+/// Repeats the recalls in the next page of a peer. Returns where the page ends, and whether more follow. `None`: try again later.
+async fn repeat(hub: &Hub, calls: &PeerCalls, peer: NodeId, after: Option<Seq>) -> Option<(Seq, bool)> {
+    let have = hub.read(|view| Ok(Vector::clone(&view.end.vector))).await.ok()?;
+    let page =
+        calls.call::<_, Option<Page>>(peer, SERVICE, &Wanted { have, after }, TIMEOUT).await.ok()??;
+    let requests = hub.read(move |view| {
+        let mut requests = Vec::new();
+        for (recall, marks) in page.recalls.into_iter().take(ITEMS) {
+            if has_message(view, &recall)? {
+                let Recall { from, kind, to, id, extra, .. } = recall;
+                requests.push((from, Request::Recall { kind, to, id, extra, marks }));
+            }
+        }
+        Ok(requests)
+    });
+    let answers = hub.call_all(requests.await.ok()?).await;
+    let is_busy = answers.iter().any(|answer| matches!(answer, Err(Refused::Busy(_))));
+    (!is_busy).then_some((page.upto, page.more))
+}

@@ -1,0 +1,108 @@
+//! Sets facts about users, such as names and bans.
+
+use super::Hub;
+use hongyan_core::{
+    log::{FactKey, FactValue},
+    model::{NodeId, Timestamp, UserKey},
+    replica::{Refused, Request},
+    store::{Space, Store as _, StoreError},
+};
+use std::sync::Arc;
+
+/// Why a change of facts failed. If the change contained several facts, some of them may have been stored.
+#[derive(Debug, thiserror::Error)]
+pub enum NotRegistered {
+    /// The store cannot be read.
+    #[error(transparent)]
+    Store(#[from] StoreError),
+    /// The change was refused.
+    #[error(transparent)]
+    Refused(#[from] Refused),
+}
+
+impl From<NotRegistered> for Refused {
+    fn from(why: NotRegistered) -> Self {
+        match why {
+            NotRegistered::Store(error) => error.into(),
+            NotRegistered::Refused(why) => why,
+        }
+    }
+}
+
+impl Hub {
+    /// Sets facts and returns when they are on disk. Skips unchanged names, pictures and registrations. Other facts are always
+    /// written, because another node may have changed them without this node knowing it yet.
+    ///
+    /// A full store still accepts removals. They are not made if a new value before them is refused, so list replacements first.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or a change was refused.
+    pub async fn set(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Result<(), NotRegistered> {
+        let known = self.read(move |view| {
+            let known = |(key, value): (FactKey, _)| view.store.fact(&key).map(|known| (key, value, known));
+            facts.into_iter().map(known).collect::<Result<Vec<_>, _>>()
+        });
+        let changed = known.await?.into_iter().filter_map(|(key, value, known)| {
+            let replaces = known.as_ref().map_or(Timestamp::ZERO, |fact| fact.at);
+            let is_profile = matches!(key, FactKey::Name(_) | FactKey::Portrait(_) | FactKey::Registered(_));
+            let same = is_profile && known.and_then(|fact| fact.value) == value;
+            (!same).then(|| (key.user().clone(), Request::Set { key, value, replaces }))
+        });
+        let mut requests: Vec<_> = changed.collect();
+        let is_removal = |(_, request): &(_, Request)| matches!(request, Request::Set { value: None, .. });
+        let is_full = self.erasing().space() != Space::Free;
+        let first_removal = requests.iter().position(is_removal).filter(|_| is_full);
+        let rest = requests.split_off(first_removal.unwrap_or(requests.len()));
+        for part in [requests, rest] {
+            for answer in self.call_all(part).await {
+                answer?;
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes a lost node from the cluster, so that no node waits for it. If it returns, it is a member again.
+    ///
+    /// # Errors
+    /// If the node is linked, or another one is too old for this.
+    pub async fn forget(&self, node: NodeId) -> Result<(), Refused> {
+        self.forget_all(&[node]).await
+    }
+
+    /// The same for several nodes. None of them keeps the feature level from rising.
+    ///
+    /// # Errors
+    /// If one of them is linked, or another node is too old for this.
+    pub async fn forget_all(&self, nodes: &[NodeId]) -> Result<(), Refused> {
+        let Some(key) = nodes.first().map(|node| FactKey::Forgotten(*node)) else { return Ok(()) };
+        self.call(key.user().clone(), Request::Level { level: key.level(), without: nodes.to_vec() }).await?;
+        let fact = |node: &NodeId| (FactKey::Forgotten(*node), Some(FactValue::Time(self.now())));
+        Ok(self.set(nodes.iter().map(fact).collect()).await?)
+    }
+
+    /// Registers a user, unless this has already been done, and sets the name and picture that are given.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or the change was refused.
+    pub async fn register(
+        &self,
+        user: &UserKey,
+        name: Option<Arc<str>>,
+        portrait: Option<Arc<str>>,
+    ) -> Result<(), NotRegistered> {
+        let key = FactKey::Registered(user.clone());
+        let registered = {
+            let key = key.clone();
+            self.read(move |view| view.store.fact(&key)).await?
+        };
+        let mut facts = Vec::new();
+        if registered.is_none_or(|fact| fact.value.is_none()) {
+            facts.push((key, Some(FactValue::Time(self.now()))));
+        }
+        facts.extend(name.map(|name| (FactKey::Name(user.clone()), Some(FactValue::Text(name)))));
+        facts.extend(
+            portrait.map(|address| (FactKey::Portrait(user.clone()), Some(FactValue::Text(address)))),
+        );
+        self.set(facts).await
+    }
+}

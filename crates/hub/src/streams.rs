@@ -1,0 +1,92 @@
+//! Turns streamed text into messages, and ends the streams whose writers have gone. The state machine keeps the text
+//! (`crates/core/src/replica/streaming.rs`).
+
+use crate::Hub;
+use hongyan_core::{
+    model::{Content, INTERRUPTED, MessageId, UserKey},
+    replica::{Answer, Outgoing, Piece, Refused, Request},
+};
+use serde_json::value::RawValue;
+use std::{collections::BTreeMap, time::Duration};
+
+/// Time between two searches for abandoned streams.
+const EVERY: Duration = Duration::from_secs(2);
+/// Bytes that [`content`] adds to the template and the text, at most.
+pub const OVERHEAD: usize = INTERRUPTED.len() + r#""content":"","#.len();
+
+/// The fields of a content other than its text. `None` if it is not a JSON object.
+fn fields(template: &Content) -> Option<BTreeMap<String, &RawValue>> {
+    let mut fields: BTreeMap<String, &RawValue> = serde_json::from_slice(template.json()).ok()?;
+    fields.retain(|name, _| name != "content" && name != "interrupted");
+    Some(fields)
+}
+
+/// The text in a content. `None` if the content cannot take streamed text.
+#[must_use]
+pub fn text(content: &Content) -> Option<String> {
+    let fields: BTreeMap<String, &RawValue> = serde_json::from_slice(content.json()).ok()?;
+    fields.get("content").map_or_else(|| Some(String::new()), |text| serde_json::from_str(text.get()).ok())
+}
+
+/// The template with `text` as its field `content`.
+#[must_use]
+pub fn content(template: &Content, text: &str, is_interrupted: bool) -> Content {
+    let mut json = String::from(if is_interrupted { INTERRUPTED } else { "{" });
+    json.push_str(&format!(r#""content":{}"#, serde_json::Value::from(text)));
+    for (name, value) in fields(template).unwrap_or_default() {
+        json.push_str(&format!(",{}:{}", serde_json::Value::from(name), value.get()));
+    }
+    json.push('}');
+    Content::trusted(json.into())
+}
+
+/// The sender of a stream and the message that ends it.
+#[must_use]
+pub fn message(stream: &Piece, is_interrupted: bool) -> Option<(UserKey, Outgoing)> {
+    let head = stream.head.as_deref()?;
+    let message = Outgoing {
+        cid: head.cid,
+        kind: head.kind,
+        to: head.to.clone(),
+        class: head.class.clone(),
+        content: content(&head.content, &stream.text, is_interrupted),
+        flags: head.flags,
+        push: head.push.clone(),
+        only: head.only.clone(),
+        marks: head.marks,
+        check_allowed: false,
+        again: true,
+        follows: None,
+    };
+    Some((head.from.clone(), message))
+}
+
+/// One of the user's open streams, with its whole text. `None` if its writer has just finished it.
+///
+/// # Errors
+/// If there is no such stream.
+pub async fn find(hub: &Hub, user: &UserKey, id: MessageId) -> Result<Option<Piece>, Refused> {
+    Ok(match hub.call(user.clone(), Request::Streamed(id)).await? {
+        Answer::Streams(mut streams) => streams.pop(),
+        _ => None,
+    })
+}
+
+/// Stores the text of abandoned streams. With `all`, that of all streams. Streams without text leave no message.
+pub async fn end_abandoned(hub: &Hub, all: bool) {
+    let Ok(Answer::Streams(streams)) = hub.call(UserKey::of_cluster(), Request::Abandoned(all)).await else {
+        return;
+    };
+    let messages =
+        streams.iter().filter(|stream| !stream.text.is_empty()).filter_map(|stream| message(stream, true));
+    // The state machine names a stream again if this fails.
+    hub.call_all(messages.map(|(from, message)| (from, Request::Send(message))).collect()).await;
+}
+
+/// Ends abandoned streams. Never returns.
+pub async fn run(hub: Hub) {
+    loop {
+        tokio::time::sleep(EVERY).await;
+        end_abandoned(&hub, false).await;
+    }
+}

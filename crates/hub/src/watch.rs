@@ -1,0 +1,218 @@
+//! Tells features which [records](hongyan_core::log::FactKey::Record) have changed, whichever node has written them.
+
+use super::Hub;
+use futures_util::{FutureExt as _, future::select_all};
+use hongyan_core::{
+    log::{Body, FactKey, Item, Table},
+    model::UserKey,
+};
+use hongyan_support::throttle::Throttle;
+use parking_lot::Mutex;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt::Display,
+    sync::Arc,
+    time::Duration,
+};
+use tokio::{sync::broadcast, time::Instant};
+
+/// Changes of a table that can wait for a watcher.
+const WAITING: usize = 1_024;
+/// The additional pause after a watcher has failed.
+const RETRY: Duration = Duration::from_secs(1);
+
+/// A change of one table, or of the registrations of users.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Change {
+    /// A write of the record with this owner and name was stored. A later write may have replaced it, so read the record.
+    Record(UserKey, Arc<str>),
+    /// Too many records have changed. Read all of them again.
+    Unknown,
+}
+
+/// A subscription to changes.
+pub struct Changes(broadcast::Receiver<Change>);
+
+impl Changes {
+    /// Waits for the next change. Cancelling it loses none.
+    async fn next(&mut self) -> Change {
+        match self.0.recv().await {
+            Ok(change) => change,
+            Err(broadcast::error::RecvError::Lagged(_)) => {
+                self.0 = self.0.resubscribe();
+                Change::Unknown
+            }
+            Err(broadcast::error::RecvError::Closed) => std::future::pending().await,
+        }
+    }
+
+    /// The next change, if one is waiting.
+    pub fn try_next(&mut self) -> Option<Change> {
+        tokio::task::unconstrained(self.next()).now_or_never()
+    }
+}
+
+/// What a watcher has to read.
+#[derive(Debug, PartialEq, Eq)]
+pub enum Changed {
+    /// All records: at first, after a failure, and after too many changes.
+    All,
+    /// The records with these tables, owners and names.
+    Records(BTreeSet<(Table, UserKey, Arc<str>)>),
+}
+
+impl Changed {
+    fn add(&mut self, table: Table, change: Change) {
+        match (&mut *self, change) {
+            (Self::Records(records), Change::Record(owner, name)) => {
+                records.insert((table, owner, name));
+            }
+            (Self::All, _) | (_, Change::Unknown) => *self = Self::All,
+        }
+    }
+}
+
+/// Keeps a feature up to date with some tables. The feature calls [`Self::next`] and [`Self::done`] in turn.
+pub struct Watch {
+    tables: Vec<(Table, Changes)>,
+    delay: Duration,
+    /// The changes that have arrived, and when they are returned.
+    pending: Option<(Changed, Instant)>,
+    warnings: Throttle,
+}
+
+impl Watch {
+    fn new(watchers: &Watchers, tables: &[Table], delay: Duration) -> Self {
+        Self {
+            tables: tables.iter().map(|table| (*table, watchers.subscribe(Watched::Table(*table)))).collect(),
+            delay,
+            pending: Some((Changed::All, Instant::now() + delay)),
+            warnings: Throttle::new(),
+        }
+    }
+
+    /// Waits for changes. Cancelling it loses none.
+    pub async fn next(&mut self) -> Changed {
+        if self.pending.is_none() {
+            let first = self
+                .tables
+                .iter_mut()
+                .map(|(table, changes)| changes.next().map(|change| (*table, change)).boxed());
+            let ((table, change), ..) = select_all(first).await;
+            let mut changed = Changed::Records(BTreeSet::new());
+            changed.add(table, change);
+            self.pending = Some((changed, Instant::now() + self.delay));
+        }
+        if let Some((_, due)) = self.pending.as_ref().filter(|(_, due)| *due > Instant::now()) {
+            tokio::time::sleep_until(*due).await;
+        }
+        let mut changed = self.pending.take().map_or(Changed::All, |(changed, _)| changed);
+        for (table, changes) in &mut self.tables {
+            for change in std::iter::from_fn(|| changes.try_next()).take(WAITING) {
+                changed.add(*table, change);
+            }
+        }
+        changed
+    }
+
+    /// Reports whether the changes were applied. After an error, the next result is [`Changed::All`].
+    ///
+    /// * `what`: completes the warning "cannot …".
+    pub fn done<T>(&mut self, what: &str, result: Result<T, impl Display>) {
+        let Err(error) = result else { return };
+        if self.warnings.allows() {
+            tracing::warn!(%error, "cannot {what}. The node tries again");
+        }
+        self.pending = Some((Changed::All, Instant::now() + self.delay + RETRY));
+    }
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Watched {
+    Table(Table),
+    Registrations,
+}
+
+/// The subscriptions of a node.
+#[derive(Clone, Default)]
+pub(super) struct Watchers(Arc<Mutex<BTreeMap<Watched, broadcast::Sender<Change>>>>);
+
+impl Watchers {
+    fn subscribe(&self, what: Watched) -> Changes {
+        Changes(self.0.lock().entry(what).or_insert_with(|| broadcast::Sender::new(WAITING)).subscribe())
+    }
+
+    /// Announces the records and registrations among items that were stored.
+    pub fn stored(&self, items: &[Arc<Item>]) {
+        for item in items {
+            match &item.body {
+                Body::Fact(FactKey::Record(table, owner, name), _) => {
+                    self.announce(Watched::Table(*table), owner, name.clone());
+                }
+                Body::Fact(FactKey::Registered(user), _) => {
+                    self.announce(Watched::Registrations, user, Arc::default());
+                }
+                _ => {}
+            }
+        }
+    }
+
+    fn announce(&self, what: Watched, owner: &UserKey, name: Arc<str>) {
+        if let Some(sender) = self.0.lock().get(&what) {
+            // An error means that nobody watches any more.
+            let _ = sender.send(Change::Record(owner.clone(), name));
+        }
+    }
+}
+
+impl Hub {
+    /// Watches one or more tables. Changes are collected for `delay`, so that one piece of work serves them all.
+    #[must_use]
+    pub fn watch(&self, tables: &[Table], delay: Duration) -> Watch {
+        Watch::new(&self.inner.watchers, tables, delay)
+    }
+
+    /// The registrations of users from now on. Each change has the user as its owner, and no name.
+    #[must_use]
+    pub fn registrations(&self) -> Changes {
+        self.inner.watchers.subscribe(Watched::Registrations)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn write(watchers: &Watchers, table: Table, name: &str) -> (Table, UserKey, Arc<str>) {
+        watchers.announce(Watched::Table(table), &UserKey::of_cluster(), name.into());
+        (table, UserKey::of_cluster(), name.into())
+    }
+
+    #[tokio::test]
+    async fn a_watch_begins_with_all_records_and_then_collects_the_changes_of_its_tables() {
+        let watchers = Watchers::default();
+        let mut watch = Watch::new(&watchers, &[Table::FILES, Table::CHECKSUMS], Duration::from_millis(20));
+        assert_eq!(watch.next().await, Changed::All);
+        let first = write(&watchers, Table::FILES, "a");
+        assert_eq!(watch.next().now_or_never(), None, "the delay has begun, and this call is cancelled");
+        write(&watchers, Table::FILES, "a");
+        write(&watchers, Table::WORDS, "b");
+        let second = write(&watchers, Table::CHECKSUMS, "c");
+        assert_eq!(watch.next().await, Changed::Records([first, second].into()));
+    }
+
+    #[tokio::test]
+    async fn all_records_are_read_after_too_many_changes_and_after_a_failure() {
+        let watchers = Watchers::default();
+        let mut watch = Watch::new(&watchers, &[Table::FILES], Duration::ZERO);
+        watch.next().await;
+        for number in 0..=WAITING {
+            write(&watchers, Table::FILES, &number.to_string());
+        }
+        assert_eq!(watch.next().await, Changed::All);
+        watch.done("read", Ok::<_, &str>(()));
+        assert_eq!(watch.next().now_or_never(), None);
+        watch.done("read", Err::<(), _>("no disk"));
+        assert_eq!(watch.next().await, Changed::All);
+    }
+}

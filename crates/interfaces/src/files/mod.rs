@@ -1,0 +1,87 @@
+//! Uploaded files.
+
+mod error;
+mod id;
+
+pub use error::{Code, FileError};
+pub use id::{FileId, PREFIX};
+
+use async_trait::async_trait;
+use hongyan_core::model::{Timestamp, UserKey};
+use std::net::IpAddr;
+
+/// The files of a cluster.
+#[async_trait]
+pub trait FileStore: Send + Sync {
+    /// The link to a file. `base` is the public address at which the caller has reached this node.
+    fn link(&self, id: FileId, base: &str) -> String;
+
+    /// A complete file.
+    async fn info(&self, id: FileId) -> Result<FileInfo, FileError>;
+
+    /// Up to `limit` complete files of a user.
+    async fn of_user(
+        &self,
+        user: &UserKey,
+        after: Option<FileId>,
+        limit: usize,
+    ) -> Result<FilePage, FileError>;
+
+    /// Exempts a complete file of `owner` from `files.retention`, or ends the exemption.
+    async fn keep(&self, id: FileId, owner: &UserKey, kept: bool) -> Result<(), FileError>;
+
+    /// Deletes all files and uploads of a user, and returns their number.
+    async fn delete_all_of(&self, user: &UserKey) -> Result<usize, FileError>;
+
+    /// A token for RongCloud's upload script. It ends with the user's token of the time `issued`.
+    async fn upload_token(
+        &self,
+        user: &UserKey,
+        issued: Timestamp,
+        address: IpAddr,
+    ) -> Result<UploadToken, FileError>;
+
+    /// The link to the file that this script has uploaded under a key.
+    async fn link_of_key(
+        &self,
+        user: &UserKey,
+        key: &str,
+        name: Option<&str>,
+        base: &str,
+    ) -> Result<String, FileError>;
+}
+
+/// A complete file.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FileInfo {
+    /// See [`FileStore::link`].
+    pub id: FileId,
+    /// The uploader, or a user with an empty id for the back end.
+    pub owner: UserKey,
+    /// The name for downloads.
+    pub name: String,
+    /// In bytes.
+    pub size: u64,
+    /// The detected type.
+    pub media_type: String,
+    /// When the upload was completed, in milliseconds since 1970.
+    pub at: u64,
+}
+
+/// A page of files, in the order of their ids.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct FilePage {
+    /// The files.
+    pub files: Vec<FileInfo>,
+    /// `after` for the next page. `None` on the last one.
+    pub next: Option<FileId>,
+}
+
+/// Lets a page upload files on behalf of a user, and nothing else.
+#[derive(Clone, PartialEq, Eq)]
+pub struct UploadToken {
+    /// The token.
+    pub token: String,
+    /// When it expires.
+    pub expires: Timestamp,
+}

@@ -1,0 +1,53 @@
+//! The webhooks for sessions and for the texts of clients.
+
+use async_trait::async_trait;
+use hongyan_core::{
+    model::{Conversation, UserKey},
+    replica::{Outgoing, SessionId},
+};
+use std::{net::IpAddr, sync::Arc};
+
+/// The back ends of apps.
+#[async_trait]
+pub trait BackEnds: Send + Sync {
+    /// Whether the app has the webhook `before_send`.
+    fn checks_messages(&self, app: &str) -> bool;
+
+    /// Whether it also gets the texts that are not messages.
+    fn checks_texts(&self, app: &str) -> bool;
+
+    /// Asks about a message of a client, and applies the changes of the back end.
+    async fn before_send(
+        &self,
+        from: &UserKey,
+        address: IpAddr,
+        message: &mut Outgoing,
+    ) -> Result<(), Rejected>;
+
+    /// Asks about a text as about a message of this class. Returns the text to use.
+    async fn before_text(
+        &self,
+        from: &UserKey,
+        address: IpAddr,
+        conversation: Option<&Conversation>,
+        class: &str,
+        text: &str,
+    ) -> Result<Arc<str>, Rejected>;
+
+    /// Reports that a session has begun. Does not block.
+    fn session_began(&self, id: SessionId, user: &UserKey, address: IpAddr);
+
+    /// Reports that it has ended.
+    fn session_ended(&self, id: SessionId, by_client: bool);
+}
+
+/// Why a message may not be sent. The text is for its sender.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum Rejected {
+    /// The back end has refused it, or has not answered and `before_send_failure` is `refuse`.
+    #[error("{0}")]
+    Refused(String),
+    /// It was not checked. The client can send it again.
+    #[error("too many messages wait for the application's server")]
+    Busy,
+}

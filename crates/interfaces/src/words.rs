@@ -1,0 +1,26 @@
+//! Sensitive words.
+
+use hongyan_core::model::Content;
+
+/// Applies the sensitive words of apps.
+pub trait WordFilter: Send + Sync {
+    /// Whether an app has sensitive words.
+    fn has(&self, app: &str) -> bool;
+
+    /// Checks the texts that clients display of a message.
+    fn check(&self, app: &str, class: &str, content: &Content) -> Verdict;
+
+    /// Checks a plain text.
+    fn check_text(&self, app: &str, text: &str) -> Verdict<String>;
+}
+
+/// The result of a check.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Verdict<T = Content> {
+    /// There is no sensitive word.
+    Pass,
+    /// Words were replaced. This is the result.
+    Replaced(T),
+    /// A word blocks the message.
+    Blocked,
+}

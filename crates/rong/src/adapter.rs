@@ -1,0 +1,360 @@
+//! Runs a session with a client of the vendor's protocol, independent of the transport.
+//!
+//! A transport passes frames to [`Adapter::receive`], waits for [`Adapter::ready`], and sends what [`Adapter::take`] returns. Requests that
+//! have to wait are futures of the adapter, so they end with the session.
+
+use super::{
+    GROUP_LIMITS, Shared, devices,
+    dialect::{Dialect, FAR},
+    frame::{Call, Incoming, Outgoing},
+    link::Link,
+    messages::PAGE_BYTES,
+    notice::{Notice, REPEAT_AFTER},
+    schema::Pull,
+    sending,
+    status::Failure,
+    tap::Tap,
+    topics,
+};
+use bytes::Bytes;
+use futures_util::{
+    FutureExt as _, StreamExt as _,
+    future::{BoxFuture, poll_fn},
+    stream::FuturesUnordered,
+};
+use hongyan_core::{log::Vector, model::Timestamp, read::CatchUp, replica::Input, store::StoreError};
+use hongyan_edge::{
+    Edge,
+    peers::nodes,
+    protocol::{
+        ClientFrame,
+        codec::json::Json,
+        errors::{ClientError, Code},
+    },
+    requests,
+    session::{End, Session, Transport, open},
+};
+use hongyan_server::public::Caller;
+use std::{
+    pin::Pin,
+    sync::{Arc, atomic::Ordering},
+    task::{Context, Poll},
+    time::Duration,
+};
+use tokio::time::{Sleep, sleep, timeout};
+
+/// Requests of a session that are in progress. The transport reads no more until one is answered.
+const MAX_TASKS: usize = 64;
+/// A browser with an unknown time resumes this long before it, in microseconds: an hour.
+const MARGIN: u64 = 3_600_000_000;
+/// New devices get the unread messages of this period, in microseconds: seven days.
+const NEW_DEVICE: u64 = 7 * 86_400_000_000;
+/// Earlier values, in milliseconds, are not times: the browser is new.
+const FIRST_TIME: i64 = 1_000_000_000_000;
+/// Time for each step of a move: the confirmation of the last page, and the replication of the cursor.
+const MOVE_STEP: Duration = Duration::from_millis(1_500);
+const MOVE_CHECK: Duration = Duration::from_millis(50);
+
+/// A request in progress. The result is its response.
+pub type Task = BoxFuture<'static, Option<Outgoing>>;
+
+/// See the module documentation.
+pub struct Adapter {
+    pub link: Link,
+    tasks: FuturesUnordered<Task>,
+    out: Vec<Outgoing>,
+    /// Runs while the client is expected to pull.
+    repeat: Option<Pin<Box<Sleep>>>,
+    has_pulled: bool,
+    /// The random part of the next message's id.
+    next_id: u64,
+}
+
+impl Adapter {
+    /// Opens a session. It gets no entries until the first pull tells which browser it is.
+    pub async fn connect(
+        edge: &Arc<Edge>,
+        shared: &Arc<Shared>,
+        token: &str,
+        dialect: Dialect,
+        transport: Transport,
+        caller: Caller,
+    ) -> Result<Self, Code> {
+        let address = caller.address;
+        let connected = Self::open(edge, shared, token, dialect, transport, caller).await;
+        connected.map_err(|error| {
+            edge.hub.metrics().requests_refused.get(error.code.word()).inc();
+            tracing::debug!(code = error.code.word(), %address, %error, "RongCloud client refused");
+            error.code
+        })
+    }
+
+    async fn open(
+        edge: &Arc<Edge>,
+        shared: &Arc<Shared>,
+        token: &str,
+        dialect: Dialect,
+        transport: Transport,
+        caller: Caller,
+    ) -> Result<Self, ClientError> {
+        if !dialect.is_supported() {
+            return Err(ClientError::new(Code::UnsupportedVersion, "the SDK is too old; use RongIMLib.js"));
+        }
+        if !shared.accepts_clients(edge) {
+            return Err(ClientError::new(Code::Busy, "this node accepts no clients at the moment"));
+        }
+        let no_random = |_| ClientError::new(Code::Internal, "the system provides no random numbers");
+        let next_id = getrandom::u64().map_err(no_random)?;
+        // Navigation addresses can follow the token. Tabs must not replace each other, so each connection is a device.
+        let (token, device) =
+            (token.split('@').next(), format!("rong-{:016x}", getrandom::u64().map_err(no_random)?));
+        let hello =
+            serde_json::json!({ "t": "hello", "v": 1, "token": token, "device": device, "amendments": true });
+        let (hello, tap) =
+            (Bytes::from(hello.to_string()), Arc::new(Tap::new(caller.base, edge.config.limits.outbox)));
+        let session =
+            open::open_with(edge, &Json, &hello, transport, caller.address, Some(tap.clone())).await?;
+        let link = Link { session, shared: shared.clone(), tap, dialect };
+        let tasks = FuturesUnordered::new();
+        let adapter = Self { link, tasks, out: Vec::new(), repeat: None, has_pulled: false, next_id };
+        let session = adapter.link.session.clone();
+        let begun = wait_for(&session, |session| session.is_welcomed() || session.ended().is_some());
+        let _ = timeout(edge.config.sessions.hello_timeout, begun).await;
+        match session.ended() {
+            None if session.is_welcomed() => Ok(adapter),
+            Some(End::Code(code)) => Err(ClientError::new(code, code.word())),
+            _ => Err(ClientError::new(Code::Busy, "the node is busy")),
+        }
+    }
+
+    /// Whether the transport may read the next frame.
+    pub fn accepts(&self) -> bool {
+        self.tasks.len() < MAX_TASKS && !self.link.tap.lock().has_moved
+    }
+
+    /// Processes a frame of `bytes` bytes.
+    pub async fn receive(&mut self, frame: Incoming, bytes: usize) {
+        match frame {
+            Incoming::Publish(call) => {
+                self.link.process(bytes, Vec::new()).await;
+                self.next_id = self.next_id.wrapping_add(1);
+                // Boxed, because an idle session would otherwise reserve the memory of this future.
+                let task = Box::pin(sending::publish(self.link.clone(), call, self.next_id)).await;
+                self.tasks.push(task);
+            }
+            Incoming::Query(call) if call.topic == "pullMsg" => self.pull(&call, bytes),
+            Incoming::Query(call) => {
+                requests::process_control(&self.link.session, bytes);
+                self.next_id = self.next_id.wrapping_add(1);
+                self.tasks.push(topics::query(self.link.clone(), call, self.next_id).map(Some).boxed());
+            }
+            Incoming::Confirm(id) => {
+                // Like an ack of new entries, the first confirmation of a page does not count as a frame.
+                if !self.confirm(Some(id)) {
+                    requests::process_control(&self.link.session, bytes);
+                }
+            }
+            Incoming::Acknowledge(_) => requests::process_control(&self.link.session, bytes),
+            Incoming::Ping => {
+                requests::process_control(&self.link.session, bytes);
+                self.out.push(Outgoing::Pong);
+            }
+            Incoming::Disconnect => self.link.session.end(End::Bye, ""),
+        }
+        if let Some(pause) = self.link.session.pause() {
+            Box::pin(sleep(pause)).await;
+        }
+    }
+
+    /// The client has the answer to the pull `id`, or to its last one. Returns whether that was not known.
+    pub fn confirm(&self, id: Option<u16>) -> bool {
+        let mut state = self.link.tap.lock();
+        let was_confirmed = state.inbox.is_confirmed();
+        let in_time = state.inbox.confirm(id);
+        let is_news = !was_confirmed && state.inbox.is_confirmed();
+        drop(state);
+        if !in_time {
+            self.link.session.end(End::Code(Code::Timeout), "the client has confirmed a page too late");
+        }
+        is_news
+    }
+
+    fn pull(&mut self, call: &Call, bytes: usize) {
+        let Ok(Pull { sync_time }) = self.link.dialect.decode(&call.payload) else {
+            requests::process_control(&self.link.session, bytes);
+            return self.out.push(Outgoing::answer(call.id, Failure::INVALID.0, Vec::new()));
+        };
+        self.confirm(None);
+        // A pull that the server has asked for does not count as a frame, so that receiving does not use up the user's quota.
+        let was_expected = self.link.tap.lock().inbox.pulled(call.id);
+        if was_expected {
+            requests::process(&self.link.session, bytes, Vec::new());
+        } else {
+            requests::process_control(&self.link.session, bytes);
+        }
+        if !std::mem::replace(&mut self.has_pulled, true) {
+            let link = self.link.clone();
+            self.tasks.push(Box::pin(async move {
+                if resume(&link, sync_time.clamp(0, FAR)).await.is_err() {
+                    link.session.end(End::Code(Code::Internal), "the server cannot read its store");
+                }
+                None
+            }));
+        }
+    }
+
+    /// Waits until there is something to acknowledge, the session has ended, or, if the transport `can_send`, there are frames.
+    pub async fn ready(&mut self, can_send: bool) {
+        poll_fn(|cx| self.poll(cx, can_send)).await;
+    }
+
+    fn poll(&mut self, cx: &mut Context<'_>, can_send: bool) -> Poll<()> {
+        self.link.session.waker.register(cx.waker());
+        let move_after = self.link.tap.lock().move_after.take();
+        if let Some(after) = move_after {
+            self.tasks.push(prepare_move(self.link.clone(), after).map(|()| None).boxed());
+        }
+        let was_full = self.tasks.len() >= MAX_TASKS;
+        while self.out.len() < MAX_TASKS
+            && self.out.iter().map(Outgoing::payload_size).sum::<usize>() < PAGE_BYTES
+            && let Poll::Ready(Some(response)) = self.tasks.poll_next_unpin(cx)
+        {
+            self.out.extend(response);
+        }
+        let Link { session, tap, dialect, .. } = &self.link;
+        let mut state = tap.lock();
+        let has_acknowledgement = state.inbox.settle();
+        if self.repeat.as_mut().is_some_and(|timer| timer.poll_unpin(cx).is_ready()) {
+            self.repeat = None;
+            state.notices().for_each(Notice::repeat);
+        }
+        if can_send {
+            if let Some((id, page)) = state.inbox.answer(&session.client.user) {
+                let confirm = !state.inbox.is_confirmed();
+                self.out.push(Outgoing::Answer { id, status: 0, confirm, payload: dialect.encode(&page) });
+            }
+            // A polling client would see a notice before it has processed an answer in the same response.
+            let has_answer = self.out.iter().any(|frame| matches!(frame, Outgoing::Answer { .. }));
+            if session.client.transport == Transport::WebSocket || !has_answer {
+                state.take_notices(&session.client.user, *dialect, &mut self.out);
+            }
+        }
+        let expects_pull = state.notices().any(|notice| notice.is_sent());
+        let has_moved = state.has_moved;
+        drop(state);
+        if !expects_pull {
+            self.repeat = None;
+        } else if self.repeat.is_none() {
+            // Registers the waker.
+            let _ = self.repeat.insert(Box::pin(sleep(REPEAT_AFTER))).poll_unpin(cx);
+        }
+        if has_moved && self.tasks.is_empty() && self.out.is_empty() {
+            session.end(End::Leaving, "");
+        }
+        let has_room = was_full && self.tasks.len() < MAX_TASKS;
+        let is_ready =
+            has_acknowledgement || has_room || can_send && (!self.out.is_empty() || session.wants_probe());
+        if is_ready || session.ended().is_some() || session.is_aborted() {
+            Poll::Ready(())
+        } else {
+            Poll::Pending
+        }
+    }
+
+    /// Tells the state machine what the client has confirmed.
+    pub async fn acknowledge(&mut self) {
+        let confirmed = self.link.tap.lock().inbox.take_acknowledgement();
+        if let Some(n) = confirmed {
+            self.link.process(0, vec![Ok(ClientFrame::Ack(n))]).await;
+        }
+    }
+
+    /// The frames to be sent.
+    pub fn take(&mut self) -> Vec<Outgoing> {
+        if !self.out.is_empty() {
+            self.link.session.hub.metrics().frames_sent.add(self.out.len() as u64);
+        }
+        std::mem::take(&mut self.out)
+    }
+}
+
+impl Drop for Adapter {
+    /// Closes the session, and writes the cursor of its browser. A drain waits for that.
+    fn drop(&mut self) {
+        if tokio::runtime::Handle::try_current().is_err() {
+            return;
+        }
+        let edge = &self.link.session.edge;
+        let device = self.link.tap.lock().inbox.device.take();
+        if let Some(device) = device.filter(|device| device.has_changed()) {
+            edge.closing.fetch_add(1, Ordering::AcqRel);
+            let of = edge.clone();
+            edge.tracker.spawn(async move {
+                devices::save(&of.hub, &[device]).await;
+                of.closing.fetch_sub(1, Ordering::AcqRel);
+            });
+        }
+        open::close(&self.link.session);
+    }
+}
+
+/// Waits until a condition about the session holds. It has to be one whose change wakes the transport.
+pub async fn wait_for(session: &Session, holds: impl Fn(&Session) -> bool) {
+    poll_fn(|cx| {
+        session.waker.register(cx.waker());
+        if holds(session) { Poll::Ready(()) } else { Poll::Pending }
+    })
+    .await;
+}
+
+/// Starts the catch-up of the browser that has sent `time`.
+async fn resume(link: &Link, time: i64) -> Result<(), StoreError> {
+    let (session, user) = (&link.session, link.user().clone());
+    let device = link.shared.devices.find(&session.hub, session.edge.node(), &user, time).await?;
+    let (of, now, since) =
+        (device.clone(), session.hub.now(), Timestamp::from_millis(time as u64).minus(MARGIN));
+    let catch_up = session.hub.read(move |view| {
+        // An unknown browser counts as a new device, unless it was away for longer than that would cover.
+        if of.time != time && time >= FIRST_TIME && since < now.minus(NEW_DEVICE) {
+            let start: &Vector = &view.last_checkpoint(|checkpoint| checkpoint.at <= since)?.vector;
+            let known = Some(start.clone());
+            of.advance(start);
+            return CatchUp::begin(view, &user, known, now, GROUP_LIMITS);
+        }
+        CatchUp::begin(view, &user, of.cursor(), now, GROUP_LIMITS)
+    });
+    let (catch_up, _) = catch_up.await?;
+    link.tap.lock().inbox.device = Some(device);
+    link.submit(vec![Input::Resume(session.id, Box::new(catch_up), session.client.window)]).await;
+    Ok(())
+}
+
+/// Waits for the client's turn to change nodes, and makes sure that the other nodes know what it has.
+async fn prepare_move(link: Link, after: u64) {
+    let edge = &link.session.edge;
+    link.shared.refuse_for_a_while(edge.seconds());
+    sleep(Duration::from_millis(after)).await;
+    link.tap.lock().inbox.closed = true;
+    let confirmed = async {
+        while !link.tap.lock().inbox.is_confirmed() {
+            sleep(MOVE_CHECK).await;
+        }
+    };
+    let _ = timeout(MOVE_STEP, confirmed).await;
+    let device = link.tap.lock().inbox.device.clone();
+    let replicated = async {
+        devices::save(&edge.hub, device.as_slice()).await;
+        let saved = edge.hub.now();
+        while nodes::list(edge).len() > 1
+            && edge
+                .hub
+                .status()
+                .await
+                .is_some_and(|status| status.oldest_missing.is_some_and(|at| at <= saved))
+        {
+            sleep(MOVE_CHECK).await;
+        }
+    };
+    let _ = timeout(MOVE_STEP, replicated).await;
+    link.tap.lock().has_moved = true;
+}

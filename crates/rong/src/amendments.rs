@@ -1,0 +1,109 @@
+//! Expansions of messages, and deleting messages for oneself.
+//!
+//! In the vendor's protocol, a change of an expansion is a command in the conversation. Here it is an amendment.
+
+use super::{
+    conversations::MAX_CHANGES,
+    frame::Call,
+    link::{Link, Reply, conversation},
+    schema::{Clearing, Clearings, Deletion},
+    status::Failure,
+};
+use hongyan_core::{
+    amendments::check_keys,
+    log::{Amend, Keys},
+    model::{Conversation, Kind, MessageId, Timestamp},
+};
+use hongyan_edge::{protocol::ClientRequest, requests::texts};
+use serde::Deserialize;
+use std::{collections::BTreeMap, sync::Arc};
+
+/// A later time is not that of a message, and clears everything. In milliseconds after the present.
+const MAX_AHEAD: i64 = 5_000;
+
+/// The content of the command that changes an expansion.
+#[derive(Deserialize)]
+struct Command {
+    mid: String,
+    put: Option<BTreeMap<Arc<str>, Arc<str>>>,
+    del: Option<Vec<Arc<str>>>,
+}
+
+/// A value of the expansion that is sent with a message.
+#[derive(Deserialize)]
+struct Initial {
+    v: Arc<str>,
+}
+
+fn checked(keys: Keys) -> Result<Keys, Failure> {
+    check_keys(&keys).map(|()| keys).map_err(|_| Failure::BAD_EXPANSION)
+}
+
+/// The message and the keys that a command changes.
+pub fn parse_command(content: &str) -> Result<(MessageId, Keys), Failure> {
+    let Command { mid, put, del } = serde_json::from_str(content).map_err(|_| Failure::BAD_EXPANSION)?;
+    let put = put.into_iter().flatten().map(|(key, value)| (key, Some(value)));
+    let keys = put.chain(del.into_iter().flatten().map(|key| (key, None))).collect();
+    Ok((mid.parse().map_err(|_| Failure::NO_MESSAGE_TO_EXPAND)?, checked(keys)?))
+}
+
+/// The expansion that is sent with a message, if it has keys. A sensitive word in it refuses the message before that is sent.
+pub fn parse_initial(link: &Link, text: &str) -> Result<Option<Keys>, Failure> {
+    if text.is_empty() {
+        return Ok(None);
+    }
+    let values: BTreeMap<Arc<str>, Initial> =
+        serde_json::from_str(text).map_err(|_| Failure::BAD_EXPANSION)?;
+    let is_blocked = |text: &str| texts::key(&link.session, text).is_err();
+    if values.iter().any(|(key, value)| is_blocked(key) || is_blocked(&value.v)) {
+        return Err(Failure::SENSITIVE);
+    }
+    let keys: Keys = values.into_iter().map(|(key, value)| (key, Some(value.v))).collect();
+    Some(keys).filter(|keys| !keys.is_empty()).map(checked).transpose()
+}
+
+pub async fn amend(
+    link: &Link,
+    of: Conversation,
+    id: Option<MessageId>,
+    change: Amend,
+) -> Result<(), Failure> {
+    let kind = of.kind;
+    let amended = link.call(ClientRequest::Amend(of, id, change)).await;
+    amended.map(drop).map_err(|error| Failure::of_amendment(&error, kind))
+}
+
+/// Deletes messages for the user.
+pub async fn delete(link: &Link, call: &Call) -> Reply {
+    let Deletion { kind, conversation_id, msgs } = link.dialect.decode(&call.payload)?;
+    let of = conversation(kind, &conversation_id)?;
+    let ids: Result<Vec<MessageId>, _> = msgs.iter().map(|message| message.msg_id.parse()).collect();
+    for id in ids.ok().filter(|ids| ids.len() <= MAX_CHANGES).ok_or(Failure::INVALID)? {
+        amend(link, of.clone(), Some(id), Amend::Hide).await?;
+    }
+    Ok(Vec::new())
+}
+
+/// Deletes the messages up to `time` for the user, or all of them if it is 0.
+pub async fn clear_until(link: &Link, of: Conversation, time: i64) -> Result<(), Failure> {
+    let is_time = (1..=link.now() + MAX_AHEAD).contains(&time);
+    let last = is_time.then(|| MessageId::last_at(Timestamp::from_millis(time as u64)));
+    amend(link, of, last, Amend::Clear).await
+}
+
+pub async fn clear(link: &Link, call: &Call, kind: Kind) -> Reply {
+    let Clearing { target_id, data_time, .. } = link.dialect.decode(&call.payload)?;
+    clear_until(link, conversation(kind.number().into(), &target_id)?, data_time).await?;
+    Ok(Vec::new())
+}
+
+pub async fn clear_many(link: &Link, call: &Call) -> Reply {
+    let Clearings { input } = link.dialect.decode(&call.payload)?;
+    if input.len() > MAX_CHANGES {
+        return Err(Failure::INVALID);
+    }
+    for Clearing { target_id, data_time, conversation_type } in input {
+        clear_until(link, conversation(conversation_type, &target_id)?, data_time).await?;
+    }
+    Ok(Vec::new())
+}

@@ -1,0 +1,95 @@
+//! What differs between clients: the encoding of payloads, and the behaviour of each version.
+
+use super::{schema::Payload, status::Failure};
+use bytes::Bytes;
+use serde_json::Value;
+
+/// A time that is later than any that a client has. A notice with it is never ignored.
+pub const FAR: i64 = 1 << 52;
+
+/// The version and the encoding of a client.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Dialect {
+    /// Major and minor version of the SDK.
+    version: (u16, u16),
+    /// Whether payloads are JSON instead of protobuf.
+    json: bool,
+}
+
+impl Dialect {
+    /// A client whose version cannot be read counts as the newest.
+    pub fn new(version: &str, json: bool) -> Self {
+        let mut numbers = version.split('.').map(|number| number.parse().ok());
+        let version = numbers.next().flatten().zip(numbers.next().flatten());
+        Self { version: version.unwrap_or((u16::MAX, 0)), json }
+    }
+
+    /// Earlier versions replace the time that names their device, and drop late messages.
+    pub fn is_supported(self) -> bool {
+        self.version >= (2, 6)
+    }
+
+    /// Whether the client has a code for expired tokens.
+    pub fn knows_expiry(self) -> bool {
+        self.version >= (5, 7)
+    }
+
+    /// Whether the client has notification levels besides 0 and 1.
+    pub fn knows_levels(self) -> bool {
+        self.version >= (5, 3)
+    }
+
+    /// Whether the client puts the scheme of its page before the address for uploads, even if that has one.
+    pub fn adds_upload_scheme(self) -> bool {
+        self.version < (5, 7)
+    }
+
+    /// The time for a notice of new messages, if pulls are answered with `device`.
+    ///
+    /// Up to 5.3, a later time makes clients pull without end. Versions such as 5.28 ignore a time before that of the user's newest message.
+    pub fn notice_time(self, device: i64) -> i64 {
+        if ((5, 8)..(5, 38)).contains(&self.version) { FAR } else { device }
+    }
+
+    /// Whether the client reverses a page of a history before the application gets it.
+    pub fn reverses_history(self, is_room: bool, is_forward: bool) -> bool {
+        self.version < (5, 28) || self.version >= (5, 36) && !is_room && !is_forward
+    }
+
+    pub fn encode(self, payload: &impl Payload) -> Vec<u8> {
+        // Payloads consist of numbers, texts and lists, which always have a JSON form.
+        if self.json { serde_json::to_vec(payload).unwrap_or_default() } else { payload.encode_to_vec() }
+    }
+
+    pub fn decode<T: Payload>(self, bytes: &Bytes) -> Result<T, Failure> {
+        if !self.json {
+            return T::decode(&bytes[..]).map_err(|_| Failure::INVALID);
+        }
+        let mut value = hongyan_core::model::json::parse(bytes).map_err(|_| Failure::INVALID)?;
+        remove_nulls(&mut value);
+        serde_json::from_value(value).map_err(|_| Failure::INVALID)
+    }
+}
+
+/// Clients write `null` for some fields that they do not set. The parser has limited the depth.
+fn remove_nulls(value: &mut Value) {
+    match value {
+        Value::Object(fields) => {
+            fields.retain(|_, field| !field.is_null());
+            fields.values_mut().for_each(remove_nulls);
+        }
+        Value::Array(items) => items.iter_mut().for_each(remove_nulls),
+        _ => {}
+    }
+}
+
+/// Checks that whatever `bytes` decode to is the same after a round trip through each encoding.
+pub fn check_round_trip<T: Payload + PartialEq>(bytes: &Bytes) {
+    let dialects = [false, true].map(|json| Dialect::new("", json));
+    for payload in dialects.iter().filter_map(|dialect| dialect.decode::<T>(bytes).ok()) {
+        for dialect in dialects {
+            let again = dialect.decode::<T>(&dialect.encode(&payload).into());
+            assert!(again.is_ok_and(|again| again == payload), "a payload has changed in a round trip");
+        }
+    }
+}

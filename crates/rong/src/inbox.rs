@@ -1,0 +1,259 @@
+//! The entries of a session, from their arrival until the client has confirmed them.
+//!
+//! The client learns of entries by a notice, pulls a page of them, and confirms it. Entries that have no form in the vendor's protocol
+//! count as confirmed once all earlier ones are.
+//!
+//! Invariant: the device's cursor covers only what is confirmed. A lost connection can repeat a page, but not lose one.
+
+use super::{
+    devices::Device,
+    messages::{self, Delivery, PAGE_BYTES},
+    notice::Notice,
+    schema::Pulled,
+};
+use hongyan_core::{
+    log::{Amend, Body, Item, Vector},
+    model::{ConversationId, Flags, Message, MessageId, UserKey},
+    read::Entry,
+};
+use std::{
+    collections::VecDeque,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// Clients drop an answer that arrives 30 s after their pull, but some still confirm it.
+const CONFIRM_WITHIN: Duration = Duration::from_secs(25);
+/// Number of ids that are remembered to recognise copies.
+const RECENT: usize = 256;
+
+#[derive(Debug)]
+enum Queued {
+    /// An entry, and whether the client gets it.
+    Entry(Delivery, bool),
+    Status(Delivery),
+    Cursor(Vector),
+}
+
+/// What a page adds to the device.
+#[derive(Debug, Default)]
+struct Progress {
+    entries: u64,
+    cursor: Vector,
+}
+
+/// See the module documentation.
+#[derive(Debug, Default)]
+pub struct Inbox {
+    /// Known after the first pull.
+    pub device: Option<Arc<Device>>,
+    pub notice: Notice,
+    /// The client is about to change nodes, so it gets no more entries.
+    pub closed: bool,
+    /// Limited by the session's window, and by `status_bytes`.
+    queue: VecDeque<Queued>,
+    status_bytes: usize,
+    /// How many of the queued things the client gets.
+    visible: usize,
+    /// Whether the catch-up is complete.
+    live: bool,
+    /// The number and the time of the pull that waits for its answer.
+    pull: Option<(u16, Instant)>,
+    /// The last page, with the number and the time of its pull.
+    unconfirmed: Option<(u16, Instant, Progress)>,
+    /// Entries that are confirmed, and how many of them the state machine knows of.
+    confirmed: u64,
+    acknowledged: u64,
+    /// Hashes of the newest ids that the client has, with their conversations.
+    recent: VecDeque<u64>,
+}
+
+impl Inbox {
+    /// Remembers that the client has this id of a conversation. Returns `false` if it had it before.
+    pub fn remember(&mut self, conversation: ConversationId, id: MessageId) -> bool {
+        let short = (id.0 ^ conversation.0) as u64;
+        if self.recent.contains(&short) {
+            return false;
+        }
+        if self.recent.len() == RECENT {
+            self.recent.pop_front();
+        }
+        self.recent.push_back(short);
+        true
+    }
+
+    pub fn add_entry(&mut self, user: &UserKey, entry: &Entry) {
+        let (delivery, visible) = match entry {
+            Entry::Item(item) => (Delivery::Item(item.clone()), self.is_news(user, item)),
+            Entry::Gap(gap) => {
+                (Delivery::Gap(Box::new(gap.clone())), messages::is_known(gap.conversation.kind))
+            }
+        };
+        self.queue.push_back(Queued::Entry(delivery, visible));
+        if visible {
+            self.count_visible();
+        }
+    }
+
+    /// Drops the message if more than `limit` bytes of such messages are waiting.
+    pub fn add_status(&mut self, message: &Message, limit: usize) {
+        if self.status_bytes <= limit && messages::is_known(message.kind) {
+            let delivery = Delivery::Status(Arc::new(message.clone()));
+            self.status_bytes += delivery.size();
+            self.queue.push_back(Queued::Status(delivery));
+            self.count_visible();
+        }
+    }
+
+    pub fn add_cursor(&mut self, cursor: &Vector) {
+        match self.queue.back_mut() {
+            Some(Queued::Cursor(last)) => last.merge(cursor),
+            _ => self.queue.push_back(Queued::Cursor(cursor.clone())),
+        }
+    }
+
+    pub const fn set_live(&mut self) {
+        self.live = true;
+    }
+
+    fn count_visible(&mut self) {
+        self.visible += 1;
+        if self.pull.is_none() && !self.closed {
+            self.notice.raise();
+        }
+    }
+
+    /// Whether the client gets this item.
+    fn is_news(&mut self, user: &UserKey, item: &Item) -> bool {
+        match &item.body {
+            Body::Message(message) => {
+                if &*message.class == messages::RECEIPT {
+                    // The read mark that follows is the same receipt.
+                    let content =
+                        hongyan_core::model::json::parse(message.content.json()).unwrap_or_default();
+                    if let Some(read) = content["messageUId"].as_str().and_then(|id| id.parse().ok()) {
+                        self.remember(item.concerned().conversation, messages::receipt_id(read));
+                    }
+                }
+                messages::is_known(message.kind)
+                    && !message.flags.has(Flags::RECALLED)
+                    && (&*message.class != messages::READ_ELSEWHERE || message.from == *user)
+                    // The whole text of an interrupted stream can still arrive, with the same id.
+                    && (message.is_interrupted() || self.remember(item.concerned().conversation, item.concerned().message))
+            }
+            Body::Recall(recall) => {
+                messages::is_known(recall.kind)
+                    && self.remember(item.concerned().conversation, messages::recall_id(recall.id))
+            }
+            Body::Read(mark) if mark.user == *user => messages::is_known(mark.conversation.kind),
+            Body::Read(mark) => mark
+                .newest
+                .is_some_and(|read| self.remember(item.concerned().conversation, messages::receipt_id(read))),
+            Body::Amendment(amendment) => {
+                matches!(amendment.change, Amend::Expansion(_))
+                    && messages::is_known(amendment.conversation.kind)
+            }
+            _ => false,
+        }
+    }
+
+    /// The client pulls. Returns whether it was expected to.
+    pub fn pulled(&mut self, id: u16) -> bool {
+        self.pull = Some((id, Instant::now()));
+        std::mem::replace(&mut self.notice, Notice::Quiet).is_sent()
+    }
+
+    /// The client has the answer to the pull `id`, or to its last one. Returns `false` if it may have dropped that answer.
+    pub fn confirm(&mut self, id: Option<u16>) -> bool {
+        let page = self.unconfirmed.take_if(|page| id.is_none_or(|id| id == page.0));
+        let Some((_, asked, progress)) = page else { return true };
+        if asked.elapsed() > CONFIRM_WITHIN {
+            // No later cursor may cover the page.
+            self.device = None;
+            return false;
+        }
+        self.advance(&progress);
+        true
+    }
+
+    /// Whether the client has confirmed everything that it was sent.
+    pub const fn is_confirmed(&self) -> bool {
+        self.unconfirmed.is_none()
+    }
+
+    fn advance(&mut self, progress: &Progress) {
+        self.confirmed += progress.entries;
+        if let Some(device) = &self.device {
+            device.advance(&progress.cursor);
+        }
+    }
+
+    /// Removes the next thing, unless the client gets it and `visible` is false. The inner option is what the client gets.
+    fn pop(&mut self, visible: bool, progress: &mut Progress) -> Option<Option<Delivery>> {
+        if !visible && matches!(self.queue.front(), Some(Queued::Entry(_, true) | Queued::Status(_))) {
+            return None;
+        }
+        let delivery = match self.queue.pop_front()? {
+            Queued::Entry(delivery, visible) => {
+                progress.entries += 1;
+                // The entries of a series arrive in order, so any page can have a cursor.
+                if let Delivery::Item(item) = &delivery {
+                    progress.cursor.add(item.id);
+                }
+                visible.then_some(delivery)
+            }
+            Queued::Status(delivery) => {
+                self.status_bytes -= delivery.size();
+                Some(delivery)
+            }
+            Queued::Cursor(cursor) => {
+                progress.cursor.merge(&cursor);
+                None
+            }
+        };
+        self.visible -= usize::from(delivery.is_some());
+        if self.queue.is_empty() && self.queue.capacity() > 8 {
+            self.queue = VecDeque::new();
+        }
+        Some(delivery)
+    }
+
+    /// Confirms what the client does not get. Returns whether there are entries to acknowledge.
+    pub fn settle(&mut self) -> bool {
+        if self.unconfirmed.is_none() && !self.queue.is_empty() {
+            let mut progress = Progress::default();
+            while self.pop(false, &mut progress).is_some() {}
+            self.advance(&progress);
+        }
+        self.confirmed > self.acknowledged
+    }
+
+    /// The number of confirmed entries, if the state machine does not know it yet.
+    pub fn take_acknowledgement(&mut self) -> Option<u64> {
+        (std::mem::replace(&mut self.acknowledged, self.confirmed) < self.confirmed).then_some(self.confirmed)
+    }
+
+    /// The answer to the waiting pull, with its number. During a catch-up, the pull waits for entries.
+    pub fn answer(&mut self, user: &UserKey) -> Option<(u16, Pulled)> {
+        let sync_time = self.device.as_ref()?.time;
+        if self.visible == 0 && !self.live && !self.closed {
+            return None;
+        }
+        let (id, asked) = self.pull.take()?;
+        let (mut list, mut bytes) = (Vec::new(), 0);
+        if self.visible > 0 && !self.closed {
+            let mut progress = Progress::default();
+            while let Some(popped) = self.pop(bytes <= PAGE_BYTES, &mut progress) {
+                bytes += popped.as_ref().map_or(0, Delivery::size);
+                if let Some(delivery) = popped {
+                    delivery.add_to(user, &mut list);
+                }
+            }
+            self.unconfirmed = Some((id, asked, progress));
+        }
+        let finished = self.closed || self.live && self.visible == 0;
+        self.notice = if finished { Notice::Quiet } else { Notice::default() };
+        // Without the last field, 4.x fails over long polling.
+        Some((id, Pulled { list, sync_time, finished: Some(finished), broadcast_sync_time: Some(1) }))
+    }
+}

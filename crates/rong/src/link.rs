@@ -1,0 +1,89 @@
+//! Makes requests in a session, as a native client would. They pass the same checks and cost the same quota.
+
+use super::{
+    Shared,
+    dialect::Dialect,
+    status::Failure,
+    tap::{Outcome, Tap},
+};
+use hongyan_core::{
+    model::{Conversation, Kind, MessageId, Timestamp, UserKey},
+    replica::Input,
+};
+use hongyan_edge::{
+    protocol::{
+        ClientFrame, ClientRequest, Decoded,
+        errors::{ClientError, Code},
+    },
+    requests,
+    session::{End, Session},
+};
+use std::sync::Arc;
+use tokio::sync::oneshot;
+
+/// The payload of the answer to a query, or its status.
+pub type Reply = Result<Vec<u8>, Failure>;
+
+/// A session with a client of the vendor's protocol.
+#[derive(Clone)]
+pub struct Link {
+    pub session: Arc<Session>,
+    pub shared: Arc<Shared>,
+    pub tap: Arc<Tap>,
+    pub dialect: Dialect,
+}
+
+/// A request whose response has not arrived yet.
+pub struct Pending(oneshot::Receiver<Outcome>);
+
+impl Pending {
+    pub async fn response(self) -> Outcome {
+        self.0.await.unwrap_or_else(|_| Err(ClientError::new(Code::Internal, "the session has ended")))
+    }
+}
+
+impl Link {
+    pub fn user(&self) -> &UserKey {
+        &self.session.client.user
+    }
+
+    /// Milliseconds since 1970.
+    pub fn now(&self) -> i64 {
+        self.session.hub.now().millis() as i64
+    }
+
+    /// Charges `bytes` to the user, and processes the frames.
+    pub async fn process(&self, bytes: usize, frames: Vec<Decoded>) {
+        self.submit(requests::process(&self.session, bytes, frames)).await;
+    }
+
+    /// Passes inputs to the state machine. Waits while its queue is full.
+    pub async fn submit(&self, inputs: Vec<Input>) {
+        if !inputs.is_empty() && self.session.hub.submit(inputs).await.is_err() {
+            self.session.end(End::Leaving, "");
+        }
+    }
+
+    /// Makes a request. Those that start later do not overtake it.
+    pub async fn start(&self, request: ClientRequest) -> Pending {
+        let (r, response) = self.tap.lock().expect_response();
+        self.process(0, vec![Ok(ClientFrame::Request(r, request))]).await;
+        Pending(response)
+    }
+
+    /// Makes a request and waits for the response.
+    pub async fn call(&self, request: ClientRequest) -> Outcome {
+        self.start(request).await.response().await
+    }
+}
+
+/// The conversation that a client has named.
+pub fn conversation(kind: i32, target: &str) -> Result<Conversation, Failure> {
+    let kind = u64::try_from(kind).ok().and_then(Kind::from_number).ok_or(Failure::NOT_SUPPORTED)?;
+    Conversation::new(kind, target).map_err(|_| Failure::INVALID)
+}
+
+/// The first id of a time that a client has named.
+pub fn first_id(millis: i64) -> MessageId {
+    MessageId::at(Timestamp::from_millis(millis.clamp(0, 1 << 47) as u64))
+}

@@ -1,0 +1,77 @@
+//! Navigation: tells a client the nodes to which it can connect.
+//!
+//! Any token gets an answer, and the connection checks it. After an error here, some versions send the token to the vendor's servers.
+
+use super::{
+    Shared,
+    dialect::Dialect,
+    http::{json_response, parameter},
+};
+use axum::{
+    Extension,
+    extract::State,
+    http::{StatusCode, Uri, header},
+    response::{IntoResponse as _, Response},
+};
+use hongyan_edge::{Edge, peers::nodes};
+use hongyan_server::public::Caller;
+use serde_json::json;
+use std::sync::Arc;
+
+/// Longest name of a callback, in bytes.
+const MAX_CALLBACK: usize = 64;
+
+/// The form of 2.x to 5.7: a call of the function that the client names.
+pub async fn script(
+    State(edge): State<Arc<Edge>>,
+    Extension(shared): Extension<Arc<Shared>>,
+    Caller { base, .. }: Caller,
+    uri: Uri,
+) -> Response {
+    let callback = Some(parameter(&uri, "callBack")).filter(|name| !name.is_empty());
+    let callback = callback.as_deref().unwrap_or("getServerEndpoint");
+    if callback.len() > MAX_CALLBACK
+        || !callback.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'_')
+    {
+        return (StatusCode::BAD_REQUEST, "callBack must be the name of a function.\n").into_response();
+    }
+    let dialect = Dialect::new(&parameter(&uri, "v"), false);
+    let body =
+        format!("{callback}({});", answer(&edge, &shared, base.as_str(), dialect.adds_upload_scheme()));
+    ([(header::CONTENT_TYPE, "application/javascript; charset=utf-8")], body).into_response()
+}
+
+/// The form of later versions. The body is read so that the connection stays usable.
+pub async fn json(
+    State(edge): State<Arc<Edge>>,
+    Extension(shared): Extension<Arc<Shared>>,
+    Caller { base, .. }: Caller,
+    _body: bytes::Bytes,
+) -> Response {
+    json_response(answer(&edge, &shared, base.as_str(), false))
+}
+
+/// `base` is the address of this node.
+fn answer(edge: &Edge, shared: &Shared, base: &str, adds_upload_scheme: bool) -> String {
+    let (scheme, own) = base.split_once("://").unwrap_or(("http", base));
+    let mut others = nodes::list(edge).split_off(1);
+    others.sort_by_key(|node| (*node.region != *edge.config.region, node.load));
+    // Clients use the scheme of the navigation address for all nodes.
+    let others = others.iter().filter_map(|node| node.url.strip_prefix(scheme)?.strip_prefix("://"));
+    let mut hosts: Vec<&str> = Vec::new();
+    for host in others {
+        if host != own && !hosts.contains(&host) {
+            hosts.push(host);
+        }
+    }
+    // Clients keep the list for hours, so a node that refuses them at the moment stays in it.
+    hosts.insert(if shared.accepts_clients(edge) { 0 } else { hosts.len() }, own);
+    let uploads = if adds_upload_scheme { own } else { base };
+    let answer = json!({
+        "code": 200, "server": hosts[0], "backupServer": hosts[1..].join(","),
+        "kvStorage": 1, "joinMChrm": true, "historyMsg": true, "chatroomMsg": true, "grpRRVer": 0, "logSwitch": 0,
+        // Without these, 5.7 uploads files to the vendor's storage.
+        "uploadServer": base, "ossConfig": json!([{ "qiniu": uploads, "p": "1" }]).to_string(),
+    });
+    answer.to_string()
+}

@@ -1,0 +1,207 @@
+//! Chatrooms.
+//!
+//! Their messages wait in the session until the client pulls them. A client keeps the time of each answer and drops older messages. That
+//! time is therefore the one of the newest message minus [`OFFSET`]: late messages are shown, and after a change of connection it still
+//! tells what the client has.
+
+use super::{
+    attributes,
+    frame::Call,
+    history::{self, MAX_COUNT},
+    link::{Link, Reply, conversation},
+    messages::{self, Delivery, PAGE_BYTES},
+    notice::Notice,
+    schema::{Down, Member, Members, MembersQuery, Pulled, RoomPull, RoomResult},
+    status::Failure,
+};
+use hongyan_core::{
+    model::{Conversation, Kind, MessageId, UserKey},
+    read::{Direction, Gap},
+};
+use hongyan_edge::protocol::{ClientRequest, Response};
+use std::{collections::VecDeque, sync::Arc};
+
+/// Thirty days, in milliseconds. No message is accepted that late.
+const OFFSET: i64 = 30 * 86_400_000;
+/// Most members in an answer.
+const MAX_MEMBERS: i32 = 500;
+
+/// The chatrooms of a session.
+#[derive(Debug, Default)]
+pub struct Rooms {
+    all: Vec<Room>,
+    /// Rooms that were closed. The client has not been told yet.
+    closed: Vec<Arc<str>>,
+}
+
+/// A chatroom that the session has entered.
+#[derive(Debug)]
+pub struct Room {
+    pub id: Arc<str>,
+    pub notice: Notice,
+    pub attributes: attributes::Changes,
+    queue: VecDeque<Delivery>,
+    bytes: usize,
+    /// The time of the last answer.
+    time: i64,
+    /// The messages that the first pull has read from the history. They can also arrive as new ones. `None` before that pull.
+    from_history: Option<Vec<MessageId>>,
+}
+
+impl Rooms {
+    pub fn get(&mut self, id: &str) -> Option<&mut Room> {
+        self.all.iter_mut().find(|room| *room.id == *id)
+    }
+
+    pub fn all(&mut self) -> &mut [Room] {
+        &mut self.all
+    }
+
+    pub fn notices(&mut self) -> impl Iterator<Item = &mut Notice> {
+        self.all.iter_mut().flat_map(|room| [&mut room.notice, &mut room.attributes.notice])
+    }
+
+    /// Adds a message. If more than `limit` bytes are waiting in all rooms, a gap takes its place.
+    pub fn add(&mut self, id: &Arc<str>, delivery: Delivery, limit: usize) {
+        let is_full = self.all.iter().map(|room| room.bytes).sum::<usize>() > limit;
+        let Some(room) = self.get(id) else { return };
+        let delivery = match (delivery, room.queue.back_mut()) {
+            (delivery, _) if !is_full => delivery,
+            (Delivery::Item(_), Some(Delivery::Gap(gap))) => {
+                gap.missed += 1;
+                return;
+            }
+            (Delivery::Item(item), _) => {
+                let conversation = Conversation { kind: Kind::Chatroom, target: id.clone() };
+                Delivery::Gap(Box::new(Gap { conversation, missed: 1, since: item.concerned().message }))
+            }
+            _ => return,
+        };
+        room.bytes += delivery.size();
+        room.queue.push_back(delivery);
+        room.notice.raise();
+    }
+
+    /// The session is no longer in a room.
+    pub fn end(&mut self, id: &str, is_closed: bool) {
+        if let Some(at) = self.all.iter().position(|room| *room.id == *id) {
+            let room = self.all.remove(at);
+            self.closed.extend(is_closed.then_some(room.id));
+        }
+    }
+
+    pub fn take_closed(&mut self) -> Vec<Arc<str>> {
+        std::mem::take(&mut self.closed)
+    }
+}
+
+impl Room {
+    /// The earliest time of the next answer. Clients ignore a notice with an earlier time, and pull until they have reached a later one.
+    pub const fn next_time(&self) -> i64 {
+        self.time + 1
+    }
+
+    /// Adds waiting messages to `list`.
+    fn page(&mut self, user: &UserKey, mut list: Vec<Down>, has: i64) -> Pulled {
+        let (shown, mut bytes) = (self.from_history.get_or_insert_default(), 0);
+        while bytes <= PAGE_BYTES
+            && let Some(delivery) = self.queue.pop_front()
+        {
+            bytes += delivery.size();
+            let is_shown = matches!(&delivery, Delivery::Item(item)
+                if item.message().is_some() && shown.contains(&item.concerned().message));
+            if !is_shown {
+                delivery.add_to(user, &mut list);
+            }
+        }
+        self.bytes -= bytes;
+        self.notice = Notice::Quiet;
+        if self.queue.is_empty() {
+            self.queue = VecDeque::new();
+        } else {
+            self.notice.raise();
+        }
+        self.time = list.iter().map(|down| down.data_time - OFFSET).fold(self.next_time().max(has), i64::max);
+        Pulled { list, sync_time: self.time, finished: None, broadcast_sync_time: None }
+    }
+}
+
+/// The payload of most answers about a room. It has no time of joining, because clients drop older messages.
+pub fn result(link: &Link, members: usize) -> Vec<u8> {
+    link.dialect.encode(&RoomResult { nothing: 1, member_count: members as i32 })
+}
+
+/// Makes a request about a room.
+pub async fn request(link: &Link, request: ClientRequest) -> Result<Response, Failure> {
+    link.call(request).await.map_err(|error| Failure::of(&error, Kind::Chatroom))
+}
+
+pub async fn join(link: &Link, call: &Call, create: bool) -> Reply {
+    let id = conversation(Kind::Chatroom.number().into(), &call.target)?.target;
+    // Messages can arrive before the response.
+    let is_new = {
+        let rooms = &mut link.tap.lock().rooms;
+        let is_new = rooms.get(&id).is_none();
+        if is_new {
+            rooms.all.push(Room {
+                id: id.clone(),
+                notice: Notice::default(),
+                attributes: attributes::Changes::default(),
+                queue: VecDeque::new(),
+                bytes: 0,
+                time: link.now() - OFFSET - 2,
+                from_history: None,
+            });
+        }
+        is_new
+    };
+    let entered = request(link, ClientRequest::EnterRoom { room: id.clone(), count: Some(0), create }).await;
+    if entered.is_err() && is_new {
+        link.tap.lock().rooms.end(&id, false);
+    }
+    let Response::RoomEntered { total, .. } = entered? else { return Err(Failure::INTERNAL) };
+    Ok(result(link, total))
+}
+
+pub async fn leave(link: &Link, call: &Call) -> Reply {
+    request(link, ClientRequest::LeaveRoom(call.target.as_str().into())).await?;
+    link.tap.lock().rooms.end(&call.target, false);
+    Ok(result(link, 0))
+}
+
+/// The first pull gets the newest messages. If the client was in the room before, it gets those that it has missed.
+pub async fn pull(link: &Link, call: &Call) -> Reply {
+    let RoomPull { sync_time, count } = link.dialect.decode(&call.payload)?;
+    let has = sync_time.clamp(0, link.now());
+    let is_first =
+        link.tap.lock().rooms.get(&call.target).ok_or(Failure::NOT_IN_ROOM)?.from_history.is_none();
+    let mut old = Vec::new();
+    if has > 0 && is_first || has == 0 && count > 0 {
+        let of = conversation(Kind::Chatroom.number().into(), &call.target)?;
+        let limit = if has > 0 { MAX_COUNT } else { count as usize };
+        old = history::read(link, &of, Direction::Before(MessageId::MAX), limit).await?.messages;
+        if has > 0 {
+            let is_own = |message: &hongyan_core::model::Message| message.from == *link.user();
+            old.retain(|item| history::time(item) > has + OFFSET && !item.message().is_some_and(is_own));
+        }
+    }
+    let list = old.iter().filter_map(|item| messages::of_item(link.user(), item)).collect();
+    let mut state = link.tap.lock();
+    let room = state.rooms.get(&call.target).ok_or(Failure::NOT_IN_ROOM)?;
+    if !old.is_empty() {
+        room.from_history = Some(old.iter().map(|item| item.concerned().message).collect());
+    }
+    let page = room.page(link.user(), list, has);
+    drop(state);
+    Ok(link.dialect.encode(&page))
+}
+
+pub async fn members(link: &Link, call: &Call) -> Reply {
+    let MembersQuery { count, order } = link.dialect.decode(&call.payload)?;
+    let (room, limit) = (call.target.as_str().into(), Some(count.clamp(0, MAX_MEMBERS) as u64));
+    let info = request(link, ClientRequest::RoomInfo { room, limit, newest: order == 2 }).await?;
+    let Response::RoomInfo { total, members, .. } = info else { return Err(Failure::INTERNAL) };
+    let user_infos =
+        members.iter().map(|(id, joined)| Member { time: joined.millis() as i64, id: id.to_string() });
+    Ok(link.dialect.encode(&Members { user_total_nums: total as i32, user_infos: user_infos.collect() }))
+}

@@ -1,0 +1,211 @@
+//! Messages, recalls and receipts that a client sends.
+//!
+//! Clients have no ids for messages, so the server chooses them. Receipts also mark the conversation as read, so that unread counts,
+//! push and native clients know of them.
+
+use super::{
+    adapter::Task,
+    amendments,
+    conversations::mark_read,
+    frame::{Call, Outgoing},
+    history,
+    link::{Link, Pending, conversation},
+    messages::{self, EXPANSION, GROUP_RECEIPT, READ_ELSEWHERE, RECEIPT},
+    schema::Up,
+    status::Failure,
+};
+use futures_util::FutureExt as _;
+use hongyan_core::{
+    log::{Amend, RecallMarks},
+    model::{Content, Conversation, Kind, MessageId, Push, PushOptions, Timestamp},
+    replica::Answer,
+};
+use hongyan_edge::{
+    protocol::{ClientRequest, NewMessage, Response},
+    requests,
+};
+use serde_json::Value;
+
+// Flags of `Up::session_id`.
+const STORED: i32 = 1;
+const COUNTED: i32 = 2;
+const MENTIONED: i32 = 4;
+const SILENT: i32 = 32;
+/// The time of an id is at most this far ahead of the clock, in milliseconds.
+const MAX_AHEAD: u64 = 1_000;
+
+/// The id and the time of what was sent.
+type Sent = Result<(MessageId, i64), Failure>;
+
+/// Passes a message on, in the order of the calls. The task waits for the result.
+pub async fn publish(link: Link, call: Call, random: u64) -> Task {
+    let (id, now) = (call.id, link.now());
+    let respond = move |sent: Sent| {
+        let (status, time, uid) = match sent {
+            Ok((uid, time)) => (0, time, uid.to_string()),
+            Err(Failure(status)) => (status, now, String::new()),
+        };
+        (id != 0).then_some(Outgoing::Published { id, status, time: time as u64, uid })
+    };
+    let fail = |link: &Link, failure| {
+        // No request is made, so this counts the frame.
+        requests::process_control(&link.session, 0);
+        std::future::ready(respond(Err(failure))).boxed()
+    };
+    if call.topic == "recallMsg" {
+        return match link.dialect.decode(&call.payload) {
+            Ok(up) => async move { respond(recall(&link, &up).await) }.boxed(),
+            Err(failure) => fail(&link, failure),
+        };
+    }
+    let (to, is_status, up) = match parse(&link, &call) {
+        Ok(parsed) => parsed,
+        Err(failure) => return fail(&link, failure),
+    };
+    let read = matches!(&*up.classname, RECEIPT | GROUP_RECEIPT | READ_ELSEWHERE).then(|| what_was_read(&up));
+    if up.classname == READ_ELSEWHERE {
+        // The user's other devices get the read mark instead.
+        let (id, time) = (new_id(&link, random), read.flatten().map_or(now, |(time, _)| time));
+        return async move { respond(mark_read(&link, to, time, None, false).await.map(|()| (id, now))) }
+            .boxed();
+    }
+    if up.classname == EXPANSION {
+        let (message, keys) = match amendments::parse_command(&up.content) {
+            Ok(change) => change,
+            Err(failure) => return fail(&link, failure),
+        };
+        let id = new_id(&link, random);
+        return async move {
+            respond(
+                amendments::amend(&link, to, Some(message), Amend::Expansion(keys)).await.map(|()| (id, now)),
+            )
+        }
+        .boxed();
+    }
+    let expansion = match amendments::parse_initial(&link, &up.extra_content) {
+        Ok(keys) => keys.filter(|_| !is_status && up.session_id & STORED != 0),
+        Err(failure) => return fail(&link, failure),
+    };
+    let pending = match start(&link, to.clone(), up, is_status, random).await {
+        Ok(pending) => pending,
+        Err(failure) => return fail(&link, failure),
+    };
+    async move {
+        let mut sent = finish(pending, to.kind).await;
+        if let (Ok((id, _)), Some(keys)) = (sent, expansion) {
+            sent = Box::pin(amendments::amend(&link, to.clone(), Some(id), Amend::Expansion(keys)))
+                .await
+                .and(sent);
+        }
+        if sent.is_ok()
+            && let Some((time, newest)) = read.flatten()
+        {
+            // The receipt was sent, even if this fails.
+            let _ = Box::pin(mark_read(&link, to, time, newest, false)).await;
+        }
+        respond(sent)
+    }
+    .boxed()
+}
+
+/// The conversation of a message, whether it is a status message, and the message.
+fn parse(link: &Link, call: &Call) -> Result<(Conversation, bool, Up), Failure> {
+    let kind = match &*call.topic {
+        "ppMsgP" | "ppMsgS" => Kind::Private,
+        "pgMsgP" | "pgMsgS" => Kind::Group,
+        "chatMsg" | "chatMsgS" => Kind::Chatroom,
+        "pbMsgP" => Kind::System,
+        _ => return Err(Failure::NOT_SUPPORTED),
+    };
+    let up: Up = link.dialect.decode(&call.payload)?;
+    if !up.bus_channel.is_empty() {
+        return Err(Failure::NOT_SUPPORTED);
+    }
+    Ok((conversation(kind.number().into(), &call.target)?, call.topic.ends_with('S'), up))
+}
+
+/// The time up to which a receipt says that messages were read, and the message that it names in a private conversation.
+fn what_was_read(up: &Up) -> Option<(i64, Option<MessageId>)> {
+    let content = hongyan_core::model::json::parse(&up.content).ok()?;
+    let id = |value: &Value| value.as_str()?.parse::<MessageId>().ok();
+    if up.classname == GROUP_RECEIPT {
+        let lists = content["receiptMessageDic"].as_object()?.values().filter_map(Value::as_array);
+        return Some((messages::time(lists.flatten().filter_map(id).max()?), None));
+    }
+    let newest = id(&content["messageUId"]);
+    Some((content["lastMessageSendTime"].as_i64().or(newest.map(messages::time))?, newest))
+}
+
+/// An id that is later than those of the messages that the client has, so that histories keep their order.
+fn new_id(link: &Link, random: u64) -> MessageId {
+    let (now, mut state) = (link.now() as u64, link.tap.lock());
+    state.newest = (state.newest + 1).clamp(now, now + MAX_AHEAD);
+    MessageId(random.into()).with_time(Timestamp::from_millis(state.newest))
+}
+
+/// Sends a message.
+pub async fn start(
+    link: &Link,
+    to: Conversation,
+    up: Up,
+    is_status: bool,
+    random: u64,
+) -> Result<Pending, Failure> {
+    let limit = link.session.edge.config.limits.content;
+    let content = Content::from_text(&up.content, limit).map_err(|_| Failure::TOO_LARGE)?;
+    let cid = new_id(link, random);
+    if !is_status && to.kind != Kind::Chatroom {
+        // During a catch-up, a session gets its own messages.
+        link.tap.lock().inbox.remember(to.id(link.user()), MessageId::of(link.user(), cid));
+    }
+    let options =
+        PushOptions { disabled: up.session_id & SILENT != 0, title: up.push_ext.unwrap_or_default().title };
+    let push = Push { text: up.push_text, data: up.app_data, options };
+    let only =
+        up.user_id.iter().filter(|_| to.kind != Kind::Private).map(|user| user.as_str().into()).collect();
+    let message = NewMessage {
+        cid,
+        conversation: to,
+        class: up.classname.into(),
+        counted: Some(up.session_id & COUNTED != 0),
+        stored: Some(up.session_id & STORED != 0),
+        status: is_status.then_some(true),
+        mentioned: up.session_id & MENTIONED != 0,
+        content,
+        push: (push != Push::default()).then(|| Box::new(push)),
+        only,
+        again: false,
+        follows: None,
+    };
+    Ok(link.start(ClientRequest::Send(message)).await)
+}
+
+/// Waits until a message is accepted.
+pub async fn finish(pending: Pending, kind: Kind) -> Sent {
+    match pending.response().await.map_err(|error| Failure::of(&error, kind))? {
+        Response::Answer(Answer::Sent { id, .. } | Answer::Discarded { id, .. }) => {
+            Ok((id, messages::time(id)))
+        }
+        _ => Err(Failure::INTERNAL),
+    }
+}
+
+async fn recall(link: &Link, up: &Up) -> Sent {
+    requests::process_control(&link.session, 0);
+    let content = hongyan_core::model::json::parse(&up.content).map_err(|_| Failure::NO_MESSAGE_TO_RECALL)?;
+    let text = |key: &str| content[key].as_str().unwrap_or_default();
+    let kind = content["conversationType"].as_i64().and_then(|kind| kind.try_into().ok());
+    let conversation = conversation(kind.unwrap_or_default(), text("targetId"))?;
+    let id: MessageId = text("messageUId").parse().map_err(|_| Failure::NO_MESSAGE_TO_RECALL)?;
+    let _turn = link.tap.queries.acquire().await;
+    // Recalls name the id that the sender has chosen, which only the stored message has.
+    let item = history::find(link, &conversation, id).await?.ok_or(Failure::NO_MESSAGE_TO_RECALL)?;
+    let message =
+        item.message().filter(|message| message.from == *link.user()).ok_or(Failure::NOT_THE_SENDER)?;
+    let (kind, extra) = (conversation.kind, text("extra").into());
+    let marks = RecallMarks { admin: false, delete: content["isDelete"] == true };
+    let recalled = link.call(ClientRequest::MarkedRecall(conversation, message.cid, extra, marks)).await;
+    recalled.map_err(|error| Failure::of(&error, kind))?;
+    link.tap.lock().inbox.remember(item.concerned().conversation, messages::recall_id(id));
+    Ok((messages::recall_id(id), link.now()))
+}

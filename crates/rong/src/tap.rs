@@ -1,0 +1,155 @@
+//! Receives the frames of a session instead of its outbox, and keeps them until the client pulls them.
+//!
+//! The driver holds the lock of the session when it takes that of the tap, so nothing may call the session while it holds the latter.
+
+use super::{
+    dialect::{Dialect, FAR},
+    frame::Outgoing,
+    inbox::Inbox,
+    messages::Delivery,
+    notice::Notice,
+    rooms::Rooms,
+    schema::Notify,
+    settings::Changes,
+};
+use hongyan_config::BaseUrl;
+use hongyan_core::{
+    log::{Body, Recall},
+    model::{Kind, Message, UserKey},
+    read::{Entry, GroupLimits},
+    replica::RoomEnd,
+};
+use hongyan_edge::protocol::{Response, ServerFrame, errors::ClientError};
+use parking_lot::{Mutex, MutexGuard};
+use std::sync::Arc;
+use tokio::sync::{Semaphore, oneshot};
+
+/// Queries of a session that run at a time. Sessions refuse more than 16 reads.
+const QUERIES: usize = 8;
+
+/// The response to a request, or why it was refused.
+pub(super) type Outcome = Result<Response, ClientError>;
+
+/// Takes the place of a session's outbox, for a client of the vendor's protocol.
+#[derive(Debug)]
+pub struct Tap {
+    state: Mutex<State>,
+    pub(super) queries: Semaphore,
+    /// The address of this node, for links.
+    pub(super) base: BaseUrl,
+    /// Bytes of status messages, and of messages of chatrooms, above which further ones are dropped.
+    limit: usize,
+}
+
+#[derive(Debug, Default)]
+pub(super) struct State {
+    pub inbox: Inbox,
+    pub rooms: Rooms,
+    pub settings: Changes,
+    /// The client has to change nodes after this many milliseconds.
+    pub move_after: Option<u64>,
+    /// Everything is prepared for that.
+    pub has_moved: bool,
+    /// The time of the newest message that the client has sent or received, in milliseconds since 1970.
+    pub newest: u64,
+    last_request: u64,
+    waiting: Vec<(u64, oneshot::Sender<Outcome>)>,
+}
+
+impl Tap {
+    pub(super) fn new(base: BaseUrl, limit: usize) -> Self {
+        Self { state: Mutex::default(), queries: Semaphore::new(QUERIES), base, limit }
+    }
+
+    pub(super) fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock()
+    }
+}
+
+impl hongyan_edge::Tap for Tap {
+    fn group_limits(&self) -> GroupLimits {
+        super::GROUP_LIMITS
+    }
+
+    /// Frames without a form in the vendor's protocol are dropped.
+    fn receive(&self, user: &UserKey, frame: &ServerFrame<'_>) {
+        let mut state = self.lock();
+        match frame {
+            ServerFrame::Entry(entry) => {
+                if let Entry::Item(item) = entry {
+                    state.newest = state.newest.max(item.concerned().message.time().millis());
+                }
+                state.inbox.add_entry(user, entry);
+            }
+            ServerFrame::Cursor(_, cursor) => state.inbox.add_cursor(cursor),
+            ServerFrame::Live => state.inbox.set_live(),
+            ServerFrame::Status(message) if message.kind == Kind::Chatroom => {
+                state.rooms.add(&message.to, Delivery::Status(Arc::new(Message::clone(message))), self.limit);
+            }
+            ServerFrame::Status(message) => state.inbox.add_status(message, self.limit),
+            ServerFrame::RoomItem(item) => {
+                if let Body::Message(Message { to, .. }) | Body::Recall(Recall { to, .. }) = &item.body {
+                    state.rooms.add(to, Delivery::Item(Arc::new((*item).clone())), self.limit);
+                }
+            }
+            ServerFrame::RoomAttribute(room, attribute) => {
+                if let Some(room) = state.rooms.get(room) {
+                    room.attributes.add(attribute);
+                }
+            }
+            ServerFrame::RoomEnded(room, why) => state.rooms.end(room, *why == RoomEnd::Closed),
+            ServerFrame::Setting(conversation, ..) => state.settings.add(conversation),
+            ServerFrame::Move(after) => state.move_after = Some(*after),
+            ServerFrame::Response(r, response) => state.respond(*r, Ok(Response::clone(response))),
+            ServerFrame::Error(Some(r), error) => state.respond(*r, Err(ClientError::clone(error))),
+            _ => {}
+        }
+    }
+}
+
+impl State {
+    /// The number for a new request, and the receiver of its response.
+    pub fn expect_response(&mut self) -> (u64, oneshot::Receiver<Outcome>) {
+        let (sender, receiver) = oneshot::channel();
+        self.last_request += 1;
+        self.waiting.push((self.last_request, sender));
+        (self.last_request, receiver)
+    }
+
+    fn respond(&mut self, r: u64, outcome: Outcome) {
+        if let Some(at) = self.waiting.iter().position(|(of, _)| *of == r) {
+            // If this fails, the session has ended.
+            let _ = self.waiting.swap_remove(at).1.send(outcome);
+        }
+    }
+
+    pub fn notices(&mut self) -> impl Iterator<Item = &mut Notice> {
+        [&mut self.inbox.notice, &mut self.settings.notice].into_iter().chain(self.rooms.notices())
+    }
+
+    /// Adds the notices that are due to `out`.
+    pub fn take_notices(&mut self, user: &UserKey, dialect: Dialect, out: &mut Vec<Outgoing>) {
+        let mut notify = |topic: &'static str, what: i32, time: i64, room: Option<&str>| {
+            let payload = dialect.encode(&Notify { what, time, chrm_id: room.map(str::to_owned) });
+            out.push(Outgoing::Notice { topic, target: room.unwrap_or(user.id()).to_owned(), payload });
+        };
+        if self.inbox.notice.take() {
+            let device = self.inbox.device.as_ref().map_or(1, |device| device.time);
+            notify("s_ntf", 1, dialect.notice_time(device), None);
+        }
+        if self.settings.notice.take() {
+            notify("s_cmd", 3, FAR, None);
+        }
+        for room in self.rooms.all() {
+            if room.notice.take() {
+                notify("s_ntf", 2, room.next_time(), Some(&*room.id));
+            }
+            if room.attributes.notice.take() {
+                notify("s_cmd", 2, FAR, Some(&*room.id));
+            }
+        }
+        for room in self.rooms.take_closed() {
+            notify("s_cmd", 4, FAR, Some(&*room));
+        }
+    }
+}

@@ -1,0 +1,307 @@
+//! Declarations of calls.
+//!
+//! [`call!`] declares a call: its path, its parameters with their checks, an example of its response, and the documentation of all
+//! of them. It generates a struct; [`Call::new`] connects it to the function that carries it out. The reference page and the OpenAPI
+//! document (`reference`) are generated from the same declarations.
+
+use super::{
+    Options, error::ApiError, parameter::Schema, params::Params, reply::Fields, sending::repeats::Repeats,
+};
+use axum::{body::Body, http::request::Parts};
+use futures_util::future::BoxFuture;
+use hongyan_core::{
+    log::{FactKey, FactValue},
+    model::UserKey,
+    replica::{Answer, Refused, Request},
+};
+use hongyan_hub::{Hub, NotRegistered, apps::App, refusals::Refusals};
+use parking_lot::Mutex;
+use std::{sync::Arc, time::Duration};
+
+/// Declares a call.
+///
+/// ```ignore
+/// call! {
+///     /// Bans users for some minutes. Their sessions end at once.
+///     Ban("user/block") {
+///         /// The users.
+///         users: Users<20> = "userId",
+///         /// For how long.
+///         minutes: Number<1, 43_200> = "minute",
+///     }
+///     response: r#"{}"#
+/// }
+/// ```
+///
+/// Further paths can follow the first one. A parameter's type decides how it is checked, see `parameter`. A field without a
+/// name is a group of parameters that several calls have in common, see [`parameters!`].
+#[macro_export]
+macro_rules! call {
+    (
+        $(#[doc = $doc:literal])+
+        $name:ident($($path:literal),+) { $($fields:tt)* }
+        response: $response:literal
+    ) => {
+        $crate::parameters! {
+            $(#[doc = $doc])+
+            pub(crate) $name { $($fields)* }
+        }
+
+        impl $crate::api::call::Declared for $name {
+            const PATHS: &'static [&'static str] = &[$($path),+];
+            const DOC: &'static str = concat!($($doc, "\n"),+);
+            const RESPONSE: &'static str = $response;
+        }
+    };
+}
+
+/// Declares parameters that several calls have in common.
+#[macro_export]
+macro_rules! parameters {
+    (
+        $(#[$attribute:meta])+
+        $visibility:vis $name:ident { $( $(#[doc = $doc:literal])+ $field:ident: $type:ty $(= $parameter:literal)?, )* }
+    ) => {
+        $(#[$attribute])+
+        #[derive(Clone, Debug, PartialEq)]
+        $visibility struct $name { $( $(#[doc = $doc])+ $field: $type, )* }
+
+        impl $crate::api::call::Parameters for $name {
+            fn read(
+                _params: &$crate::api::params::Params<'_>,
+                _app: &str,
+            ) -> Result<Self, $crate::api::error::ApiError> {
+                Ok(Self { $($field: $crate::read_field!(_params, _app, $type $(, $parameter)?),)* })
+            }
+
+            fn describe(_all: &mut Vec<$crate::api::call::ParameterDoc>) {
+                $($crate::describe_field!(_all, concat!($($doc, "\n"),+), $type $(, $parameter)?);)*
+            }
+        }
+    };
+}
+
+#[doc(hidden)]
+#[macro_export]
+macro_rules! read_field {
+    ($params:ident, $app:ident, $type:ty, $name:literal) => {
+        <$type as $crate::api::parameter::Parameter>::read($params, $app, $name)?
+    };
+    ($params:ident, $app:ident, $type:ty) => {
+        <$type as $crate::api::call::Parameters>::read($params, $app)?
+    };
+}
+
+#[doc(hidden)]
+#[macro_export]
+macro_rules! describe_field {
+    ($all:ident, $doc:expr, $type:ty, $name:literal) => {
+        $all.push($crate::api::call::ParameterDoc {
+            name: $name,
+            doc: $doc,
+            required: <$type as $crate::api::parameter::Parameter>::REQUIRED,
+            schema: <$type as $crate::api::parameter::Parameter>::schema(),
+        })
+    };
+    ($all:ident, $doc:expr, $type:ty) => {
+        <$type as $crate::api::call::Parameters>::describe($all)
+    };
+}
+
+pub use crate::{call, parameters};
+
+/// The parameters of a call, or a part of them.
+pub trait Parameters: Sized {
+    /// Reads and checks them. `app` is the app that calls.
+    fn read(params: &Params<'_>, app: &str) -> Result<Self, ApiError>;
+
+    /// Adds their documentation.
+    fn describe(all: &mut Vec<ParameterDoc>);
+}
+
+/// What [`call!`] declares.
+pub trait Declared: Parameters {
+    /// Its paths, without the leading slash and the extension. The first one is documented.
+    const PATHS: &'static [&'static str];
+    /// What it does.
+    const DOC: &'static str;
+    /// An example of the response's fields, besides `code`.
+    const RESPONSE: &'static str;
+}
+
+/// The result of a call.
+pub type Outcome = Result<Fields, ApiError>;
+
+/// The documentation of a parameter.
+#[derive(Clone, Debug)]
+pub struct ParameterDoc {
+    /// Its name in requests.
+    pub name: &'static str,
+    /// What it means.
+    pub doc: &'static str,
+    /// Whether each call needs it.
+    pub required: bool,
+    /// Its values.
+    pub schema: Schema,
+}
+
+/// A call of the server API.
+#[derive(Clone)]
+pub struct Call {
+    /// See [`Declared::PATHS`].
+    pub paths: &'static [&'static str],
+    /// See [`Declared::DOC`].
+    pub doc: &'static str,
+    /// See [`Declared::RESPONSE`].
+    pub response: &'static str,
+    /// Whether it also accepts `GET`.
+    pub(super) accepts_get: bool,
+    /// Whether it reads the body itself.
+    pub(super) takes_body: bool,
+    parameters: fn(&mut Vec<ParameterDoc>),
+    pub(super) start: Arc<Start>,
+}
+
+/// Reads the parameters. The returned future carries out the call.
+type Start = dyn Fn(Context, &Params<'_>) -> Result<BoxFuture<'static, Outcome>, ApiError> + Send + Sync;
+
+impl Call {
+    /// The declared call that `run` carries out.
+    pub fn new<C, F>(run: impl Fn(C, Context) -> F + Send + Sync + 'static) -> Self
+    where
+        C: Declared + 'static,
+        F: Future<Output = Outcome> + Send + 'static,
+    {
+        Self {
+            paths: C::PATHS,
+            doc: C::DOC,
+            response: C::RESPONSE,
+            accepts_get: false,
+            takes_body: false,
+            parameters: C::describe,
+            start: Arc::new(move |context, params| {
+                let call = C::read(params, &context.app.key)?;
+                Ok(Box::pin(run(call, context)))
+            }),
+        }
+    }
+
+    /// The same for a function that also needs the state of a feature.
+    pub fn with<C, S, F>(state: &S, run: impl Fn(C, Context, S) -> F + Send + Sync + 'static) -> Self
+    where
+        C: Declared + 'static,
+        S: Clone + Send + Sync + 'static,
+        F: Future<Output = Outcome> + Send + 'static,
+    {
+        let state = state.clone();
+        Self::new(move |call, context| run(call, context, state.clone()))
+    }
+
+    /// Accepts `GET` in addition to `POST`.
+    #[must_use]
+    pub fn accepting_get(self) -> Self {
+        Self { accepts_get: true, ..self }
+    }
+
+    /// Leaves the body to the call, see [`Context::take_body`]. The parameters are then in the query.
+    #[must_use]
+    pub fn taking_body(self) -> Self {
+        Self { takes_body: true, ..self }
+    }
+
+    /// The documentation of its parameters.
+    #[must_use]
+    pub fn describe(&self) -> Vec<ParameterDoc> {
+        let mut all = Vec::new();
+        (self.parameters)(&mut all);
+        all
+    }
+}
+
+/// What a running call can use.
+#[derive(Clone)]
+pub struct Context {
+    /// Requests and reads.
+    pub hub: Hub,
+    pub(super) refusals: Arc<Refusals>,
+    /// Settings.
+    pub options: Arc<Options>,
+    /// The URL at which the caller reaches this node.
+    pub base: hongyan_config::BaseUrl,
+    /// The app that calls.
+    pub app: App,
+    /// Recent calls with `msgRandom`.
+    pub repeats: Arc<Repeats>,
+    pub(super) unread: Option<Arc<(Parts, Mutex<Body>)>>,
+}
+
+impl Context {
+    /// The request and its unread body.
+    ///
+    /// # Errors
+    /// If the call was not added with [`Call::taking_body`].
+    pub fn take_body(&self) -> Result<(&Parts, Body), ApiError> {
+        let (request, body) = &**self.unread.as_ref().ok_or_else(ApiError::internal)?;
+        Ok((request, std::mem::take(&mut *body.lock())))
+    }
+
+    /// Sends a request on behalf of `user`.
+    pub async fn call(&self, user: UserKey, request: Request) -> Result<Answer, ApiError> {
+        let answer = self.call_all(vec![(user, request)]).await.pop();
+        answer.map_or_else(|| Err(ApiError::internal()), |answer| answer.map_err(ApiError::from))
+    }
+
+    /// Sends several requests. Those that are refused as busy are repeated up to three times, because callers would otherwise
+    /// repeat the whole call. The answers have the order of the requests.
+    pub async fn call_all(&self, requests: Vec<(UserKey, Request)>) -> Vec<Result<Answer, Refused>> {
+        let mut answers = self.hub.call_all(requests.clone()).await;
+        for _ in 0..BUSY_ROUNDS {
+            let wait = |answer: &Result<Answer, Refused>| match answer {
+                Err(Refused::Busy(wait)) => Some(*wait),
+                _ => None,
+            };
+            let Some(longest) = answers.iter().filter_map(wait).max() else { break };
+            tokio::time::sleep(longest.min(BUSY_WAIT)).await;
+            let busy: Vec<usize> = (0..answers.len()).filter(|&i| wait(&answers[i]).is_some()).collect();
+            let again = busy.iter().map(|&i| requests[i].clone()).collect();
+            for (i, answer) in busy.into_iter().zip(self.hub.call_all(again).await) {
+                answers[i] = answer;
+            }
+        }
+        for ((user, _), why) in requests
+            .iter()
+            .zip(&answers)
+            .filter_map(|(request, answer)| Some((request, answer.as_ref().err()?)))
+        {
+            self.refusals.add(user, self.hub.now(), &format!("server API: {why}"));
+        }
+        answers
+    }
+
+    /// Makes a change that can be repeated, and repeats it like [`Self::call_all`].
+    pub async fn retry<T, F>(&self, change: impl Fn() -> F) -> Result<T, NotRegistered>
+    where
+        F: Future<Output = Result<T, NotRegistered>>,
+    {
+        for _ in 0..BUSY_ROUNDS {
+            match change().await {
+                Err(NotRegistered::Refused(Refused::Busy(wait))) => {
+                    tokio::time::sleep(wait.min(BUSY_WAIT)).await;
+                }
+                result => return result,
+            }
+        }
+        change().await
+    }
+
+    /// Sets facts.
+    pub async fn set(&self, facts: Vec<(FactKey, Option<FactValue>)>) -> Outcome {
+        self.hub.set(facts).await?;
+        Ok(Fields::none())
+    }
+}
+
+/// How often requests that were refused as busy are repeated.
+const BUSY_ROUNDS: usize = 3;
+/// Longest wait before a repetition.
+const BUSY_WAIT: Duration = Duration::from_millis(500);

@@ -1,0 +1,347 @@
+//! The server API, which back ends call over HTTP. It is compatible with RongCloud's.
+//!
+//! Each call is declared once, with its parameters, checks and documentation (`call`), and appears on the reference page at `/docs`.
+//! The path selects the call, [`auth`] checks the signature, [`body`] decodes the parameters, the call is carried out, and [`reply`]
+//! encodes the response.
+//!
+//! Every response has the same envelope, errors included. Invalid requests never result in a status of 500 or above. After a 200
+//! response, the changes are on disk. Secrets, tokens and contents are never logged.
+
+pub mod auth;
+pub mod body;
+pub mod call;
+mod charset;
+pub mod conversations;
+pub mod error;
+mod joined_ids;
+mod multipart;
+pub mod objects;
+pub mod parameter;
+pub mod params;
+mod rate;
+pub mod reference;
+pub mod reply;
+pub mod routes;
+pub mod sending;
+pub mod time;
+
+use axum::{
+    Router,
+    body::{Body, HttpBody as _},
+    extract::{Request, State},
+    http::{
+        HeaderMap, Method,
+        header::{CONTENT_ENCODING, CONTENT_TYPE},
+        request::Parts,
+    },
+    response::Response,
+};
+use body::{MAX_BODY, Received};
+use bytes::{Bytes, BytesMut};
+use call::{Call, Context};
+use error::{ApiError, Code};
+use futures_util::future::BoxFuture;
+use hongyan_config::{ApiConfig, Config, TokenConfig};
+use hongyan_core::{model::Timestamp, replica::Refused};
+use hongyan_hub::{
+    Hub, ReadQuota,
+    apps::{App, SharedApps},
+    refusals::Refusals,
+};
+use http_body_util::BodyExt as _;
+use parking_lot::Mutex;
+use rate::Rates;
+use reply::Fields;
+use routes::Calls;
+use sending::repeats::Repeats;
+use std::{
+    collections::HashMap,
+    num::NonZeroU32,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// Reads of an app's back end that run at a time. The others wait.
+const READS: usize = 2;
+
+/// Settings of the server API.
+#[derive(Clone, Debug)]
+pub struct Options {
+    /// The time zone of times in responses, in minutes east of UTC. Default: 480, because older applications expect it.
+    pub utc_offset: i32,
+    /// How far a call's timestamp may be from this node's clock. Default: `None`, no limit, because some SDKs create the timestamp
+    /// once when they start.
+    pub timestamp_skew: Option<Duration>,
+    /// How long a new token is valid. Default: `None`, until it is revoked.
+    pub token_lifetime: Option<Duration>,
+    /// Calls that an app may make per second. Default: `None`, no limit.
+    pub calls_per_second: Option<NonZeroU32>,
+    /// How long receiving a body may take. Default: 30 s.
+    pub body_timeout: Duration,
+    /// Largest content of a message, in bytes. Default: 128 KiB.
+    pub max_content: usize,
+    /// Largest number of members of a group. Default: 100,000.
+    pub max_members: usize,
+}
+
+impl Default for Options {
+    fn default() -> Self {
+        Self {
+            utc_offset: 480,
+            timestamp_skew: None,
+            token_lifetime: None,
+            calls_per_second: None,
+            body_timeout: Duration::from_secs(30),
+            max_content: params::MAX_CONTENT,
+            max_members: 100_000,
+        }
+    }
+}
+
+impl Options {
+    /// All settings of the configuration.
+    #[must_use]
+    pub fn from_config(config: &Config) -> Self {
+        Self {
+            max_content: config.limits.content,
+            max_members: config.groups.max_members,
+            ..Self::of(&config.api, &config.tokens)
+        }
+    }
+
+    /// Largest body, in bytes. Percent-encoding triples the size of a content, and 1,000 receivers take up to 200 KiB.
+    fn max_body(&self) -> usize {
+        MAX_BODY.max(3 * self.max_content + MAX_BODY / 2)
+    }
+
+    /// The settings of these sections, and default limits.
+    #[must_use]
+    pub fn of(api: &ApiConfig, tokens: &TokenConfig) -> Self {
+        const DAY: u64 = 86_400;
+        let days = u64::from(tokens.lifetime);
+        Self {
+            utc_offset: i32::from(api.timezone) * 60,
+            timestamp_skew: Some(api.timestamp_skew).filter(|skew| !skew.is_zero()),
+            token_lifetime: (days > 0).then(|| Duration::from_secs(days * DAY)),
+            calls_per_second: NonZeroU32::new(api.calls_per_second),
+            ..Self::default()
+        }
+    }
+}
+
+/// The dependencies of the server API.
+#[derive(Clone)]
+pub struct ApiState {
+    /// Requests and reads.
+    pub hub: Hub,
+    /// The apps that can use the API.
+    pub apps: SharedApps,
+    /// The calls.
+    pub calls: Arc<Calls>,
+    /// Takes the refusals of requests, for operators.
+    pub refusals: Arc<Refusals>,
+    /// Settings.
+    pub options: Options,
+}
+
+/// The server API. It responds to every path, with an error for unknown ones.
+pub fn router(state: ApiState) -> Router {
+    let gate = Gate {
+        apps: state.apps,
+        rates: state.options.calls_per_second.map(Rates::new),
+        options: Arc::new(state.options),
+        reads: Mutex::default(),
+    };
+    let api = Arc::new(Api {
+        hub: state.hub,
+        calls: state.calls,
+        refusals: state.refusals,
+        gate,
+        repeats: Arc::default(),
+    });
+    Router::new().fallback(handle).with_state(api)
+}
+
+struct Api {
+    hub: Hub,
+    calls: Arc<Calls>,
+    refusals: Arc<Refusals>,
+    gate: Gate,
+    repeats: Arc<Repeats>,
+}
+
+async fn handle(State(api): State<Arc<Api>>, request: Request) -> Response {
+    let started = Instant::now();
+    let (parts, body) = request.into_parts();
+    let (format, found) = api.calls.find(parts.uri.path());
+    let outcome = api.respond(&parts, body, found.map(|(_, call)| call)).await;
+    let metrics = api.hub.metrics();
+    if let Some((path, _)) = found {
+        metrics.api_requests.get(path).inc();
+    }
+    if let Err(error) = &outcome {
+        metrics.api_errors.get(error.code.numbers().2).inc();
+    }
+    log(&parts, started, outcome.as_ref().err());
+    reply::respond(format, parts.uri.path(), outcome)
+}
+
+impl Api {
+    async fn respond(&self, parts: &Parts, mut body: Body, call: Option<&Call>) -> Result<Fields, ApiError> {
+        let options = &self.gate.options;
+        let admitted = call
+            .filter(|call| parts.method == Method::POST || parts.method == Method::GET && call.accepts_get)
+            .ok_or_else(|| ApiError::new(Code::NotFound, "there is no such call. See /docs."))
+            .and_then(|call| Ok((call, self.gate.admit(&parts.headers, self.hub.now())?)));
+        let (call, app) = match admitted {
+            Ok(admitted) => admitted,
+            Err(error) => {
+                drain(body, options.body_timeout).await;
+                // A node that is catching up may not have the app or its newest secret yet.
+                let is_unsure =
+                    matches!(error.code, Code::UnknownApp | Code::Signature) && !self.hub.is_ready();
+                return Err(if is_unsure { Refused::Busy(Duration::from_secs(1)).into() } else { error });
+            }
+        };
+        let unread =
+            call.takes_body.then(|| Arc::new((parts.clone(), Mutex::new(std::mem::take(&mut body)))));
+        let bytes = collect(body, options.max_body(), options.body_timeout).await?;
+        let hub = self.hub.with_quota(self.gate.read_quota(&app));
+        let context = Context {
+            hub,
+            refusals: self.refusals.clone(),
+            base: crate::public::Caller::of(&parts.extensions).base,
+            options: options.clone(),
+            app,
+            repeats: self.repeats.clone(),
+            unread,
+        };
+        let call = prepare(call, context, parts, &bytes)?;
+        drop(bytes);
+        if !self.hub.is_ready() {
+            // The node may lack data that other nodes have, and could return wrong results.
+            return Err(Refused::Busy(Duration::from_secs(1)).into());
+        }
+        call.await
+    }
+}
+
+/// Authenticates apps and limits how often they call.
+struct Gate {
+    apps: SharedApps,
+    rates: Option<Rates>,
+    options: Arc<Options>,
+    /// Limits the reads of each app. Only apps with a valid signature get an entry.
+    reads: Mutex<HashMap<Arc<str>, Arc<ReadQuota>>>,
+}
+
+impl Gate {
+    fn read_quota(&self, app: &App) -> Arc<ReadQuota> {
+        let new = || Arc::new(ReadQuota::new(READS, 0));
+        self.reads.lock().entry(app.key.clone()).or_insert_with(new).clone()
+    }
+
+    fn admit(&self, headers: &HeaderMap, now: Timestamp) -> Result<App, ApiError> {
+        let apps = self.apps.now();
+        let app = auth::admit(headers, &apps, now, self.options.timestamp_skew)?;
+        match &self.rates {
+            Some(rates) if !rates.allow(&app.key, now) => {
+                Err(ApiError::new(Code::RateLimited, "the app makes too many calls. Try again later."))
+            }
+            _ => Ok(app.clone()),
+        }
+    }
+}
+
+/// Reads and checks the parameters.
+fn prepare(
+    call: &Call,
+    context: Context,
+    parts: &Parts,
+    bytes: &[u8],
+) -> Result<BoxFuture<'static, Result<Fields, ApiError>>, ApiError> {
+    let header = |name| parts.headers.get(name).and_then(|value| value.to_str().ok());
+    // Some back ends put their character set into this header.
+    if matches!(header(CONTENT_ENCODING), Some("gzip" | "deflate" | "br" | "zstd")) {
+        return Err(ApiError::parameter("Content-Encoding", "is not supported. Send the body uncompressed"));
+    }
+    let received = Received::new(header(CONTENT_TYPE), parts.uri.query().unwrap_or_default(), bytes)?;
+    let params = received.params()?.with_max_content(context.options.max_content);
+    let run = (call.start)(context.clone(), &params).map_err(|error| match error.code {
+        Code::Missing if params.is_blank() => {
+            ApiError::new(Code::NoBody, format!("no POST data; {}", error.message))
+        }
+        _ => error,
+    })?;
+    let joined = joined_ids::find(call, &params)?;
+    Ok(Box::pin(async move {
+        joined_ids::check(&context, joined).await?;
+        run.await
+    }))
+}
+
+/// Receives the whole body, up to `max` bytes.
+async fn collect(mut body: Body, max: usize, timeout: Duration) -> Result<Bytes, ApiError> {
+    let too_large = || ApiError::new(Code::BodyTooLarge, format!("the body exceeds {max} bytes."));
+    let read = async {
+        if body.size_hint().lower() > max as u64 {
+            return Err(too_large());
+        }
+        let mut whole = BytesMut::new();
+        while let Some(frame) = body.frame().await {
+            let frame = frame.map_err(|_| ApiError::new(Code::Parameter, "the body is incomplete."))?;
+            let Ok(data) = frame.into_data() else { continue };
+            if whole.len() + data.len() > max {
+                return Err(too_large());
+            }
+            whole.extend_from_slice(&data);
+        }
+        Ok(whole.freeze())
+    };
+    let outcome = tokio::time::timeout(timeout, read)
+        .await
+        .unwrap_or_else(|_| Err(ApiError::new(Code::Parameter, "the body did not arrive in time.")));
+    if matches!(&outcome, Err(error) if error.code == Code::BodyTooLarge) {
+        drain(body, timeout).await;
+    }
+    outcome
+}
+
+/// Receives a body and ignores it, because a caller who is still sending would not read the response. Stops after 5 s or
+/// 8 MiB; the connection is then closed.
+async fn drain(mut body: Body, timeout: Duration) {
+    const DRAIN: usize = 8 * MAX_BODY;
+    let read = async {
+        let mut seen = 0;
+        while let Some(Ok(frame)) = body.frame().await {
+            seen += frame.data_ref().map_or(0, Bytes::len);
+            if seen > DRAIN {
+                return;
+            }
+        }
+    };
+    let _ = tokio::time::timeout(timeout.min(Duration::from_secs(5)), read).await;
+}
+
+fn log(parts: &Parts, started: Instant, error: Option<&ApiError>) {
+    let header = |name: &str| parts.headers.get(name).and_then(|value| value.to_str().ok());
+    let short = |text, max| str::get(text, ..max).unwrap_or(text);
+    let app = header("app-key").or_else(|| header("rc-app-key"));
+    let app = app.map_or("-", |app| short(app, 64));
+    let request = header("x-request-id").map_or("-", |id| short(id, 36));
+    let path = short(parts.uri.path(), 64);
+    let ms = started.elapsed().as_millis();
+    let Some(error) = error else {
+        tracing::debug!(app, path, request, ms, code = 200, "server API call");
+        return;
+    };
+    let (code, ..) = error.code.numbers();
+    match error.code {
+        Code::Internal => tracing::error!(app, path, request, ms, code, %error, "server API call failed"),
+        // These need no valid signature, so anybody could fill the log with them.
+        Code::NotFound | Code::UnknownApp | Code::Signature => {
+            tracing::debug!(app, path, request, ms, code, %error, "server API call failed");
+        }
+        _ => tracing::info!(app, path, request, ms, code, %error, "server API call failed"),
+    }
+}

@@ -1,0 +1,155 @@
+//! Types of parameters: how they are read and checked, and what the documentation says about them.
+
+use super::{error::ApiError, params::Params};
+use hongyan_core::model::{MAX_ID, UserKey};
+use std::sync::Arc;
+
+/// A parameter.
+pub trait Parameter: Sized {
+    /// Whether a call without it is refused.
+    const REQUIRED: bool = true;
+
+    /// Describes its values.
+    fn schema() -> Schema;
+
+    /// Reads and checks it. `None` if it is missing.
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError>;
+
+    /// Reads and checks it. Fails if it is required and missing.
+    fn read(params: &Params<'_>, app: &str, name: &str) -> Result<Self, ApiError> {
+        Self::find(params, app, name)?.ok_or_else(|| ApiError::missing(name))
+    }
+}
+
+/// The values of a parameter, for the documentation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Schema {
+    /// Text of at most this many bytes.
+    Text(usize),
+    /// Text of at most this many characters.
+    Characters(usize),
+    /// Text of at most `limits.content` bytes.
+    Content,
+    /// A whole number between these two, inclusive.
+    Number(u64, u64),
+    /// One of these numbers.
+    OneOf(&'static [i64]),
+    /// Names, by id.
+    Map,
+    /// At most this many ids of users or groups.
+    Users(usize),
+    /// At most this many texts.
+    Texts(usize),
+    /// At most this many JSON objects.
+    Objects(usize),
+}
+
+impl<T: Parameter> Parameter for Option<T> {
+    const REQUIRED: bool = false;
+
+    fn schema() -> Schema {
+        T::schema()
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        T::find(params, app, name).map(Some)
+    }
+}
+
+/// An optional parameter without which a call applies to everybody. Unlike with `Option`, an empty or misspelled field is an error.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Only<T>(pub Option<T>);
+
+impl<T: Parameter> Parameter for Only<T> {
+    const REQUIRED: bool = false;
+
+    fn schema() -> Schema {
+        T::schema()
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let found = T::find(params, app, name)?;
+        if found.is_none() {
+            params.absent(name)?;
+        }
+        Ok(Some(Self(found)))
+    }
+}
+
+impl Parameter for UserKey {
+    fn schema() -> Schema {
+        Schema::Text(MAX_ID)
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let id = params.text(name)?;
+        id.map(|id| Self::new(app, &id).map_err(|why| ApiError::bad_id(name, why))).transpose()
+    }
+}
+
+/// At most `MAX` users, without duplicates. Duplicates in the request count towards the limit.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Users<const MAX: usize>(pub Vec<UserKey>);
+
+impl<const MAX: usize> Parameter for Users<MAX> {
+    fn schema() -> Schema {
+        Schema::Users(MAX)
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        if params.list(name, MAX)?.is_empty() {
+            return Ok(None);
+        }
+        let ids = params.ids(name, MAX)?;
+        let users = ids.iter().map(|id| UserKey::new(app, id).map_err(|why| ApiError::bad_id(name, why)));
+        users.collect::<Result<_, _>>().map(Self).map(Some)
+    }
+}
+
+/// A text of at most `MAX` characters.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Text<const MAX: usize>(pub Arc<str>);
+
+impl<const MAX: usize> Parameter for Text<MAX> {
+    fn schema() -> Schema {
+        Schema::Characters(MAX)
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        params.document(name)?.map(|text| Self::check(name, &text)).transpose()
+    }
+}
+
+impl<const MAX: usize> Text<MAX> {
+    /// Checks the length of a text in the parameter `name`.
+    pub fn check(name: &str, text: &str) -> Result<Self, ApiError> {
+        match text.chars().count() {
+            len if len > MAX => Err(ApiError::too_many_characters(name, len, MAX)),
+            _ => Ok(Self(text.into())),
+        }
+    }
+}
+
+/// A whole number from `MIN` to `MAX`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Number<const MIN: u64, const MAX: u64>(pub u64);
+
+impl<const MIN: u64, const MAX: u64> Parameter for Number<MIN, MAX> {
+    fn schema() -> Schema {
+        Schema::Number(MIN, MAX)
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        Ok(params.number(name, MIN..=MAX)?.map(Self))
+    }
+}
+
+impl Parameter for bool {
+    fn schema() -> Schema {
+        Schema::OneOf(&[0, 1])
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        params.flag(name)
+    }
+}

@@ -1,0 +1,308 @@
+//! Sends one message to several users or groups.
+
+use super::{
+    message_parameters::{Class, MessageContent, PushTitle, RepeatKey},
+    repeats::{self, Earlier},
+};
+use crate::api::{
+    call::{Context, Outcome, parameters},
+    error::ApiError,
+    parameter::Text,
+    reply::Fields,
+};
+use hongyan_core::{
+    model::{Content, Flags, Kind, Marks, MessageId, Push, PushOptions, UserKey, class_flags},
+    replica::{Answer, Outgoing, Refused, Request},
+};
+use serde::{Deserialize, de::IgnoredAny};
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+/// Longest text and payload of a push notification, in characters each. RongCloud has no limit; push services accept 4 kB.
+const MAX_PUSH: usize = 8 * 1024;
+
+parameters! {
+    /// The parameters of all calls that send messages.
+    pub Message {
+        /// The message class, such as `RC:TxtMsg` for text. Your own classes can have any name that does not begin with `RC:`.
+        class: Class = "objectName",
+        /// The content, usually a JSON object. For `RC:TxtMsg`: `{"content":"Hello"}`.
+        content: MessageContent = "content",
+        /// The text of the push notification. Without it, messages of your own classes cause none. Connected clients receive it, too.
+        push_text: Option<Text<MAX_PUSH>> = "pushContent",
+        /// The payload of the push notification. Connected clients receive it, too.
+        push_data: Option<Text<MAX_PUSH>> = "pushData",
+        /// 1: the message causes no push notification. Default: 0.
+        disable_push: Option<bool> = "disablePush",
+        /// A JSON object whose `title` is that of the push notification. Its other fields have no effect.
+        push_title: Option<PushTitle> = "pushExt",
+        /// 0: the message does not appear in the history and is not counted as unread. Default: the class decides.
+        persisted: Option<bool> = "isPersisted",
+        /// 0: the message is not counted as unread. Default: the class decides.
+        counted: Option<bool> = "isCounted",
+        /// Whether the sender's devices receive a copy. Default: 0.
+        include_sender: Option<bool> = "isIncludeSender",
+        /// Whether the message mentions somebody. The content then contains `mentionedInfo`. Default: 0.
+        mentioned: Option<bool> = "isMentioned",
+        /// 1: clients can neither edit the message nor change its expansion, not even those of the sender. Default: 0.
+        locked: Option<bool> = "locked",
+        /// A key that makes it safe to repeat the call. If the sender has sent this message to a receiver with the same key within the
+        /// last minute, it is not sent again, and the response has its id. A different message with that key is refused. 0: no key.
+        key: Option<RepeatKey> = "msgRandom",
+    }
+}
+
+parameters! {
+    /// The parameters of the calls that send status messages.
+    pub Status {
+        /// The message class, such as `RC:TypSts` for a typing indicator.
+        class: Class = "objectName",
+        /// The content, usually a JSON object.
+        content: MessageContent = "content",
+        /// A text that clients receive with the message.
+        push_text: Option<Text<MAX_PUSH>> = "pushContent",
+        /// A payload that clients receive with the message.
+        push_data: Option<Text<MAX_PUSH>> = "pushData",
+        /// Ignored.
+        _persisted: Option<bool> = "isPersisted",
+        /// Ignored.
+        _counted: Option<bool> = "isCounted",
+        /// Ignored.
+        _include_sender: Option<bool> = "isIncludeSender",
+        /// Ignored.
+        _mentioned: Option<bool> = "isMentioned",
+        /// A key that makes it safe to repeat the call at the same node within a minute. 0: no key.
+        key: Option<RepeatKey> = "msgRandom",
+    }
+}
+
+impl Status {
+    /// The message to these users or groups.
+    pub fn batch(self, kind: Kind, from: UserKey, to: Vec<UserKey>) -> Batch {
+        Batch {
+            push: push(self.push_text, self.push_data, PushOptions::default()),
+            key: self.key.map(|key| key.0),
+            ..Batch::status(kind, from, to, self.class.0, self.content.0)
+        }
+    }
+}
+
+impl Message {
+    /// A message with default settings.
+    pub const fn plain(class: Class, content: MessageContent) -> Self {
+        Self {
+            class,
+            content,
+            push_text: None,
+            push_data: None,
+            disable_push: None,
+            push_title: None,
+            persisted: None,
+            counted: None,
+            include_sender: None,
+            mentioned: None,
+            locked: None,
+            key: None,
+        }
+    }
+
+    /// The message to these users or groups.
+    pub fn batch(self, kind: Kind, from: UserKey, to: Vec<UserKey>) -> Batch {
+        Batch {
+            from,
+            kind,
+            to,
+            flags: self.flags(),
+            class: self.class.0,
+            content: self.content.0,
+            push: push(
+                self.push_text,
+                self.push_data,
+                PushOptions {
+                    disabled: self.disable_push.unwrap_or(false),
+                    title: self.push_title.map(|title| title.0).unwrap_or_default(),
+                },
+            ),
+            only: Arc::default(),
+            locked: self.locked.unwrap_or(false),
+            check_allowed: false,
+            key: self.key.map(|key| key.0),
+        }
+    }
+
+    /// The properties of the message. A call can only clear flags of its class. A message that is not stored is not counted
+    /// either, because nobody could mark it as read.
+    fn flags(&self) -> Flags {
+        let class = class_flags(&self.class.0);
+        let stored = class.stored && self.persisted.unwrap_or(true);
+        let mentioned = self.mentioned.unwrap_or(false) && has_mentions(&self.content.0);
+        Flags::default()
+            .with(Flags::STORED, stored)
+            .with(Flags::COUNTED, class.counted && self.counted.unwrap_or(true) && stored)
+            .with(Flags::STATUS, class.status)
+            .with(Flags::MENTIONED, mentioned)
+            .with(Flags::NO_SENDER_COPY, !self.include_sender.unwrap_or(false))
+    }
+}
+
+fn push(
+    text: Option<Text<MAX_PUSH>>,
+    data: Option<Text<MAX_PUSH>>,
+    options: PushOptions,
+) -> Option<Box<Push>> {
+    let [text, data] = [text, data].map(|text| text.map(|text| text.0.to_string()).unwrap_or_default());
+    let push = Push { text, data, options };
+    (push != Push::default()).then(|| Box::new(push))
+}
+
+/// Whether a content contains `mentionedInfo`.
+fn has_mentions(content: &Content) -> bool {
+    #[derive(Deserialize)]
+    #[serde(rename_all = "camelCase")]
+    struct Probe {
+        mentioned_info: Option<IgnoredAny>,
+    }
+    serde_json::from_slice::<Probe>(content.json()).is_ok_and(|probe| probe.mentioned_info.is_some())
+}
+
+/// The same message to several users or groups.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Batch {
+    /// The sender.
+    pub from: UserKey,
+    /// The kind of the conversations.
+    pub kind: Kind,
+    /// The users or groups.
+    pub to: Vec<UserKey>,
+    /// The class of the message.
+    pub class: Arc<str>,
+    /// Its content.
+    pub content: Content,
+    /// Its properties.
+    pub flags: Flags,
+    /// Its push notification.
+    pub push: Option<Box<Push>>,
+    /// If it is not empty, only these members of the group receive the message.
+    pub only: Arc<[Arc<str>]>,
+    /// See [`Marks::locked`].
+    pub locked: bool,
+    /// Whether receivers who have blocked the sender are omitted.
+    pub check_allowed: bool,
+    /// `msgRandom`.
+    pub key: Option<Arc<str>>,
+}
+
+impl Batch {
+    /// A message that only connected users receive.
+    pub fn status(kind: Kind, from: UserKey, to: Vec<UserKey>, class: Arc<str>, content: Content) -> Self {
+        let flags = Flags::STATUS.with(Flags::NO_SENDER_COPY, true);
+        Self {
+            from,
+            kind,
+            to,
+            class,
+            content,
+            flags,
+            push: None,
+            only: Arc::default(),
+            locked: false,
+            check_allowed: false,
+            key: None,
+        }
+    }
+
+    /// Sends the message. The response contains `messageUIDs`.
+    pub async fn send(self, context: &Context) -> Outcome {
+        let first = context.hub.new_id();
+        let Some(key) = self.key.clone() else {
+            return self.response(context.call_all(self.requests(&self.new_cids(first), false)).await);
+        };
+        let repeated = context.repeats.record(&self, &key, first.time())?;
+        let time = repeated.unwrap_or(first.time());
+        let mut cids: Vec<_> = self.to.iter().map(|to| repeats::cid(&self, to, &key, time)).collect();
+        if self.flags.has(Flags::STATUS) {
+            if repeated.is_some() {
+                let sent =
+                    |cid| Ok(Answer::Sent { id: MessageId::of(&self.from, cid), at: time, duplicate: true });
+                return self.response(cids.into_iter().map(sent).collect());
+            }
+            let outcome = self.response(context.call_all(self.requests(&cids, false)).await);
+            return outcome.inspect_err(|_| context.repeats.forget(&self, &key));
+        }
+        let (batch, wanted) = (self.clone(), key.clone());
+        let earlier = context.hub.read(move |view| {
+            batch
+                .to
+                .iter()
+                .map(|to| repeats::earlier(view, &batch, to, &wanted, time))
+                .collect::<Result<Vec<_>, _>>()
+        });
+        for (cid, earlier) in cids.iter_mut().zip(earlier.await?) {
+            match earlier {
+                Earlier::Nothing => {}
+                Earlier::Same(time) => *cid = cid.with_time(time),
+                Earlier::Different => {
+                    context.repeats.forget(&self, &key);
+                    return Err(repeats::reused());
+                }
+            }
+        }
+        self.response(context.call_all(self.requests(&cids, true)).await)
+    }
+
+    /// A `cid` for each receiver: `first` and the following numbers.
+    pub fn new_cids(&self, first: MessageId) -> Vec<MessageId> {
+        (0..self.to.len()).map(|i| MessageId(first.0.wrapping_add(i as u128))).collect()
+    }
+
+    /// One request per receiver. `again`: messages with these `cids` may exist.
+    pub fn requests(&self, cids: &[MessageId], again: bool) -> Vec<(UserKey, Request)> {
+        let no_copy = self.flags.has(Flags::NO_SENDER_COPY);
+        let request = |(to, &cid): (&UserKey, &MessageId)| {
+            let is_to_sender = self.kind.is_between_two() && *to == self.from;
+            let outgoing = Outgoing {
+                cid,
+                kind: self.kind,
+                to: to.id().into(),
+                class: self.class.clone(),
+                content: self.content.clone(),
+                // A message to the sender has only one copy, which must be delivered.
+                flags: self
+                    .flags
+                    .with(Flags::NO_SENDER_COPY, no_copy && !is_to_sender)
+                    .with(Flags::FROM_SERVER, true),
+                push: self.push.clone(),
+                only: self.only.clone(),
+                marks: Marks { locked: self.locked, origin: None },
+                check_allowed: self.check_allowed,
+                again,
+                follows: None,
+            };
+            (self.from.clone(), Request::Send(outgoing))
+        };
+        self.to.iter().zip(cids).map(request).collect()
+    }
+
+    /// The response contains the id and the time of each receiver's message. Receivers who have blocked the sender are omitted.
+    pub fn response(&self, answers: Vec<Result<Answer, Refused>>) -> Outcome {
+        let field = if self.kind.is_between_two() { "userId" } else { "groupId" };
+        let mut uids: Vec<Value> = Vec::with_capacity(self.to.len());
+        for (to, answer) in self.to.iter().zip(answers) {
+            match answer {
+                Ok(Answer::Sent { id, .. }) => {
+                    // Clients find messages by the time in the id.
+                    let mut uid =
+                        json!({field: to.id(), "messageUID": id.to_string(), "sentTime": id.time().millis()});
+                    if self.kind == Kind::Chatroom {
+                        uid["chatroomId"] = to.id().into();
+                    }
+                    uids.push(uid);
+                }
+                Ok(_) => return Err(ApiError::internal()),
+                Err(Refused::Blocked { .. }) => {}
+                Err(refused) => return Err(refused.into()),
+            }
+        }
+        Ok(Fields::none().with("messageUIDs", uids))
+    }
+}

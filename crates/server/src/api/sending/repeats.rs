@@ -1,0 +1,160 @@
+//! `msgRandom`: a message that is sent again with the same key within a minute arrives once.
+//!
+//! The key determines the random part of the message's `cid`. The history therefore shows on every node, and after a restart,
+//! whether the message exists. [`Repeats`] covers what the history lacks: messages that are still being written, and status messages.
+
+use super::batch::Batch;
+use crate::api::error::ApiError;
+use hongyan_core::{
+    model::{Content, ConversationId, Flags, MessageId, Timestamp, UserKey},
+    read::View,
+    store::{StoreError, What},
+};
+use parking_lot::Mutex;
+use sha2::{Digest as _, Sha256};
+use std::{
+    collections::{HashMap, VecDeque},
+    sync::Arc,
+};
+
+/// How long a key is valid, in microseconds. RongCloud's Java SDK documents one minute.
+const WINDOW: u64 = 60_000_000;
+/// Calls that a node remembers. For older ones, only the history counts.
+const MAX_CALLS: usize = 200_000;
+/// Rows of the history that are read at a time.
+const ROWS: usize = 500;
+
+/// The calls with a key that this node has received within [`WINDOW`].
+#[derive(Debug, Default)]
+pub struct Repeats(Mutex<Calls>);
+
+#[derive(Debug, Default)]
+struct Calls {
+    /// The time of each call's messages, and their [`fingerprint`].
+    by_key: HashMap<u128, (Timestamp, u128)>,
+    /// Oldest first.
+    order: VecDeque<(Timestamp, u128)>,
+}
+
+impl Repeats {
+    /// Records a call whose messages have this time. If it repeats an earlier call, returns the time of that one instead.
+    pub fn record(&self, batch: &Batch, key: &str, time: Timestamp) -> Result<Option<Timestamp>, ApiError> {
+        let key = call_key(batch, key);
+        let message = fingerprint(&batch.class, &batch.content, &batch.only);
+        let mut calls = self.0.lock();
+        while let Some(&(first, old)) = calls.order.front()
+            && (time.since(first) > WINDOW || calls.order.len() >= MAX_CALLS)
+        {
+            calls.order.pop_front();
+            if calls.by_key.get(&old).is_some_and(|(at, _)| *at == first) {
+                calls.by_key.remove(&old);
+            }
+        }
+        match calls.by_key.get(&key) {
+            Some(&(first, known)) if known == message => Ok(Some(first)),
+            Some(_) => Err(reused()),
+            None => {
+                calls.by_key.insert(key, (time, message));
+                calls.order.push_back((time, key));
+                Ok(None)
+            }
+        }
+    }
+
+    /// Forgets a call that has failed.
+    pub fn forget(&self, batch: &Batch, key: &str) {
+        self.0.lock().by_key.remove(&call_key(batch, key));
+    }
+}
+
+/// The `cid` of the message to `to`.
+pub fn cid(batch: &Batch, to: &UserKey, key: &str, time: Timestamp) -> MessageId {
+    MessageId(hash([batch.from.as_str().as_bytes(), &[batch.kind as u8], to.id().as_bytes(), key.as_bytes()]))
+        .with_time(time)
+}
+
+/// What the history contains for a key.
+pub(crate) enum Earlier {
+    Nothing,
+    /// The same message, with this time.
+    Same(Timestamp),
+    /// Another message.
+    Different,
+}
+
+/// Looks for a message to `to` with this key in the minute before `now`.
+pub(crate) fn earlier(
+    view: View<'_>,
+    batch: &Batch,
+    to: &UserKey,
+    key: &str,
+    now: Timestamp,
+) -> Result<Earlier, StoreError> {
+    let conversation = ConversationId::of(batch.kind, batch.from.app(), batch.from.id(), to.id());
+    let cid = cid(batch, to, key, now);
+    let mut first = MessageId::at(now.minus(WINDOW));
+    loop {
+        let rows = view.store.history(conversation, first..=MessageId::MAX, false, view.end.seq, ROWS)?;
+        let found = rows.iter().map(|(_, row)| row).find(|row| {
+            row.what == What::Message
+                && row.message == MessageId::of(&batch.from, cid.with_time(row.message.time()))
+        });
+        if let Some(row) = found {
+            let item = view.store.items(&[row.seq])?.pop().flatten();
+            let differs = item.as_ref().and_then(|item| item.message()).is_some_and(|message| {
+                !message.flags.has(Flags::RECALLED)
+                    && fingerprint(&message.class, &message.content, &message.only)
+                        != fingerprint(&batch.class, &batch.content, &batch.only)
+            });
+            return Ok(if differs { Earlier::Different } else { Earlier::Same(row.message.time()) });
+        }
+        match rows.last().and_then(|(id, _)| id.0.checked_add(1)) {
+            Some(next) if rows.len() == ROWS => first = MessageId(next),
+            _ => return Ok(Earlier::Nothing),
+        }
+    }
+}
+
+/// The error for a key that belongs to another message.
+pub(crate) fn reused() -> ApiError {
+    ApiError::parameter("msgRandom", "was used for a different message within the last minute")
+}
+
+fn call_key(batch: &Batch, key: &str) -> u128 {
+    let head = [batch.from.as_str().as_bytes(), &[batch.kind as u8], key.as_bytes()];
+    hash(head.into_iter().chain(batch.to.iter().map(|to| to.id().as_bytes())))
+}
+
+fn fingerprint(class: &str, content: &Content, only: &[Arc<str>]) -> u128 {
+    hash([class.as_bytes(), &content.json()[..]].into_iter().chain(only.iter().map(|id| id.as_bytes())))
+}
+
+fn hash<'a>(parts: impl IntoIterator<Item = &'a [u8]>) -> u128 {
+    let mut hash = Sha256::new();
+    for part in parts {
+        hash.update((part.len() as u64).to_be_bytes());
+        hash.update(part);
+    }
+    let digest = hash.finalize();
+    u128::from_be_bytes(std::array::from_fn(|i| digest[i]))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use hongyan_core::model::Kind;
+
+    #[test]
+    fn a_key_is_remembered_for_a_minute() {
+        let user = |id| UserKey::new("app", id).unwrap();
+        let batch = Batch::status(Kind::Private, user("ann"), vec![user("bo")], "x".into(), Content::empty());
+        let repeats = Repeats::default();
+        let record = |at| repeats.record(&batch, "7", Timestamp(at)).unwrap();
+        assert_eq!(record(1), None);
+        assert_eq!(record(1 + WINDOW), Some(Timestamp(1)));
+        assert_eq!(record(2 + WINDOW), None);
+        repeats.forget(&batch, "7");
+        assert_eq!(record(3 + WINDOW), None);
+        assert_eq!(record(3 + 2 * WINDOW), Some(Timestamp(3 + WINDOW)));
+    }
+}

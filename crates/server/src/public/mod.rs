@@ -1,0 +1,169 @@
+//! How the public sees this node: the URL at which clients reach it, and their addresses behind a reverse proxy.
+//!
+//! The HTTP server adds a [`Caller`] to every request that goes to a router, and removes the sub-path before the routes see it.
+//!
+//! Invariant: headers of proxies count only if the connection comes from an address in `proxy.trusted`.
+
+mod forwarded;
+
+use axum::{
+    extract::FromRequestParts,
+    http::{Extensions, HeaderMap, HeaderValue, Uri, header, request::Parts},
+};
+use hongyan_config::Config;
+use hongyan_config::{BaseUrl, parse_network};
+use ipnet::IpNet;
+use std::{
+    convert::Infallible,
+    net::{IpAddr, Ipv4Addr, SocketAddr},
+    sync::{Arc, Once},
+};
+
+/// The first segments of the node's own paths. If a sub-path begins with one of them, the proxy has to remove it.
+const OWN_SEGMENTS: &[&str] = &[
+    "v1",
+    "sdk",
+    "docs",
+    "assets",
+    "buckets",
+    "user",
+    "message",
+    "statusmessage",
+    "group",
+    "chatroom",
+    "conversation",
+    "push",
+    "sensitiveword",
+    "wordfilter",
+    "tag",
+    "file",
+    "v2",
+    "v3",
+];
+
+/// Decides whether pages of an origin may use this node, given their request.
+pub type AllowsOrigin = Arc<dyn Fn(&HeaderValue, &Parts) -> bool + Send + Sync>;
+
+/// Who has sent a request, and to which URL. Handlers can use it as an extractor.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Caller {
+    /// The address of the client.
+    pub address: IpAddr,
+    /// The URL at which clients reach this node.
+    pub base: BaseUrl,
+}
+
+impl Caller {
+    /// The caller of a request with these extensions. A request that has not come through the HTTP server has the address 0.0.0.0.
+    #[must_use]
+    pub fn of(extensions: &Extensions) -> Self {
+        let unknown = || Self { address: Ipv4Addr::UNSPECIFIED.into(), base: BaseUrl::localhost() };
+        extensions.get::<Self>().cloned().unwrap_or_else(unknown)
+    }
+}
+
+impl<S: Sync> FromRequestParts<S> for Caller {
+    type Rejection = Infallible;
+
+    async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, Infallible> {
+        Ok(Self::of(&parts.extensions))
+    }
+}
+
+/// The settings that determine the [`Caller`] of a request.
+#[derive(Debug)]
+pub struct Frontage {
+    trusted: Vec<IpNet>,
+    /// The header with the client's address.
+    header: String,
+    configured: Option<BaseUrl>,
+    is_https: bool,
+    /// For requests without a valid `Host`.
+    listen: SocketAddr,
+    warned: Once,
+}
+
+impl Frontage {
+    /// The settings of a node that listens on `listen`.
+    #[must_use]
+    pub fn new(config: &Config, listen: SocketAddr) -> Self {
+        Self {
+            trusted: config.proxy.trusted.iter().filter_map(|text| parse_network(text)).collect(),
+            header: config.proxy.header.clone(),
+            configured: BaseUrl::configured(config),
+            is_https: config.tls_files().is_some(),
+            listen,
+            warned: Once::new(),
+        }
+    }
+
+    /// Whether an address is in `proxy.trusted`.
+    #[must_use]
+    pub fn trusts(&self, address: IpAddr) -> bool {
+        self.trusted.iter().any(|network| network.contains(&address.to_canonical()))
+    }
+
+    /// The address of the client, for a request that has arrived from `peer`.
+    #[must_use]
+    pub fn address(&self, peer: IpAddr, headers: &HeaderMap) -> IpAddr {
+        let is_proxy = self.trusts(peer);
+        let mut address = peer;
+        if is_proxy {
+            // Each proxy appends the address that it sees. Everything before the last untrusted one can be invented.
+            for hop in forwarded::hops(headers, &self.header).into_iter().rev() {
+                let Some(hop) = hop else { break };
+                address = hop;
+                if !self.trusts(hop) {
+                    break;
+                }
+            }
+        } else if is_private(peer) && headers.contains_key(self.header.as_str()) {
+            self.warned.call_once(|| {
+                tracing::warn!(
+                    address = %peer,
+                    "the headers of a reverse proxy are ignored, so all its clients share the limits of one address. If the proxy is \
+                     yours, add its address to proxy.trusted"
+                );
+            });
+        }
+        address
+    }
+
+    /// The public URL of this node, for a request that has arrived from `peer`.
+    #[must_use]
+    pub fn base(&self, peer: IpAddr, headers: &HeaderMap) -> BaseUrl {
+        self.configured.clone().unwrap_or_else(|| self.requested(headers, self.trusts(peer)))
+    }
+
+    /// The URL that the client has used.
+    fn requested(&self, headers: &HeaderMap, is_proxy: bool) -> BaseUrl {
+        let origin =
+            if is_proxy { forwarded::origin(headers, &self.header) } else { forwarded::Origin::default() };
+        let scheme = if origin.is_https.unwrap_or(self.is_https) { "https" } else { "http" };
+        let host = origin.host.or_else(|| headers.get(header::HOST)?.to_str().ok());
+        let root = host
+            .and_then(|host| BaseUrl::parse(&format!("{scheme}://{host}")))
+            .filter(|root| root.path().is_empty())
+            .or_else(|| BaseUrl::parse(&format!("{scheme}://{}", self.listen)))
+            .unwrap_or_else(BaseUrl::localhost);
+        let prefix = origin.prefix.filter(|prefix| prefix.starts_with('/'));
+        prefix.and_then(|prefix| BaseUrl::parse(&root.join(prefix))).unwrap_or(root)
+    }
+}
+
+/// Whether an address is that of this machine or of a private network, where reverse proxies usually are.
+fn is_private(address: IpAddr) -> bool {
+    match address.to_canonical() {
+        IpAddr::V4(address) => address.is_loopback() || address.is_private(),
+        IpAddr::V6(address) => address.is_loopback() || address.is_unique_local(),
+    }
+}
+
+/// The path and query of a request without the sub-path of `base`, if the proxy has not removed it. The path is empty for the sub-path
+/// itself.
+#[must_use]
+pub fn below_sub_path<'a>(uri: &'a Uri, base: &BaseUrl) -> Option<&'a str> {
+    let first = base.path().split('/').nth(1)?;
+    let rest = uri.path_and_query()?.as_str().strip_prefix(base.path())?;
+    (!OWN_SEGMENTS.contains(&first) && (rest.is_empty() || rest.starts_with(['/', '?']))).then_some(rest)
+}

@@ -1,0 +1,155 @@
+//! The chat page and the SDK, embedded in the binary. `build.rs` joins and compresses the files.
+//!
+//! Each file has two addresses. Browsers revalidate `/NAME` at each use, and keep `/assets/VERSION/NAME` for a year.
+
+use axum::{
+    body::Bytes,
+    http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header},
+    response::{IntoResponse, Response},
+};
+use hongyan_server::api::{
+    error::{ApiError, Code},
+    reply::{self, Format},
+};
+
+// Defines `VERSION`, a hash of all files, and `ASSETS`, sorted by name.
+include!(concat!(env!("OUT_DIR"), "/assets.rs"));
+
+/// Content security policy of the page: own scripts and styles, avatars and files of messages on any host, connections to all nodes.
+const POLICY: &str = "default-src 'self'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: http: https:; \
+    media-src 'self' data: blob: http: https:; connect-src *; frame-ancestors 'self'; base-uri 'none'; form-action 'self'";
+/// The worker that runs the voice codecs, and its policy. Only this script may compile WebAssembly.
+const CODEC_WORKER: &str = "/codec-worker.js";
+const CODEC_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'";
+
+struct Asset {
+    /// The URL path.
+    name: &'static str,
+    hash: &'static str,
+    plain: &'static [u8],
+    brotli: &'static [u8],
+    gzip: &'static [u8],
+}
+
+impl Asset {
+    /// The smallest form that the client accepts, and its content coding.
+    fn form(&self, request: &HeaderMap) -> (Option<&'static str>, &'static [u8]) {
+        [(None, self.plain), (Some("br"), self.brotli), (Some("gzip"), self.gzip)]
+            .into_iter()
+            .filter(|(coding, _)| coding.is_none_or(|coding| accepts(request, coding)))
+            .min_by_key(|(_, body)| body.len())
+            .unwrap_or((None, self.plain))
+    }
+}
+
+/// The items of a header that is a list.
+fn items(request: &HeaderMap, name: HeaderName) -> impl Iterator<Item = &str> {
+    let lines = request.get_all(name).into_iter().filter_map(|line| line.to_str().ok());
+    lines.flat_map(|line| line.split(',')).map(str::trim)
+}
+
+/// Whether `Accept-Encoding` allows a content coding (RFC 9110, section 12.5.3).
+fn accepts(request: &HeaderMap, coding: &str) -> bool {
+    let weight = |wanted: &str| {
+        items(request, header::ACCEPT_ENCODING).find_map(|item| {
+            let (name, parameter) = item.split_once(';').unwrap_or((item, "q=1"));
+            let weight = parameter.split_once('=').and_then(|(_, number)| number.trim().parse::<f32>().ok());
+            name.trim().eq_ignore_ascii_case(wanted).then_some(weight.unwrap_or(0.0))
+        })
+    };
+    weight(coding).or_else(|| weight("*")).is_some_and(|weight| weight > 0.0)
+}
+
+fn kind(name: &str) -> &'static str {
+    match name.rsplit('.').next() {
+        Some("html") => "text/html; charset=utf-8",
+        Some("css") => "text/css; charset=utf-8",
+        Some("js") => "text/javascript; charset=utf-8",
+        Some("txt") => "text/plain; charset=utf-8",
+        Some("svg") => "image/svg+xml",
+        Some("png") => "image/png",
+        Some("ico") => "image/x-icon",
+        Some("webmanifest") => "application/manifest+json",
+        _ => "application/json",
+    }
+}
+
+/// The name of the file at this path, and whether the path has the version of this binary.
+///
+/// During an upgrade, a load balancer can send the requests of one page to nodes with different versions. A node therefore
+/// responds to all versions with its own files.
+fn locate(path: &str) -> (&str, bool) {
+    match path.strip_prefix("/assets/").and_then(|rest| Some(rest.split_at(rest.find('/')?))) {
+        Some((version, name)) => (name, version == VERSION),
+        None if path == "/" => ("/index.html", false),
+        None => (path, false),
+    }
+}
+
+/// Responds with the file at this path. `/` is the chat page.
+pub async fn serve(uri: Uri, request: HeaderMap) -> Response {
+    let (name, is_immutable) = locate(uri.path());
+    let Ok(index) = ASSETS.binary_search_by_key(&name, |asset| asset.name) else {
+        let error = ApiError::new(Code::NotFound, "there is no such file or call. See /docs.");
+        return reply::respond(Format::Json, uri.path(), Err(error));
+    };
+    let asset = &ASSETS[index];
+    let (coding, body) = asset.form(&request);
+    let tag = match coding {
+        Some(coding) => format!("\"{}-{coding}\"", asset.hash),
+        None => format!("\"{}\"", asset.hash),
+    };
+    // A proxy that compresses a response makes its tag weak.
+    let is_fresh = items(&request, header::IF_NONE_MATCH)
+        .any(|known| known == "*" || known.trim_start_matches("W/") == tag);
+    let mut response = if is_fresh {
+        ([(header::ETAG, tag)], StatusCode::NOT_MODIFIED).into_response()
+    } else {
+        ([(header::ETAG, tag)], Bytes::from_static(body)).into_response()
+    };
+    let mut set = |name: HeaderName, value: &'static str| {
+        response.headers_mut().insert(name, HeaderValue::from_static(value));
+    };
+    if let Some(coding) = coding.filter(|_| !is_fresh) {
+        set(header::CONTENT_ENCODING, coding);
+    }
+    set(header::CONTENT_TYPE, kind(name));
+    set(header::VARY, "accept-encoding");
+    set(header::CACHE_CONTROL, if is_immutable { "public, max-age=31536000, immutable" } else { "no-cache" });
+    set(header::X_CONTENT_TYPE_OPTIONS, "nosniff");
+    if name.starts_with("/sdk/") {
+        // Pages of other hosts load the SDK as modules, which requires this header. It does not depend on `origins`.
+        set(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
+    } else {
+        set(header::CONTENT_SECURITY_POLICY, if name == CODEC_WORKER { CODEC_POLICY } else { POLICY });
+        set(header::REFERRER_POLICY, "no-referrer");
+    }
+    response
+}
+
+#[cfg(test)]
+#[path = "../sdk/js/tools/join.rs"]
+mod join;
+
+#[cfg(test)]
+mod tests {
+    use serde_json::Value;
+
+    /// The tests of `join.js` run the expected scripts.
+    #[test]
+    fn modules_are_joined_or_refused_with_file_and_line() {
+        let cases: Vec<Value> =
+            serde_json::from_str(include_str!("../sdk/js/test/rongimlib-join-cases.json")).unwrap();
+        let text = |lines: &Value| -> String {
+            lines.as_array().unwrap().iter().flat_map(|line| [line.as_str().unwrap(), "\n"]).collect()
+        };
+        for case in cases {
+            let expected = match case["error"].as_str() {
+                Some(error) => Err(error.to_owned()),
+                None => Ok(text(&case["script"])),
+            };
+            let joined = super::join::join("main.js", &|name| Ok(text(&case["modules"][name])));
+            assert_eq!(joined, expected, "{}", case["name"]);
+        }
+    }
+}

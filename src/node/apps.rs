@@ -1,0 +1,97 @@
+//! `POST /apps` on the admin address, which `hongyan app` uses. It needs the token of [`access`](crate::admin::access).
+//!
+//! The body is a form. With the fields `key` and `change`, the JSON of a [`Change`], it changes an app. The response is a [`Listing`].
+
+use crate::admin::access::AccessFile;
+use axum::{
+    Json, Router,
+    body::Bytes,
+    http::{HeaderMap, StatusCode},
+    response::{IntoResponse as _, Response},
+    routing::post,
+};
+use hongyan_config as config;
+use hongyan_hub::apps::{
+    cluster::{Change, ClusterApps},
+    differences::Differences,
+};
+use hongyan_server::api::body::{Encoding, decode};
+use serde::{Deserialize, Serialize};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// What a node knows about apps.
+#[derive(Default, Serialize, Deserialize)]
+pub struct Listing {
+    /// Whether the node has a mesh or a shared store.
+    pub is_cluster: bool,
+    /// The apps that the cluster stores: key, secret, name, `disabled` and `oidc`.
+    pub stored: Vec<config::App>,
+    /// The keys that this node or a linked one uses.
+    pub taken: BTreeSet<String>,
+}
+
+/// What the route uses.
+pub struct AppRoutes {
+    /// The apps.
+    pub apps: Arc<ClusterApps>,
+    /// Those of other nodes.
+    pub differences: Arc<Differences>,
+    /// Checks the token.
+    pub access: Arc<AccessFile>,
+    /// See [`Listing::is_cluster`].
+    pub is_cluster: bool,
+}
+
+impl AppRoutes {
+    /// The route.
+    pub fn router(self) -> Router {
+        let routes = Arc::new(self);
+        let respond = move |headers: HeaderMap, body: Bytes| {
+            let routes = routes.clone();
+            async move { routes.respond(&headers, &body).await }
+        };
+        Router::new().route("/apps", post(respond))
+    }
+
+    async fn respond(&self, headers: &HeaderMap, body: &[u8]) -> Response {
+        if !self.access.admits(headers) {
+            return (StatusCode::FORBIDDEN, "this needs access to the data directory. Use: hongyan app\n")
+                .into_response();
+        }
+        let changed = match parse(body) {
+            Ok(Some((key, change))) => self.apps.change(&key, change).await,
+            Ok(None) => Ok(()),
+            Err(error) => return (StatusCode::BAD_REQUEST, format!("{error:#}\n")).into_response(),
+        };
+        match changed {
+            Ok(()) => Json(self.listing()).into_response(),
+            Err(error) => (StatusCode::CONFLICT, format!("{error:#}\n")).into_response(),
+        }
+    }
+
+    fn listing(&self) -> Listing {
+        let mut taken = self.differences.other_keys();
+        let state = self.apps.state.lock();
+        taken.extend(state.configured.iter().map(|app| &app.key).chain(state.stored.keys()).cloned());
+        let brief = |app: &config::App| config::App {
+            key: app.key.clone(),
+            secret: app.secret.clone(),
+            name: app.name.clone(),
+            disabled: app.disabled,
+            oidc: app.oidc.clone(),
+            ..config::App::default()
+        };
+        let stored = state.stored.values().flatten().map(|stored| brief(&stored.app)).collect();
+        Listing { is_cluster: self.is_cluster, stored, taken }
+    }
+}
+
+fn parse(body: &[u8]) -> anyhow::Result<Option<(String, Change)>> {
+    let params = decode(Encoding::Form, body)?;
+    let Some(change) = params.text("change")? else { return Ok(None) };
+    // The error of the decoder can quote a secret.
+    let change = serde_json::from_str(&change).map_err(|_| {
+        anyhow::anyhow!("the node does not know this change. Use the same version of hongyan as the node")
+    })?;
+    Ok(Some((params.required("key")?.into_owned(), change)))
+}
