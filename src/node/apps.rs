@@ -71,8 +71,8 @@ impl AppRoutes {
 
     fn listing(&self) -> Listing {
         let mut taken = self.differences.other_keys();
-        let state = self.apps.state.lock();
-        taken.extend(state.configured.iter().map(|app| &app.key).chain(state.stored.keys()).cloned());
+        let (keys, stored) = self.apps.list();
+        taken.extend(keys);
         let brief = |app: &config::App| config::App {
             key: app.key.clone(),
             secret: app.secret.clone(),
@@ -81,7 +81,7 @@ impl AppRoutes {
             oidc: app.oidc.clone(),
             ..config::App::default()
         };
-        let stored = state.stored.values().flatten().map(|stored| brief(&stored.app)).collect();
+        let stored = stored.iter().map(brief).collect();
         Listing { is_cluster: self.is_cluster, stored, taken }
     }
 }

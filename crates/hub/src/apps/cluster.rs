@@ -53,7 +53,7 @@ pub enum Change {
 }
 
 #[derive(Default)]
-pub struct State {
+pub(super) struct State {
     /// The apps of the configuration and of `apps.toml`.
     pub configured: Vec<config::App>,
     /// The apps of the cluster. `None`: this node cannot decrypt it, and refuses its users.
@@ -66,7 +66,7 @@ pub struct State {
 pub struct ClusterApps {
     hub: Hub,
     cipher: Cipher,
-    pub state: Mutex<State>,
+    pub(super) state: Mutex<State>,
     replace: Box<dyn Fn(Apps) + Send + Sync>,
     /// Held from a read of the store until its result is in effect, or until the change that depends on it is stored.
     updating: tokio::sync::Mutex<()>,
@@ -87,6 +87,14 @@ pub fn check(config: &Config) -> anyhow::Result<()> {
 }
 
 impl ClusterApps {
+    /// The keys of all apps, and those apps of the cluster that this node can decrypt.
+    #[must_use]
+    pub fn list(&self) -> (Vec<String>, Vec<config::App>) {
+        let state = self.state.lock();
+        let keys = state.configured.iter().map(|app| &app.key).chain(state.stored.keys());
+        (keys.cloned().collect(), state.stored.values().flatten().map(|stored| stored.app.clone()).collect())
+    }
+
     /// Reads the apps. `replace` gets all apps now, and after each change.
     ///
     /// # Errors
