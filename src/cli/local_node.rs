@@ -41,8 +41,7 @@ pub(super) fn call(config: &Config, app: &App, path: &str, form: &[(&str, &str)]
     };
     let nonce = getrandom::u64().map_err(io::Error::other)?.to_string();
     let timestamp = (hongyan_hub::now().0 / 1_000).to_string();
-    let signature =
-        auth::signature(&app.secret, &nonce, &timestamp).map(|byte| format!("{byte:02x}")).concat();
+    let signature = hex::encode(auth::signature(&app.secret, &nonce, &timestamp));
     let fields: Vec<_> =
         form.iter().map(|(name, value)| format!("{name}={}", http::percent_encode(value))).collect();
     let body = fields.join("&");

@@ -97,7 +97,7 @@ pub fn call(
 /// The signature of the server API: hexadecimal SHA-1 of the concatenated secret, nonce and timestamp.
 fn signature(secret: &str, nonce: &str, timestamp: &str) -> String {
     let digest = Sha1::new().chain_update(secret).chain_update(nonce).chain_update(timestamp).finalize();
-    digest.iter().map(|byte| format!("{byte:02x}")).collect()
+    hex::encode(digest)
 }
 
 fn send_within(timeout: Option<Duration>, request: request::Builder, body: Bytes) -> io::Result<Response> {

@@ -1,5 +1,6 @@
 //! Small tools that Hongyan's node, mesh and load generator share.
 
+pub mod calendar;
 pub mod files;
 pub mod json_strings;
 pub mod listen;

@@ -8,8 +8,8 @@ use hongyan_server::api::{
     parameter::{Parameter, Schema},
     params::Params,
     reply::Fields,
-    time::datetime,
 };
+use hongyan_support::calendar;
 
 /// An hour, written as `YYYYMMDDHH`.
 #[derive(Clone, Debug, PartialEq)]
@@ -24,17 +24,9 @@ impl Hour {
         if text.len() != 10 || !text.bytes().all(|byte| byte.is_ascii_digit()) {
             return None;
         }
-        let number: u64 = text.parse().ok()?;
-        let (year, month, day, hour) =
-            (number / 1_000_000, number / 10_000 % 100, number / 100 % 100, number % 100);
-        // The inverse of `time::civil`, from the same source.
-        let year = year.checked_sub(u64::from(month <= 2))?;
-        let day_of_year = (153 * ((month + 9) % 12) + 2) / 5 + day.checked_sub(1)?;
-        let days = (year * 365 + year / 4 - year / 100 + year / 400 + day_of_year).checked_sub(719_468)?;
-        let seconds = (days * 24 + hour) * 3_600;
-        // A date such as February 30 comes back as another one.
-        let back = datetime(Timestamp(seconds * 1_000_000), 0).replace(['-', ' '], "");
-        back.starts_with(text).then(|| Self { text: text.into(), seconds })
+        let part = |at: usize| text[at..at + 2].parse().ok();
+        let seconds = calendar::start_of_hour(text[..4].parse().ok()?, part(4)?, part(6)?, part(8)?)?;
+        Some(Self { text: text.into(), seconds: seconds.try_into().ok()? })
     }
 
     /// `offset` is the time zone in minutes east of UTC.

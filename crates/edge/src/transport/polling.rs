@@ -212,7 +212,7 @@ pub fn create_sid(node: NodeId, secret: &str) -> Result<String, getrandom::Error
     getrandom::fill(&mut random)?;
     let text = format!("{node}{:032x}", u128::from_be_bytes(random));
     let signature = Purpose::Poll.sign(secret, &text);
-    Ok(signature[..SIGNATURE].iter().fold(text, |text, byte| text + &format!("{byte:02x}")))
+    Ok(text + &hex::encode(&signature[..SIGNATURE]))
 }
 
 /// Whether a node of the cluster has created this secret. Otherwise, anybody could make nodes forward requests to each other.

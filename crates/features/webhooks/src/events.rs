@@ -181,7 +181,7 @@ pub(super) fn check(
     let content = message.push.iter().fold(content, |hash, push| hash.chain_update(&push.text));
     let content = title.iter().fold(content, |hash, title| hash.chain_update([0]).chain_update(title));
     let content = content.chain_update([0]).chain_update(message.content.json()).finalize();
-    let content: String = content[..8].iter().map(|byte| format!("{byte:02x}")).collect();
+    let content = hex::encode(&content[..8]);
     Payload { id: format!("check_{id}_{content}"), body: form.finish().into() }
 }
 

@@ -63,7 +63,7 @@ pub(super) fn build(
     let nonce = format!("{}{:013x}", auth::WEBHOOK_NONCE, getrandom::u64().map_err(Failure::new)? >> 12);
     let (millis, seconds) = (now.millis().to_string(), now.millis() / 1_000);
     let signature = auth::signature(secret, &nonce, &millis);
-    let signature: String = signature.iter().flat_map(|byte| [byte >> 4, byte & 15]).map(hex_digit).collect();
+    let signature = hex::encode(signature);
     // During a rotation, a receiver with either secret finds its signature.
     let standard: Vec<_> =
         app.secrets().map(|secret| standard_signature(secret.reveal(), payload, seconds)).collect();
@@ -87,10 +87,6 @@ pub(super) fn build(
         .header("webhook-signature", standard.join(" "))
         .body(payload.body.clone())
         .map_err(Failure::new)
-}
-
-fn hex_digit(value: u8) -> char {
-    char::from(b"0123456789abcdef"[usize::from(value)])
 }
 
 fn standard_signature(secret: &str, payload: &Payload, seconds: u64) -> String {

@@ -51,7 +51,7 @@ pub fn admit<'a>(
     if is_reserved(nonce, timestamp) {
         return Err(ApiError::new(Code::Signature, "the nonce is reserved for the requests of webhooks."));
     }
-    let matches = hex(given).is_some_and(|given| {
+    let matches = decode(given).is_some_and(|given| {
         app.secrets().any(|secret| given.ct_eq(&signature(secret.reveal(), nonce, timestamp)).into())
     });
     if !matches {
@@ -77,16 +77,8 @@ pub fn signature(secret: &str, nonce: &str, timestamp: &str) -> [u8; 20] {
 }
 
 /// Decodes 40 hexadecimal digits.
-fn hex(text: &str) -> Option<[u8; 20]> {
-    let mut bytes = [0; 20];
-    if text.len() != 40 {
-        return None;
-    }
-    for (byte, pair) in bytes.iter_mut().zip(text.as_bytes().chunks_exact(2)) {
-        let digit = |b: u8| (b as char).to_digit(16);
-        *byte = (digit(pair[0])? << 4 | digit(pair[1])?) as u8;
-    }
-    Some(bytes)
+fn decode(text: &str) -> Option<[u8; 20]> {
+    hex::FromHex::from_hex(text).ok()
 }
 
 /// Timestamps with eleven or more digits are in milliseconds, others in seconds.
@@ -135,7 +127,7 @@ mod tests {
             (SECRET, "0.8375", "1408710653000", "c3211544f1fdb4789c9d74c9d526a25a0e105def"),
             ("Y1W2MeFwwwRxa0", "14314", "1408710653000", "30be0bbca9c9b2e27578701e9fda2358a814c88f"),
         ] {
-            assert_eq!(Some(signature(secret, nonce, timestamp)), hex(want));
+            assert_eq!(Some(signature(secret, nonce, timestamp)), decode(want));
         }
     }
 

@@ -144,31 +144,8 @@ fn unescape(text: &[u8]) -> Cow<'_, [u8]> {
     if !text.iter().any(|b| matches!(b, b'%' | b'+')) {
         return text.into();
     }
-    let digit = |b: Option<&u8>| b.and_then(|&b| (b as char).to_digit(16));
-    let mut bytes = Vec::with_capacity(text.len());
-    let mut at = 0;
-    while at < text.len() {
-        at += match text[at] {
-            b'+' => {
-                bytes.push(b' ');
-                1
-            }
-            b'%' => {
-                if let (Some(high), Some(low)) = (digit(text.get(at + 1)), digit(text.get(at + 2))) {
-                    bytes.push((high << 4 | low) as u8);
-                    3
-                } else {
-                    bytes.push(b'%');
-                    1
-                }
-            }
-            other => {
-                bytes.push(other);
-                1
-            }
-        };
-    }
-    bytes.into()
+    let spaced: Vec<u8> = text.iter().map(|&byte| if byte == b'+' { b' ' } else { byte }).collect();
+    percent_encoding::percent_decode(&spaced).collect::<Vec<_>>().into()
 }
 
 fn json(body: &[u8]) -> Result<Vec<Field<'_>>, ApiError> {

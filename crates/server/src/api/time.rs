@@ -1,30 +1,13 @@
 //! Formats times for responses: `YYYY-MM-DD HH:MM:SS` with a fixed offset from UTC.
 
 use hongyan_core::model::Timestamp;
+use hongyan_support::calendar;
 
 /// Formats a time. `offset` is the time zone in minutes east of UTC.
 #[must_use]
 pub fn datetime(at: Timestamp, offset: i32) -> String {
     let seconds = (at.0 / 1_000_000).cast_signed() + i64::from(offset) * 60;
-    let (year, month, day) = civil(seconds.div_euclid(86_400));
-    let second = seconds.rem_euclid(86_400);
-    format!("{year:04}-{month:02}-{day:02} {:02}:{:02}:{:02}", second / 3_600, second / 60 % 60, second % 60)
-}
-
-/// Year, month and day of a number of days since 1970-01-01, in the Gregorian calendar.
-///
-/// Source: Howard Hinnant, "chrono-Compatible Low-Level Date Algorithms", `civil_from_days`, 2013. Years start in March,
-/// so that the leap day is a year's last; an era is 400 years, 146,097 days.
-fn civil(days: i64) -> (i64, i64, i64) {
-    let days = days + 719_468; // 0000-03-01
-    let era = days.div_euclid(146_097);
-    let day_of_era = days.rem_euclid(146_097);
-    let year_of_era = (day_of_era - day_of_era / 1_460 + day_of_era / 36_524 - day_of_era / 146_096) / 365;
-    let day_of_year = day_of_era - (365 * year_of_era + year_of_era / 4 - year_of_era / 100);
-    let from_march = (5 * day_of_year + 2) / 153;
-    let day = day_of_year - (153 * from_march + 2) / 5 + 1;
-    let month = if from_march < 10 { from_march + 3 } else { from_march - 9 };
-    (year_of_era + era * 400 + i64::from(month <= 2), month, day)
+    calendar::format(seconds)
 }
 
 #[cfg(test)]
@@ -52,7 +35,8 @@ mod tests {
         let leap = |year: i64| year % 4 == 0 && (year % 100 != 0 || year % 400 == 0);
         let (mut year, mut month, mut day) = (1970, 1, 1);
         for days in 0..292_194 {
-            assert_eq!(civil(days), (year, month, day));
+            let date = datetime(Timestamp(days * 86_400_000_000), 0);
+            assert_eq!(date, format!("{year}-{month:02}-{day:02} 00:00:00"));
             let length = match month {
                 2 if leap(year) => 29,
                 2 => 28,

@@ -76,22 +76,12 @@ impl fmt::Display for LostBatches {
     }
 }
 
-/// A time as date in UTC (days to civil date: Howard Hinnant, "chrono-compatible low-level date algorithms").
+/// A time as date in UTC.
 fn date(at: Timestamp) -> String {
     if at == Timestamp::ZERO {
         return "the creation of the store".into();
     }
-    let seconds = at.0 / 1_000_000;
-    let (days, second) = (seconds / 86_400 + 719_468, seconds % 86_400);
-    let (era, doe) = (days / 146_097, days % 146_097);
-    let yoe = (doe - doe / 1_460 + doe / 36_524 - doe / 146_096) / 365;
-    let doy = doe - (365 * yoe + yoe / 4 - yoe / 100);
-    let mp = (5 * doy + 2) / 153;
-    let month = if mp < 10 { mp + 3 } else { mp - 9 };
-    let year = yoe + era * 400 + u64::from(month <= 2);
-    let day = doy - (153 * mp + 2) / 5 + 1;
-    let (h, m, s) = (second / 3_600, second / 60 % 60, second % 60);
-    format!("{year:04}-{month:02}-{day:02} {h:02}:{m:02}:{s:02} UTC")
+    format!("{} UTC", hongyan_support::calendar::format((at.0 / 1_000_000).cast_signed()))
 }
 
 /// A missing or damaged file.
