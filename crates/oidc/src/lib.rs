@@ -1,10 +1,18 @@
-//! Hongyan's requests to OpenID Connect providers. The crate `openidconnect` builds them and verifies the responses.
+//! Hongyan's requests to OpenID Connect providers: the authorization code flow with PKCE.
 //!
-//! Nothing here is generic and futures are boxed, so that the library's code is compiled in this crate only.
+//! Responses are read as plain JSON, and `jsonwebtoken` verifies signatures. Nothing here is generic and futures are boxed, so that
+//! this code is compiled in this crate only.
 //!
-//! Invariant: errors contain neither the client secret nor a token.
+//! Invariants: errors contain neither the client secret nor a token. A field that a sign-in does not use cannot make it fail.
 
+mod claims;
+mod discovery;
+mod grant;
+mod keys;
 mod provider;
+#[cfg(test)]
+mod tests;
+mod transport;
 
 pub use provider::{Providers, check};
 
@@ -75,10 +83,20 @@ impl Error {
     fn new(kind: Kind, message: impl Into<String>) -> Self {
         Self { kind, message: message.into() }
     }
+
+    fn failed(message: impl Into<String>) -> Self {
+        Self::new(Kind::Failed, message)
+    }
 }
 
 /// Whether secrets can be sent to this URL.
 #[must_use]
 pub fn is_secure(url: &Url) -> bool {
     url.scheme() == "https" || (url.scheme() == "http" && url.host_str().is_some_and(is_loopback_host))
+}
+
+/// The strings of a field that is a string or a list.
+fn strings(field: &Value) -> Vec<&str> {
+    let values = field.as_array().map_or(std::slice::from_ref(field), Vec::as_slice);
+    values.iter().filter_map(Value::as_str).collect()
 }
