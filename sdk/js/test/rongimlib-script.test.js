@@ -7,18 +7,17 @@ import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import vm from 'node:vm';
-import { join } from '../tools/join.js';
+import { bundleRongIMLib } from '../tools/bundle.js';
+import { until } from './support/clients.js';
+import { FakeServer } from './support/fake-server.js';
 import { FakePage, plain } from './support/page.js';
 
-/** The tests of join.rs read them, too. */
+/** The tests of join.rs compare its output with `script`, or its error with `error`. */
 const cases = JSON.parse(readFileSync(new URL('rongimlib-join-cases.json', import.meta.url), 'utf8'));
 
-for (const { name, modules, result, script, error } of cases) {
+for (const { name, result, script } of cases.filter((one) => !one.error)) {
   test(`joining: ${name}`, () => {
-    const run = () => join('main.js', (file) => modules[file].join('\n'));
-    if (error) return assert.throws(run, { message: error });
-    assert.deepEqual(run().trimEnd().split('\n'), script);
-    const code = `'use strict'; const modules = {}; ${run()} modules['main.js'].default`;
+    const code = `'use strict'; const modules = {}; ${script.join('\n')} modules['main.js'].default`;
     assert.deepEqual(plain(vm.runInNewContext(code, { moduleUrl: (file) => `/sdk/${file}` })), result);
   });
 }
@@ -32,4 +31,30 @@ test('the package offers the same members to import and require', async () => {
   const require = createRequire(import.meta.url);
   assert.deepEqual(Object.keys(require('hongyan/RongIMLib.js')).sort(), members);
   for (const emoji of [require('hongyan/RongEmoji.js'), (await import('hongyan/RongEmoji.js')).default]) assert.equal(emoji.symbolToEmoji('[赞]'), '👍');
+});
+
+test('the bundle sets only the two globals, with all members', async () => {
+  const page = new FakePage();
+  const before = Object.keys(page.window);
+  page.run(await bundleRongIMLib());
+  assert.deepEqual(Object.keys(page.window).filter((name) => !before.includes(name)), ['RongIMLib', 'RongIMClient']);
+  assert.deepEqual(Object.keys(page.window.RongIMLib).sort(), Object.keys(new FakePage().load('RongIMLib.js').window.RongIMLib).sort());
+});
+
+test('the bundle connects to the node from which it was loaded', async (t) => {
+  const server = await FakeServer.start();
+  const page = new FakePage({ user: '' });
+  t.after(() => {
+    page.run('RongIMClient.getInstance().disconnect()');
+    return server.stop();
+  });
+  page.document.currentScript = { src: `${server.url}/sdk/RongIMLib.js` };
+  page.run(await bundleRongIMLib());
+  page.run(`
+    RongIMClient.init('key');
+    RongIMClient.setConnectionStatusListener({ onChanged() {} });
+    RongIMClient.setOnReceiveMessageListener({ onReceived() {} });
+    RongIMClient.connect('token-ann', { onSuccess(id) { user = id; } });
+  `);
+  await until(() => page.window.user === 'ann');
 });

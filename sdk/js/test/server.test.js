@@ -5,8 +5,9 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { client, text, until } from './support/clients.js';
-import { FakePage, rongIMLib } from './support/page.js';
+import { FakePage } from './support/page.js';
 import { RealNode } from './support/real-node.js';
+import { rongIMLib } from './support/rongimlib-script.js';
 
 const binary = process.env.TEST_HONGYAN;
 
@@ -165,7 +166,7 @@ describe('with a real node', { skip: !binary }, () => {
 
   test('RongIMLib.js is the script that the other tests use', async () => {
     const response = await fetch(`${node.url}/sdk/RongIMLib.js`);
-    assert.ok((await response.text()) === rongIMLib(), 'build.rs creates another script than test/support/page.js, or the binary is outdated');
+    assert.ok((await response.text()) === rongIMLib, 'the other tests do not use the script of the binary');
   });
 
   test('two pages with RongIMLib 2.x exchange messages', async () => {

@@ -1,4 +1,4 @@
-//! Joins ES modules into one classic script. `join.js` does the same for the npm package; a test compares the two scripts.
+//! Joins ES modules into one classic script. The npm package uses esbuild instead (`bundle.js`), but `cargo build` needs no Node.js.
 //!
 //! Each module becomes a function with its own scope, which runs after those of its imports. Imports and exports begin at the
 //! start of a line. What would behave differently than in a module is an error that names file and line: circular imports,

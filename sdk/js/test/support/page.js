@@ -2,10 +2,8 @@
 
 import { readFileSync } from 'node:fs';
 import vm from 'node:vm';
-import { rongIMLib } from '../../tools/join.js';
+import { rongIMLib } from './rongimlib-script.js';
 import { TinyWebSocket } from './ws-client.js';
-
-export { rongIMLib };
 
 /** For modules that a test imports. */
 globalThis.WebSocket = TinyWebSocket;
@@ -90,7 +88,7 @@ export class FakePage {
   /** Runs a file of the SDK, like `<script src>`. */
   load(name, src = new URL(`../../${name}`, import.meta.url).href) {
     const compile = (code) => new vm.Script(code, { filename: name });
-    const script = name === 'RongIMLib.js' ? (compiled ??= compile(rongIMLib())) : compile(readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'));
+    const script = name === 'RongIMLib.js' ? (compiled ??= compile(rongIMLib)) : compile(readFileSync(new URL(`../../${name}`, import.meta.url), 'utf8'));
     this.document.currentScript = { src };
     script.runInContext(this.window);
     this.document.currentScript = null;
