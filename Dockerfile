@@ -8,7 +8,8 @@
 # check and `docker exec` then use the same configuration. docs/containers.md explains users, memory and backups.
 
 ARG BASE=debian:bookworm-slim
-# `build` compiles the program. `prebuilt` takes the file `hongyan` of the context.
+# `build` compiles the program. `prebuilt` takes it from the context: the file `hongyan`, and the directory `licenses`
+# that scripts/package/notices.sh writes.
 ARG PROGRAM=build
 
 FROM rust:1-slim-bookworm AS build
@@ -22,10 +23,12 @@ COPY . .
 RUN --mount=type=cache,target=/usr/local/cargo/registry \
     --mount=type=cache,target=/src/target \
     cargo build --profile dist --locked --bin hongyan \
-    && install -D --strip target/dist/hongyan /out/hongyan
+    && install -D --strip target/dist/hongyan /out/hongyan \
+    && bash scripts/package/notices.sh /out/licenses
 
 FROM scratch AS prebuilt
 COPY hongyan /out/hongyan
+COPY licenses /out/licenses
 
 FROM ${PROGRAM} AS program
 
@@ -38,6 +41,7 @@ RUN groupadd --system --gid 10001 hongyan \
     && useradd --system --uid 10001 --gid hongyan --home-dir /data --shell /usr/sbin/nologin hongyan \
     && install --directory --owner=hongyan --group=0 --mode=0770 /data /certs
 COPY --from=program /out/hongyan /usr/local/bin/hongyan
+COPY --from=program /out/licenses /usr/share/doc/hongyan/licenses
 # These override a configuration file, and the log says so. An empty variable lets the file count.
 ENV HONGYAN_LISTEN=0.0.0.0:8080 \
     HONGYAN_DATA=/data \

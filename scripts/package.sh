@@ -3,8 +3,8 @@
 #
 #     scripts/package.sh [BINARY]
 #
-# BINARY: a program that is already built. Default: one built with the profile `dist`.
-# Needs dpkg-deb and binutils. PACKAGE_DIR sets the output directory, and PACKAGE_MAX_MB the largest size of the program.
+# BINARY: a program that is already built from this checkout. Default: one built with the profile `dist`.
+# Needs Cargo, dpkg-deb and binutils. PACKAGE_DIR sets the output directory, and PACKAGE_MAX_MB the largest size of the program.
 set -euo pipefail
 binary=${1:+$(realpath "$1")}
 output=${PACKAGE_DIR:+$(realpath -m "$PACKAGE_DIR")}
@@ -30,6 +30,7 @@ if [ "$size" -ge $((max * 1000000)) ]; then
     exit 1
 fi
 version=$("$work/hongyan" --version | cut -d ' ' -f 2)
+scripts/package/notices.sh "$work/licenses"
 
 # completion SHELL FILE
 completion() {
@@ -39,7 +40,7 @@ completion() {
 
 # The files that both packages have. Arguments: the prefix, and the directory for zsh within it.
 common_files() {
-    local doc=$1/share/doc/hongyan notice
+    local doc=$1/share/doc/hongyan
     install -D -m 755 "$work/hongyan" "$1/bin/hongyan"
     completion bash "$1/share/bash-completion/completions/hongyan"
     completion zsh "$1/share/zsh/$2/_hongyan"
@@ -47,9 +48,7 @@ common_files() {
     install -D -m 644 -t "$doc" ./*.md
     install -D -m 644 -t "$doc/examples" config/*.{toml,conf,yml,json}
     cp -r docs "$doc/docs"
-    for notice in sdk/js/vendor/*/LICENSE.txt web/vendor/*/LICENSE.txt; do
-        [ ! -f "$notice" ] || install -D -m 644 "$notice" "$doc/licenses/$(basename "$(dirname "$notice")").txt"
-    done
+    cp -r "$work/licenses" "$doc/licenses"
     chmod -R u=rwX,go=rX "$1"
 }
 

@@ -60,6 +60,7 @@ build() {
         context=$work/context
         mkdir "$context"
         strip -o "$context/hongyan" "$binary"
+        (umask 022 && "$root/scripts/package/notices.sh" "$context/licenses")
         options+=(--build-arg PROGRAM=prebuilt)
         [ -z "${BASE:-}" ] || options+=(--network none)
     fi
@@ -116,6 +117,7 @@ echo "== a message"
 start --volume "$name-data:/data"
 [[ $(engine inspect "$image") == *'"health"'* ]] || fail "the image has no health check"
 inside test -s /etc/ssl/certs/ca-certificates.crt || fail "the image has no certificate authorities"
+inside grep -q '^=== aws-lc-sys ' /usr/share/doc/hongyan/licenses/crates.txt || fail "the image has no notices of licences"
 ann=$(inside hongyan token --user ann)
 bo=$(inside hongyan token --user bo)
 ask "$ann" "{\"t\":\"send\",\"r\":1,\"id\":\"$(message_id)\",\"kind\":1,\"target\":\"bo\",\"type\":\"RC:TxtMsg\",\"content\":{\"content\":\"kept\"}}" '"t":"ok"'

@@ -24,11 +24,24 @@ build_packages() {
     [ -d "$work/packages" ] || PACKAGE_DIR=$work/packages scripts/package.sh ${binary:+"$binary"} >/dev/null
 }
 
+# check_notices PREFIX: the notices name the linked crates, and have the licences of their C code.
+check_notices() {
+    local notices=$1/share/doc/hongyan/licenses/crates.txt expected
+    for expected in '^=== tokio ' '^=== tantivy ' '^--- aws-lc-sys-.*/aws-lc/LICENSE$' '^--- tikv-jemalloc-sys-.*/jemalloc/COPYING$' 'Jason Evans'; do
+        grep -q -e "$expected" "$notices" || { echo "$notices lacks $expected" >&2; return 1; }
+    done
+    if grep -E '^=== (hongyan[a-z-]*|proptest|serde_derive|cc) ' "$notices" >&2; then
+        echo "$notices names these, which are not linked dependencies" >&2
+        return 1
+    fi
+}
+
 test_tarball() {
     build_packages
     mkdir "$work/local"
     tar -C "$work/local" --strip-components=1 -xzf "$work"/packages/*.tar.gz
     test -s "$work/local/lib/systemd/system/hongyan.service"
+    check_notices "$work/local"
     bash -ec 'source "$1"; complete -p hongyan' - "$work/local/share/bash-completion/completions/hongyan" >/dev/null
     exchange "$work/local/bin/hongyan" --config "$work/local/share/doc/hongyan/examples/hongyan.toml" --data "$work/local/data"
 }
@@ -88,6 +101,10 @@ isolated() {
 }
 
 test_debian() {
+    build_packages
+    # dpkg can be configured not to install documentation, so this looks into the package.
+    dpkg-deb --extract "$work"/packages/*.deb "$work/extracted"
+    check_notices "$work/extracted/usr"
     isolated install_debian
 }
 
