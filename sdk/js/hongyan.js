@@ -45,7 +45,7 @@ export { applyAmendment, HongyanError, smallestUlid, ulidTime };
  * @property {number} [limit] 1 to 100; default: 20
  */
 
-export const VERSION = '0.1.0';
+export const VERSION = '0.3.0';
 
 /** Optional fields of a message in `send`. */
 const SEND_OPTIONS = ['id', 'to', 'counted', 'stored', 'status', 'mentioned', 'push'];
