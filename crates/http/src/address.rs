@@ -136,3 +136,6 @@ pub fn check_addresses(url: &Uri, addresses: &[IpAddr], options: &Options) -> Re
     }
     Ok(())
 }
+
+#[cfg(test)]
+mod tests;

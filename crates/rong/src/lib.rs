@@ -39,6 +39,9 @@ mod tap;
 mod topics;
 mod uploads;
 
+#[cfg(test)]
+mod tests;
+
 pub use http::{has_route, routes};
 
 use async_trait::async_trait;

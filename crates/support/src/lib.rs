@@ -12,6 +12,9 @@ pub mod subprocess;
 pub mod text;
 pub mod throttle;
 
+#[cfg(test)]
+mod tests;
+
 /// The arguments are invalid.
 #[derive(Debug, thiserror::Error)]
 #[error("{0}")]

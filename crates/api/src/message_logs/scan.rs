@@ -118,3 +118,6 @@ impl Scan {
         !self.seen[1].contains(&hash) && self.seen[0].insert(hash)
     }
 }
+
+#[cfg(test)]
+mod tests;

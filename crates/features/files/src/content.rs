@@ -120,3 +120,6 @@ pub fn range(header: &str, size: u64) -> Option<Range<u64>> {
     let (first, last) = (number(first)?, if last.is_empty() { u64::MAX } else { number(last)? });
     (first <= last).then(|| first.min(size)..last.saturating_add(1).min(size))
 }
+
+#[cfg(test)]
+mod tests;

@@ -24,6 +24,9 @@ mod seen;
 pub mod settings;
 mod threads;
 
+#[cfg(test)]
+mod tests;
+
 pub use admin::{PushStatus, ServiceStatus, Tested};
 pub use announcements::{Alert, Announcement, Audience, Platforms, TagFilter, TagItem};
 pub use hongyan_interfaces::push::{Ended, Registration, Removal, Service};

@@ -1,6 +1,6 @@
 //! The parsers and encoders behind the headers of a download.
 
-use hongyan_files::{FileId, content};
+use crate::{FileId, content};
 use proptest::{collection::vec, prelude::*, test_runner::RngSeed};
 
 /// The first bytes of containers whose content is inspected.

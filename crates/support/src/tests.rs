@@ -1,6 +1,6 @@
 //! Properties of the functions behind sensitive words and templates.
 
-use hongyan_support::{json_strings::rewrite, normal::normalise};
+use crate::{json_strings::rewrite, normal::normalise};
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::convert::Infallible;

@@ -1,10 +1,7 @@
 //! The frames of RongCloud's web SDKs.
 
 use bytes::Bytes;
-use hongyan_rong::{
-    self as rong,
-    frame::{BadFrame, Call, Incoming, Outgoing},
-};
+use crate::frame::{BadFrame, Call, Incoming, Outgoing};
 use proptest::{
     collection::vec,
     prelude::*,
@@ -33,7 +30,7 @@ proptest! {
     #[test]
     fn a_frame_survives_a_round_trip(frame in frames()) {
         let bytes = frame.encode();
-        rong::fuzz(&bytes);
+        crate::fuzz(&bytes);
         prop_assert_eq!(Incoming::decode(bytes.into()), Ok(frame));
     }
 

@@ -1,6 +1,6 @@
 //! Which messages the log of a period has.
 
-use hongyan_api::message_logs::Scan;
+use super::Scan;
 use hongyan_core::{
     log::{Body, Item, ItemId, Series},
     model::{Content, Flags, Kind, Message, MessageId, NodeId, Timestamp, UserKey},
