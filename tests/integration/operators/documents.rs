@@ -84,7 +84,7 @@ fn commands(runbook: &str) -> Vec<Vec<&str>> {
 
 #[test]
 fn the_commands_of_the_runbook_exist() {
-    let runbook = read("docs/operations.md");
+    let runbook = read("docs/operations.md") + &read("docs/upgrade.md");
     let commands = commands(&runbook);
     assert!(commands.len() > 10, "{commands:?}");
     for arguments in commands {
