@@ -4,7 +4,7 @@
 #     scripts/test-packages.sh [tarball] [debian] [guide] [crates] [git]
 #
 # Default: all. `crates` and `git` compile the last commit. PACKAGE_BINARY names a built program for the others.
-# `guide` follows docs/install.md, and needs nginx. It and `debian` need root. They install into overlays of the system's directories,
+# `guide` follows docs/install.md in both languages, and needs nginx. It and `debian` need root. They install into overlays of the system's directories,
 # so the machine does not change.
 set -euo pipefail
 binary=${PACKAGE_BINARY:+$(realpath "$PACKAGE_BINARY")}
@@ -85,7 +85,7 @@ follow_guide() {
     openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=guide -addext subjectAltName=DNS:chat.example.com \
         -keyout privkey.pem -out fullchain.pem 2>/dev/null
     env -i PATH="/usr/sbin:$PATH" CURL_CA_BUNDLE="$PWD/fullchain.pem" NODE_EXTRA_CA_CERTS="$PWD/fullchain.pem" \
-        node --experimental-websocket --no-warnings "$root/scripts/package/follow-guide.js" || { cat ./*.log >&2; return 1; }
+        node --experimental-websocket --no-warnings "$root/scripts/package/follow-guide.js" "$GUIDE" || { cat ./*.log >&2; return 1; }
 }
 
 # isolated FUNCTION [OPTIONS OF UNSHARE]
@@ -109,8 +109,11 @@ test_debian() {
 }
 
 test_guide() {
+    local guide
     if [ -x /usr/sbin/nginx ]; then
-        isolated follow_guide --net --pid --fork --kill-child --mount-proc
+        for guide in docs/install.md docs/zh-CN/install.md; do
+            GUIDE=$guide isolated follow_guide --net --pid --fork --kill-child --mount-proc
+        done
     else
         result="skipped, because nginx is not installed"
     fi

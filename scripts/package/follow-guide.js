@@ -1,6 +1,8 @@
 /**
- * Runs the commands of docs/install.md as they are, and chats where the page says so. `scripts/test-packages.sh guide` provides a machine
+ * Runs the commands of an installation guide as they are, and chats where the page says so. `scripts/test-packages.sh guide` provides a machine
  * of its own in namespaces, with the package in the working directory.
+ *
+ *     node follow-guide.js docs/install.md
  */
 
 import assert from 'node:assert/strict';
@@ -10,7 +12,7 @@ import { join } from 'node:path';
 import { client, text, until } from '../../sdk/js/test/support/clients.js';
 
 const url = 'https://chat.example.com';
-const steps = readFileSync(new URL('../../docs/install.md', import.meta.url), 'utf8').split(/^## \d\. /m);
+const steps = readFileSync(new URL(`../../${process.argv[2]}`, import.meta.url), 'utf8').split(/^## \d\. /m);
 
 /** Runs the commands of a step, and returns their output. @param {number} number */
 function follow(number) {

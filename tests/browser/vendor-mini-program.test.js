@@ -12,7 +12,7 @@ import { until } from './support/wait.js';
 
 const timeout = 60_000;
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
-const guide = readFileSync(new URL('../../docs/migrating.md', import.meta.url), 'utf8');
+const [guide, chinese] = ['docs', 'docs/zh-CN'].map((folder) => readFileSync(new URL(`../../${folder}/migrating.md`, import.meta.url), 'utf8'));
 
 before(() => node.start());
 after(() => node.remove());
@@ -20,8 +20,8 @@ after(() => node.remove());
 const token = async (userId) => (await node.api('user/getToken', { userId, name: userId })).token;
 
 /** The options of the guide, with the address of the node. */
-function options() {
-  const [, code] = /RongIMLib\.init\((.*customCMP.*)\);/.exec(guide) ?? assert.fail('the guide does not name customCMP');
+function options(page = guide) {
+  const [, code] = /RongIMLib\.init\((.*customCMP.*)\);/.exec(page) ?? assert.fail('the guide does not name customCMP');
   return vm.runInNewContext(`(${code.replace('https://', 'http://').replace(/im\.example\.com(:443)?/g, new URL(node.url).host)})`);
 }
 
@@ -34,6 +34,10 @@ function start(t, version, changes) {
 
 /** The refused requests that contain the token. */
 const leaks = ({ refused }, secret) => refused.filter((url) => decodeURIComponent(url).includes(secret));
+
+test('the Chinese guide gives the same options', () => {
+  assert.equal(JSON.stringify(options(chinese)), JSON.stringify(options()));
+});
 
 for (const version of ['5.38.0', '5.7.3']) {
   test(`imlib-next ${version} in a mini program chats through the node, and opens no other socket`, { timeout }, async (t) => {

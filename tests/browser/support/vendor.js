@@ -62,14 +62,19 @@ export class VendorSite {
     return site;
   }
 
-  /** A browser with its own storage. */
-  async open(sdk, navigator) {
+  /** An empty page in a browser with its own storage. */
+  async newPage() {
     const context = await this.browser.newContext();
     await context.route((url) => url.hostname !== '127.0.0.1', (route) => {
       this.escaped.push(route.request().url());
       return route.abort();
     });
-    const app = new App(await context.newPage(), `${this.origin}/?version=${sdk.version}`, sdk, navigator);
+    return context.newPage();
+  }
+
+  /** Such a page with the application for this SDK. */
+  async open(sdk, navigator) {
+    const app = new App(await this.newPage(), `${this.origin}/?version=${sdk.version}`, sdk, navigator);
     await app.load();
     return app;
   }
