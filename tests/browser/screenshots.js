@@ -1,0 +1,58 @@
+/**
+ * Takes the screenshots of both READMEs. It needs fonts for Chinese and emoji.
+ *
+ *     node screenshots.js
+ */
+
+import { join } from 'node:path';
+import { client } from '../../sdk/js/test/support/clients.js';
+import { launch } from './support/browser.js';
+import { Server } from './support/server.js';
+
+const SCENES = [
+  {
+    file: 'docs/screenshot.png', locale: 'en-GB', names: ['Ann', 'Bo', 'Cy'], group: 'Weekend hike', attachment: 'Route.pdf',
+    direct: ['The photos are ready', 'Thanks for your help 🙏'], question: 'Shall we meet at the station at nine?', answer: 'Great, see you both there!',
+  },
+  {
+    file: 'docs/zh-CN/screenshot.png', locale: 'zh-CN', names: ['小安', '小波', '小希'], group: '周末徒步', attachment: '路线图.pdf',
+    direct: ['照片已经整理好了', '多谢帮忙 🙏'], question: '明早九点在车站集合？', answer: '好的，到时见！',
+  },
+];
+
+async function take(browser, server, scene) {
+  const tokens = await Promise.all(['ann', 'bo', 'cy'].map((id, n) => server.token(id, scene.names[n])));
+  const [ann, bo, cy] = tokens.map(() => client({ url: server.origin }));
+  await Promise.all([ann, bo, cy].map((user, n) => user.connect(tokens[n])));
+  for (const userId of ['ann', 'bo', 'cy']) await server.api('group/join', { userId, groupId: 'hike', groupName: scene.group });
+  for (const [n, user] of [bo, cy].entries()) await user.send({ kind: 1, target: 'ann', type: 'RC:TxtMsg', content: { content: scene.direct[n] } });
+  const send = (user, type, content) => user.send({ kind: 3, target: 'hike', type, content });
+  const question = await send(bo, 'RC:TxtMsg', { content: scene.question });
+  await Promise.all([ann.react(question, '👍'), cy.react(question, '👍')]);
+  const { name, size, url } = await cy.upload(new Blob([Buffer.alloc(480_000)]), { name: scene.attachment });
+  await send(cy, 'RC:FileMsg', { name, size, type: 'pdf', fileUrl: url });
+  await send(ann, 'RC:TxtMsg', { content: scene.answer });
+  await Promise.all([ann, bo, cy].map((user) => user.read(3, 'hike')));
+
+  const page = await browser.newPage({ locale: scene.locale, colorScheme: 'light', viewport: { width: 900, height: 480 } });
+  await page.goto(server.origin);
+  await page.locator('form:visible :is(input, textarea):visible').first().fill(tokens[0]);
+  await page.keyboard.press('Enter');
+  await page.locator('.chat-item', { hasText: scene.group }).locator('.chat-open').click();
+  await page.locator('.message', { hasText: scene.answer }).waitFor();
+  await page.mouse.move(0, 0);
+  // Presence and receipts arrive after the messages.
+  await page.waitForTimeout(2_000);
+  await page.screenshot({ path: join(import.meta.dirname, '../..', scene.file) });
+  await Promise.all([ann, bo, cy].map((user) => user.disconnect()));
+}
+
+const browser = await launch();
+try {
+  for (const scene of SCENES) {
+    const server = await Server.start(['--set', 'dev_login=false']);
+    await take(browser, server, scene).finally(() => server.remove());
+  }
+} finally {
+  await browser.close();
+}
