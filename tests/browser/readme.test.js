@@ -1,20 +1,21 @@
-/** Runs the examples of the tutorials. Without PHP, its example is skipped. */
+/** Runs the examples of the tutorials in both languages, and checks the links of the manual. Without PHP, its example is skipped. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
+import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { delimiter, dirname, join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
+import { client, text as textMessage } from '../../sdk/js/test/support/clients.js';
 import { launch } from './support/browser.js';
 import { Server, binary } from './support/server.js';
 import { until } from './support/wait.js';
 
 const run = promisify(execFile);
 const read = (/** @type {string} */ file) => readFile(new URL(`../../${file}`, import.meta.url), 'utf8');
-const tutorial = await read('docs/tutorial.md');
 const blocks = (/** @type {string} */ text) => text.match(/```[\s\S]*?```/g) ?? [];
 /** The code of a block. The examples expect the server at its default address. @param {string} block */
 const code = (block) => block.replace(/^```\w+\n|```$/g, '').replaceAll('127.0.0.1:8080', `127.0.0.1:${server.port}`);
@@ -34,8 +35,8 @@ after(async () => {
   await rm(folder, { recursive: true, force: true });
 });
 
-/** @param {string} language @param {string} marker @param {string} file @param {string} command */
-async function example(language, marker, file, command) {
+/** @param {string} tutorial @param {string} language @param {string} marker @param {string} file @param {string} command */
+async function example(tutorial, language, marker, file, command) {
   const block = blocks(tutorial).find((text) => text.startsWith(`\`\`\`${language}`) && text.includes(marker));
   assert.ok(block, `the tutorial has no ${language} example with ${marker}`);
   await writeFile(join(folder, file), code(block));
@@ -44,37 +45,55 @@ async function example(language, marker, file, command) {
   return stdout.trim();
 }
 
-test('the Node example gets a token', async () => {
-  assert.match(await example('js', 'createHash', 'back-end.mjs', process.execPath), /^[\w-]{60,}$/);
-});
+for (const page of ['docs/tutorial.md', 'docs/zh-CN/tutorial.md']) {
+  const tutorial = await read(page);
 
-test('the PHP example gets a token', async (t) => {
-  try {
-    assert.match(await example('php', 'function hongyan', 'back-end.php', 'php'), /^[\w-]{60,}$/);
-  } catch (error) {
-    if (/** @type {{code?: string}} */ (error).code !== 'ENOENT') throw error;
-    t.skip('php is not installed');
-  }
-});
+  test(`${page}: the Node example gets a token`, async () => {
+    assert.match(await example(tutorial, 'js', 'createHash', 'back-end.mjs', process.execPath), /^[\w-]{60,}$/);
+  });
 
-test('the commands in "Connect your application" get a token and create pages that send messages', async () => {
-  const commands = blocks(tutorial).filter((text) => text.startsWith('```sh')).map(code).join('\n');
-  const env = { PATH, HONGYAN_APPS: `${server.key}:${server.secret}` };
-  const { stdout } = await run('bash', ['-ec', commands], { cwd: folder, env, timeout: 20_000 });
-  assert.match(stdout, /^\{"code":200,"userId":"ann","token":"[\w-]{60,}"\}\n$/);
-
-  const browser = await launch();
-  try {
-    for (const file of ['chat.html', 'rong.html']) {
-      const page = await browser.newPage();
-      await page.goto(pathToFileURL(join(folder, file)).href);
-      const text = () => page.evaluate(() => document.body.innerText);
-      await until(`${file} sends a message`, async () => (await text()).includes('Sent to bo'));
-      await page.close();
+  test(`${page}: the PHP example gets a token`, async (t) => {
+    try {
+      assert.match(await example(tutorial, 'php', 'function hongyan', 'back-end.php', 'php'), /^[\w-]{60,}$/);
+    } catch (error) {
+      if (/** @type {{code?: string}} */ (error).code !== 'ENOENT') throw error;
+      t.skip('php is not installed');
     }
-  } finally {
-    await browser.close();
-  }
+  });
+
+  test(`${page}: the commands get a token, and create pages that send messages and show only texts`, async (t) => {
+    const commands = blocks(tutorial).filter((text) => text.startsWith('```sh')).map(code).join('\n');
+    const env = { PATH, HONGYAN_APPS: `${server.key}:${server.secret}` };
+    const { stdout } = await run('bash', ['-ec', commands], { cwd: folder, env, timeout: 20_000 });
+    assert.match(stdout, /^\{"code":200,"userId":"ann","token":"[\w-]{60,}"\}\n$/);
+
+    const bo = client({ url: server.origin });
+    t.after(() => bo.disconnect());
+    await bo.connect(await server.token('bo'));
+    const browser = await launch();
+    t.after(() => browser.close());
+    for (const file of ['chat.html', 'rong.html']) {
+      const tab = await browser.newPage();
+      await tab.goto(pathToFileURL(join(folder, file)).href);
+      const text = () => tab.evaluate(() => document.body.innerText);
+      await until(`${file} sends a message`, async () => (await text()).includes('Sent to bo'));
+      const answer = `for ${file} of ${page}`;
+      await bo.send({ kind: 1, target: 'ann', type: 'RC:TypSts', content: { typingContentType: 'RC:TxtMsg' } });
+      await bo.send(textMessage(answer, 'ann'));
+      await until(`${file} shows the answer`, async () => (await text()).includes(`bo: ${answer}`));
+      assert.doesNotMatch(await text(), /undefined/, file);
+      await tab.close();
+    }
+  });
+}
+
+test('the examples of the npm package send a message and read the history', async () => {
+  const examples = blocks(await read('sdk/js/README.md')).filter((text) => text.startsWith('```js')).map(code).join('');
+  const sdk = new URL('../../sdk/js/hongyan.js', import.meta.url);
+  const script = examples.replace("from 'hongyan'", `from '${sdk}'`).replace('https://im.example.com', server.origin);
+  await writeFile(join(folder, 'package.mjs'), `const token = '${await server.token('cy')}';\n${script}`);
+  const { stdout } = await run(process.execPath, [join(folder, 'package.mjs')], { env: {}, timeout: 20_000 });
+  assert.equal(stdout, 'bo 0 1\n');
 });
 
 test('the commands for several regions create the certificates', async () => {
@@ -87,7 +106,7 @@ test('the commands for several regions create the certificates', async () => {
 });
 
 test('both languages show the same code', async () => {
-  for (const [english, chinese] of [['README.md', 'README.zh-CN.md'], ...['tutorial.md', 'cluster.md'].map((name) => [`docs/${name}`, `docs/zh-CN/${name}`])]) {
+  for (const [english, chinese] of [['README.md', 'README.zh-CN.md'], ...(await readdir(new URL('../../docs/zh-CN', import.meta.url))).filter((name) => name.endsWith('.md')).map((name) => [`docs/${name}`, `docs/zh-CN/${name}`])]) {
     assert.deepEqual(blocks(await read(chinese)), blocks(await read(english)), english);
   }
 });
@@ -99,4 +118,25 @@ test('both READMEs link to all pages of the manual, and only to files that exist
     for (const link of links) await read(link);
     assert.deepEqual(pages.filter((name) => !links.includes(`docs/${name}`) && !links.includes(`docs/zh-CN/${name}`)), [], file);
   }
+});
+
+/** The anchors that GitHub gives to the headings of a page. @param {string} text */
+function anchors(text) {
+  const headings = [...text.replace(/```[\s\S]*?```/g, '').matchAll(/^#+ (.*)$/gm)].map(([, heading]) => heading);
+  return headings.map((heading) => heading.toLowerCase().replace(/[^\p{L}\p{N} _-]/gu, '').replaceAll(' ', '-'));
+}
+
+test('all links of the manual lead to files and headings that exist', async () => {
+  const pages = (await readdir(new URL('../../docs', import.meta.url), { recursive: true })).filter((name) => name.endsWith('.md'));
+  const others = ['README.md', 'README.zh-CN.md', 'CHANGELOG.md', 'examples/README.md', 'sdk/js/README.md', 'sdk/js/ARCHITECTURE.md'];
+  const broken = [];
+  for (const file of [...pages.map((name) => `docs/${name}`), ...others]) {
+    for (const [, link] of (await read(file)).matchAll(/\]\((?!https?:)([^)\s]+)\)/g)) {
+      const target = new URL(link, new URL(`../../${file}`, import.meta.url));
+      const anchor = decodeURIComponent(target.hash.slice(1));
+      const exists = existsSync(target) && (!anchor || anchors(await readFile(target, 'utf8')).includes(anchor));
+      if (!exists) broken.push(`${file}: ${link}`);
+    }
+  }
+  assert.deepEqual(broken, []);
 });
