@@ -43,6 +43,9 @@ const VERSIONED: &[&str] = &["/index.html", "/sw.js"];
 /// Precedes the joined modules of the page. They keep the addresses that they have as single files.
 const PAGE_HEAD: &str = "const modules = {};\n\
     const moduleUrl = (name) => new URL(name.replace(/^web\\//, '').replace(/^sdk\\/js\\//, 'sdk/'), import.meta.url).href;\n";
+/// `RongIMVoice.js` imports its decoder from this address. Pages have copies of that script, so the address cannot change.
+const DECODER_ADDRESS: &str = "/sdk/vendor/decode-amr/decode-amr.js";
+const DECODER: &str = "export { decode as default, decoder } from '../../amr.js';\n";
 /// Build scripts are not optimised. The qualities 10 and 11 would take a minute, and save less than a tenth.
 const BROTLI_QUALITY: u32 = 9;
 /// Base-2 logarithm of the window size. The largest file fits into the window.
@@ -64,6 +67,7 @@ fn main() {
     watch(&root, &root.join("sdk/js").join(WRAPPER));
     for (name, text) in [
         ("/sdk/RongIMLib.js", rong_im_lib(&root.join("sdk/js")).map_err(|error| format!("sdk/js/{error}"))),
+        (DECODER_ADDRESS, Ok(DECODER.to_owned())),
         ("/app.js", page_script(&root)),
         ("/page.css", page_style(&root.join("web"))),
     ] {

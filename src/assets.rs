@@ -18,9 +18,6 @@ include!(concat!(env!("OUT_DIR"), "/assets.rs"));
 /// Content security policy of the page: own scripts and styles, avatars and files of messages on any host, connections to all nodes.
 const POLICY: &str = "default-src 'self'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: http: https:; \
     media-src 'self' data: blob: http: https:; connect-src *; frame-ancestors 'self'; base-uri 'none'; form-action 'self'";
-/// The worker that runs the voice codecs, and its policy. Only this script may compile WebAssembly.
-const CODEC_WORKER: &str = "/codec-worker.js";
-const CODEC_POLICY: &str = "default-src 'none'; script-src 'self' 'wasm-unsafe-eval'";
 
 struct Asset {
     /// The URL path.
@@ -121,7 +118,7 @@ pub async fn serve(uri: Uri, request: HeaderMap) -> Response {
         // Pages of other hosts load the SDK as modules, which requires this header. It does not depend on `origins`.
         set(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
     } else {
-        set(header::CONTENT_SECURITY_POLICY, if name == CODEC_WORKER { CODEC_POLICY } else { POLICY });
+        set(header::CONTENT_SECURITY_POLICY, POLICY);
         set(header::REFERRER_POLICY, "no-referrer");
     }
     response

@@ -20,6 +20,7 @@ use hongyan_push::Push;
 use hongyan_search::Search;
 use hongyan_server::api::{self, ApiState, reference::Reference, routes::Calls};
 use hongyan_signin::SignIn;
+use hongyan_voice::Voice;
 use hongyan_webhooks::Webhooks;
 use hongyan_words::Words;
 use std::sync::Arc;
@@ -60,6 +61,8 @@ pub struct Services {
     pub search: Arc<Search>,
     /// Invitations and OpenID Connect.
     pub sign_in: Arc<SignIn>,
+    /// The conversion of voice messages.
+    pub voice: Arc<Voice>,
     /// Sensitive words.
     pub words: Arc<Words>,
     /// The latest failures of background tasks, for operators.
@@ -90,6 +93,7 @@ impl Services {
             push,
             search: Search::new(config, hub),
             sign_in,
+            voice: Voice::new(config, hub.metrics()),
             words,
             failures: Failures::default(),
         }))

@@ -15,6 +15,7 @@ import { Changes } from './service/changes.js';
 import { Chat, code } from './service/chat.js';
 import { Connection, ping } from './service/connection.js';
 import { Groups } from './service/groups.js';
+import { home } from './service/login.js';
 import { Memory } from './service/memory.js';
 import { Names } from './service/names.js';
 import { Presence } from './service/presence.js';
@@ -84,7 +85,7 @@ export class Page {
       if (target) this.#wanted = store.conversation(kind, target).key;
       this.#openWanted();
     });
-    useClient(client);
+    useClient(client, home());
   }
 
   /**

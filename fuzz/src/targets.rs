@@ -50,6 +50,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("edge_frames", frame::fuzz),
     ("node_frames", hub::fuzz_chunk),
     ("rong_frames", rong::fuzz),
+    ("voice", hongyan_voice::fuzz),
 ];
 
 const MAX_CONTENT: usize = 131_072;

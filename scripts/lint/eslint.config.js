@@ -8,7 +8,7 @@ import globals from 'globals';
 const exempt = readFileSync(new URL('exempt.txt', import.meta.url), 'utf8').trim().split('\n');
 
 export default [
-  { ignores: ['target/', 'fuzz/target/', 'data/', 'tests/vendor/.python/', 'sdk/js/vendor/', 'web/vendor/', '**/dist/', 'sdk/js/*.cjs', ...exempt] },
+  { ignores: ['target/', 'fuzz/target/', 'data/', 'tests/vendor/.python/', '**/dist/', 'sdk/js/*.cjs', ...exempt] },
   js.configs.recommended,
   { languageOptions: { globals: globals.browser }, linterOptions: { reportUnusedDisableDirectives: 'error' } },
   // These run in Node.js. Browser tests also contain functions that run in the page.

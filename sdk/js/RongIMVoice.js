@@ -2,8 +2,8 @@
  * The API of RongIMVoice (global `RongIMLib.RongIMVoice`) for pages that were written for RongIMLib 2.x. It plays the base64 content
  * of voice messages: AMR, and the formats of the browser.
  *
- * A classic script, also for AMD, CMD and CommonJS. Pages can load it before or after RongIMLib.js. The AMR decoder is loaded with the
- * first clip.
+ * A classic script, also for AMD, CMD and CommonJS. Pages can load it before or after RongIMLib.js. A node decodes AMR. Without one,
+ * the npm package uses its dependency `@audio/decode-amr`.
  */
 /* global define, module */
 (function () {
@@ -13,11 +13,12 @@
   const root = globalThis;
   const script = /** @type {HTMLScriptElement | null} */ (typeof document === 'undefined' ? null : document.currentScript);
 
-  const DECODER = 'vendor/decode-amr/decode-amr.js';
+  /** The decoder, relative to this script: on a node, and in the npm package. */
+  const DECODERS = ['vendor/decode-amr/decode-amr.js', 'dist/decode-amr/decode-amr.js'];
   /** Decoded clips that are kept. Others are decoded again. */
   const KEPT = 20;
 
-  /** @typedef {typeof import('./vendor/decode-amr/decode-amr.js')} Decoder */
+  /** @typedef {typeof import('@audio/decode-amr')} Decoder */
 
   /** The address of a node, from `init`. */
   let nodeUrl = '';
@@ -34,13 +35,16 @@
   async function loadDecoder() {
     const neighbours = [script?.src ?? '', ...[...document.scripts].map((one) => one.src)].filter((src) => /\/RongIM(Voice|Lib)[^/]*$/i.test(src));
     for (const base of new Set([...(nodeUrl ? [`${nodeUrl}/sdk/`] : []), ...neighbours])) {
-      try {
-        return await import(/* webpackIgnore: true */ /* @vite-ignore */ new URL(DECODER, new URL(base, location.href)).href);
-      } catch {
-        // A page can have a copy of a script without the decoder.
+      const isNode = /\/sdk\/[^/]*$/.test(base);
+      for (const path of isNode ? DECODERS : [...DECODERS].reverse()) {
+        try {
+          return await import(/* webpackIgnore: true */ /* @vite-ignore */ new URL(path, new URL(base, location.href)).href);
+        } catch {
+          // A page can have a copy of a script without the decoder.
+        }
       }
     }
-    return import('./vendor/decode-amr/decode-amr.js').catch((cause) => {
+    return import('@audio/decode-amr').catch((cause) => {
       throw new Error('cannot load the AMR decoder. Name a node: RongIMVoice.init({ url: "https://im.example.com" })', { cause });
     });
   }
@@ -81,7 +85,7 @@
   const RongIMVoice = {
     isInit: false,
 
-    /** @param {{url?: string}} [options] `url`: the node that serves the decoder. Only a copy of this script needs it */
+    /** @param {{url?: string}} [options] `url`: the node that decodes AMR. Only a copy of this script needs it */
     init(options) {
       if (typeof options?.url === 'string') nodeUrl = options.url.replace(/\/+$/, '');
       RongIMVoice.isInit = true;

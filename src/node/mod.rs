@@ -252,6 +252,7 @@ impl Node {
             .router()
             .merge(rong::routes(&edge, vendor))
             .merge(edge.with_cors(services.sign_in.routes()))
+            .merge(services.voice.routes())
             .merge(documents)
             .fallback(axum::routing::get(assets::serve));
         let server = HttpServer::new(

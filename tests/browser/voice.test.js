@@ -1,9 +1,11 @@
 /** Voice messages in the chat page and in RongIMVoice.js. SoX makes the clips, and decodes those of the page. */
 
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe } from 'node:test';
+import { build } from 'vite';
 import { client } from '../../sdk/js/test/support/clients.js';
 import { collectErrors } from './support/browser.js';
 import { holds, inspect, publish, useChatPage } from './support/chat-page.js';
@@ -17,6 +19,7 @@ const skip = !sox('--help')?.includes('amr-nb') && 'SoX with AMR is not installe
 const tone = (format, seconds, hertz) => sox(`-n -r 8000 -c 1 -t ${format} - synth ${seconds} sine ${hertz} vol 0.5`).toString('base64');
 /** 2 s of 700 Hz in AMR-WB, from the encoder vo-amrwbenc. SoX only decodes this format. */
 const WIDE = readFileSync(new URL('fixtures/tone.awb', import.meta.url), 'base64');
+const SDK = join(import.meta.dirname, '../../sdk/js');
 
 /** Runs in the page: keeps the audio element that plays, and the file that it plays. */
 function listen() {
@@ -52,6 +55,17 @@ async function assertPlays(page, seconds, hertz) {
   assert.ok(Math.abs(pitch(samples) - hertz) <= 10, `${pitch(samples)} Hz`);
 }
 
+/** Opens a page of another host that has no scripts. @param {import('node:test').TestContext} t */
+async function otherPage(t) {
+  const host = await Host.start(Person.server.origin);
+  t.after(() => host.stop());
+  const page = await Person.browser.newPage();
+  await page.goto(`${host.origin}/empty.html`);
+  await page.evaluate(listen);
+  await page.click('button');
+  return page;
+}
+
 useChatPage();
 
 describe('voice', { skip }, () => {
@@ -76,10 +90,10 @@ describe('voice', { skip }, () => {
     await ann.leave();
   });
 
-  it('the chat page records AMR, and loads the codecs only then', async () => {
+  it('the chat page records AMR, and converts nothing before', async () => {
     const cy = await Person.login('Cy');
     await cy.begin('di');
-    assert.deepEqual([cy.page.workers().length, await cy.page.evaluate("performance.getEntriesByType('resource').some((r) => r.name.includes('amr'))")], [0, false]);
+    assert.deepEqual([cy.page.workers().length, await cy.page.evaluate("performance.getEntriesByType('resource').some((r) => /amr|voice/.test(r.name))")], [0, false]);
     await cy.page.evaluate(() => {
       navigator.mediaDevices.getUserMedia = async () => {
         const context = new AudioContext();
@@ -105,6 +119,72 @@ describe('voice', { skip }, () => {
     assert.ok(Math.abs(pitch(samples) - 500) <= 10, `${pitch(samples)} Hz`);
     await cy.leave();
   });
+
+  it('the chat page asks only for the waveforms in view, and tries again if the node is busy', async () => {
+    const eve = await Person.login('Eve');
+    await eve.page.evaluate(listen);
+    await eve.page.evaluate(() => {
+      const { fetch } = window;
+      window.asked = [];
+      window.fetch = async (url, options) => {
+        const name = /\/v1\/voice\/(\w+)/.exec(url)?.[1];
+        const isFirst = name && !window.asked.includes(name);
+        window.asked.push(name);
+        return isFirst ? new Response('{}', { status: 503 }) : fetch(url, options);
+      };
+    });
+    const content = tone('amr-nb', 2, 440);
+    for (let i = 0; i < 40; i++) await publish('fay', 'eve', 'RC:VcMsg', { content, duration: 2 });
+    await eve.open('fay');
+    await eve.page.locator('.voice-play').nth(39).click();
+    await assertPlays(eve.page, 2, 440);
+    await holds(eve.page, "/v2\\d/.test([...document.querySelectorAll('.wave path:first-child')].at(-1).getAttribute('d'))");
+    const asked = await eve.page.evaluate("asked.filter((name) => name === 'levels').length");
+    assert.ok(asked < 35, `${asked} requests`);
+    await eve.leave();
+  });
+
+  it('the address that copies of RongIMVoice.js import behaves like @audio/decode-amr', async (t) => {
+    const page = await otherPage(t);
+    const errors = collectErrors(page);
+    await page.route('**/package/**', (route) => route.fulfill({ path: join(SDK, 'node_modules/@audio/decode-amr', route.request().url().split('/package/')[1]) }));
+    const clips = [tone('amr-nb', 1, 440), WIDE, btoa(atob(WIDE).slice(0, -5)), btoa('#!AMR\n'), btoa('no sound at all')];
+    const use = async ([address, clips]) => {
+      const module = await import(address);
+      const summary = ({ channelData, sampleRate }) => [sampleRate, channelData.map((samples) => [samples.constructor.name, samples.length, Math.max(...samples).toFixed(2)])];
+      const results = [Object.keys(module)];
+      for (const clip of clips) {
+        const file = Uint8Array.from(atob(clip), (character) => character.charCodeAt(0));
+        const decoder = await module.decoder();
+        const parts = [file.slice(0, 3), file.slice(3, 500), file.slice(500)].map((part) => decoder.decode(part));
+        results.push([await module.default(file), await module.default(file.buffer), ...parts, decoder.flush()].map(summary));
+        decoder.free();
+      }
+      return results;
+    };
+    const expected = await page.evaluate(use, ['/package/decode-amr.js', clips]);
+    assert.deepEqual(await page.evaluate(use, [`${Person.server.origin}/sdk/vendor/decode-amr/decode-amr.js`, clips]), expected);
+    assert.deepEqual(errors, []);
+  });
+
+  for (const script of ['package/RongIMVoice.js', 'bundle/voice.js']) {
+    it(`the npm package plays AMR without a node: ${script}`, async (t) => {
+      const page = await otherPage(t);
+      const errors = collectErrors(page);
+      if (script.startsWith('package/')) {
+        execFileSync(process.execPath, [join(SDK, 'tools/package.js')]);
+        await page.route('**/package/**', (route) => route.fulfill({ path: join(SDK, route.request().url().split('/package/')[1]) }));
+      } else {
+        const rolldownOptions = { input: join(SDK, 'rongimlib/voice.js'), output: { entryFileNames: 'voice.js' } };
+        const { output } = await build({ root: SDK, base: './', configFile: false, logLevel: 'error', build: { write: false, rolldownOptions } });
+        for (const { fileName, code } of output) await page.route(`**/bundle/${fileName}`, (route) => route.fulfill({ contentType: 'text/javascript', body: code }));
+      }
+      await page.addScriptTag({ url: script, type: script.startsWith('bundle/') ? 'module' : undefined });
+      await page.evaluate((data) => window.RongIMLib.RongIMVoice.play(data), WIDE);
+      await assertPlays(page, 2, 700);
+      assert.deepEqual(errors, []);
+    });
+  }
 
   it('RongIMVoice plays AMR in a page of another host', async () => {
     const host = await Host.start(Person.server.origin);

@@ -6,10 +6,12 @@ import { h, locatePictures } from './dom.js';
 
 /** @type {{fileUrl(url: string): string, node: {url: string} | null} | null} */
 let client = null;
+let home = '';
 
-/** Files are loaded from the node of this client. @param {NonNullable<typeof client>} one */
-export function useClient(one) {
+/** Files are loaded from the node of this client. @param {NonNullable<typeof client>} one @param {string} pageNode has served the page */
+export function useClient(one, pageNode) {
   client = one;
+  home = pageNode;
   locatePictures(fileUrl);
 }
 
@@ -18,6 +20,9 @@ export const fileUrl = (url) => client?.fileUrl(url) ?? url;
 
 /** Whether the page loads this file from its own service, so that no other host learns of the reader. @param {string} url */
 export const isOwnFile = (url) => fileUrl(url).startsWith(`${client?.node?.url}/v1/files/`);
+
+/** The addresses of the client's node, and of the one that has served the page. */
+export const ownNodes = () => [...new Set([client?.node?.url || home, home])];
 
 /** The address that saves a file instead of showing it. @param {string} url */
 export function downloadUrl(url) {

@@ -3,7 +3,7 @@
  */
 
 import { toBase64 } from './sniff.js';
-import { prepareEncoder, toAmr } from './codec.js';
+import { toAmr } from './codec.js';
 
 /** Formats in order of preference. Browsers can decode what they can record. */
 const TYPES = ['audio/webm;codecs=opus', 'audio/ogg;codecs=opus', 'audio/mp4', 'audio/webm'];
@@ -55,7 +55,6 @@ export class Recorder extends EventTarget {
       throw new RecordError('failed');
     }
     this.#began = performance.now();
-    prepareEncoder();
   }
 
   /** @param {Blob} data */
@@ -88,7 +87,7 @@ export class Recorder extends EventTarget {
    * Ends the recording.
    *
    * @returns {Promise<{content: string, duration: number}>} for `RC:VcMsg`
-   * @throws {RecordError} `short`: there is nothing to send; `codec`: the encoder is not loaded, and a later call can succeed
+   * @throws {RecordError} `short`: there is nothing to send; `codec`: no node has converted it, and a later call can succeed
    */
   async finish() {
     if (!this.#recorder) throw new RecordError('failed');

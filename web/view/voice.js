@@ -4,11 +4,10 @@
 
 import { duration } from '../format.js';
 import { t } from '../language.js';
-import { decodeSound } from './codec.js';
+import { BARS, loudness } from './codec.js';
 import { h, icon, setText, svg } from './dom.js';
 import { canPlay, clipBytes, player } from './player.js';
 
-const BARS = 36;
 /** Size of the drawing, in its own units. */
 const STEP = 4;
 const HEIGHT = 24;
@@ -18,21 +17,24 @@ const KEPT = 500;
 /** By the key of the message. @type {Map<string, number[]>} */
 const waveforms = new Map();
 
-/** The loudness of equal parts of a sound, from 0 to 1. @param {Float32Array} samples */
-function levelsOf(samples) {
-  const levels = Array.from({ length: BARS }, (_, i) => {
-    const part = samples.subarray(Math.floor((i * samples.length) / BARS), Math.floor(((i + 1) * samples.length) / BARS));
-    return Math.sqrt(part.reduce((sum, sample) => sum + sample * sample, 0) / (part.length || 1));
+/** Resolves when an element is visible. @param {Element} element @returns {Promise<void>} */
+function inView(element) {
+  return new Promise((resolve) => {
+    new IntersectionObserver((entries, observer) => {
+      if (!entries.some((entry) => entry.isIntersecting)) return;
+      observer.disconnect();
+      resolve();
+    }).observe(element);
   });
-  const loudest = Math.max(...levels, 0.01); // silence stays flat
-  return levels.map((level) => level / loudest);
 }
 
-/** @param {string} key @param {import('./player.js').Clip} clip */
-async function measure(key, clip) {
+/** @param {string} key @param {import('./player.js').Clip} clip @param {Element} bubble */
+async function measure(key, clip, bubble) {
   const bytes = waveforms.has(key) ? null : await clipBytes(clip);
   if (!bytes) return;
-  waveforms.set(key, levelsOf((await decodeSound(bytes)).samples));
+  const levels = await loudness(bytes, () => inView(bubble));
+  const loudest = Math.max(...levels, 0.01); // silence stays flat
+  waveforms.set(key, levels.map((level) => level / loudest));
   for (const old of [...waveforms.keys()].slice(0, -KEPT)) waveforms.delete(old);
 }
 
@@ -76,6 +78,6 @@ export function voice(what, key) {
   const follow = () => (body.isConnected ? draw() : p.removeEventListener('change', follow));
   draw();
   p.addEventListener('change', follow);
-  measure(key, what).then(draw, () => {}); // the player reports a broken clip
+  measure(key, what, body).then(draw, () => {}); // the player reports a broken clip
   return { kind: 'voice', body };
 }

@@ -1,0 +1,209 @@
+//! Decides whether a client may start a conversion: by the memory of those in progress, and by the work of its network address.
+//!
+//! Invariant: an address runs one job at a time. Its further jobs wait for each other, and do not delay other addresses.
+
+use crate::{budget::Budget, failure::Failure};
+use parking_lot::Mutex;
+use std::{
+    collections::HashMap,
+    net::IpAddr,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tokio::sync::{Mutex as Queue, MutexGuard};
+
+/// Memory for all conversions, and for those of an address, in bytes.
+const NODE_BYTES: usize = 256 << 20;
+const ADDRESS_BYTES: usize = NODE_BYTES / 4;
+/// Each conversion counts this much more, for the state of its codec and its request.
+const JOB_BYTES: usize = 64 << 10;
+/// The time in which an address earns one unit of [work](crate::codec::Cost::work). It can decode 200 s of sound per second.
+const UNIT: Duration = Duration::from_micros(100);
+/// An address can decode 100,000 s of sound at once.
+const BURST: Duration = Duration::from_secs(500);
+/// A job counts at least as one second of sound.
+const MIN_WORK: usize = 50;
+const MAX_ADDRESSES: usize = 100_000;
+/// Addresses without jobs and debt are forgotten this often.
+const SWEEP_INTERVAL: Duration = Duration::from_secs(10);
+
+/// What the clients of a node use.
+pub struct Quotas(Mutex<Usage>);
+
+struct Usage {
+    bytes: usize,
+    addresses: HashMap<IpAddr, Account>,
+    swept_at: Instant,
+}
+
+struct Account {
+    bytes: usize,
+    work: Budget,
+    queue: Arc<Queue<()>>,
+}
+
+/// The memory of a conversion, until it is dropped.
+pub struct Reservation {
+    quotas: Arc<Quotas>,
+    bytes: usize,
+    payer: Option<(IpAddr, Arc<Queue<()>>)>,
+}
+
+impl Quotas {
+    pub fn new(now: Instant) -> Arc<Self> {
+        Arc::new(Self(Mutex::new(Usage { bytes: 0, addresses: HashMap::new(), swept_at: now })))
+    }
+
+    /// Reserves memory. Without a `payer`, only the limits of the node apply.
+    pub fn reserve(
+        self: &Arc<Self>,
+        payer: Option<IpAddr>,
+        bytes: usize,
+        now: Instant,
+    ) -> Result<Reservation, Failure> {
+        let bytes = bytes + JOB_BYTES;
+        let mut usage = self.0.lock();
+        usage.sweep(now);
+        if usage.bytes + bytes > NODE_BYTES {
+            return Err(Failure::NodeFull);
+        }
+        let payer = match payer {
+            Some(address) => Some((address, usage.reserve_for(address, bytes, now)?)),
+            None => None,
+        };
+        usage.bytes += bytes;
+        Ok(Reservation { quotas: self.clone(), bytes, payer })
+    }
+}
+
+impl Usage {
+    fn sweep(&mut self, now: Instant) {
+        if now >= self.swept_at + SWEEP_INTERVAL {
+            self.swept_at = now;
+            self.addresses.retain(|_, account| account.bytes > 0 || !account.work.is_repaid(now));
+        }
+    }
+
+    /// Adds memory to the account of an address, and returns its queue.
+    fn reserve_for(
+        &mut self,
+        address: IpAddr,
+        bytes: usize,
+        now: Instant,
+    ) -> Result<Arc<Queue<()>>, Failure> {
+        if self.addresses.len() >= MAX_ADDRESSES && !self.addresses.contains_key(&address) {
+            return Err(Failure::NodeFull);
+        }
+        let empty = || Account { bytes: 0, work: Budget::new(BURST, now), queue: Arc::default() };
+        let account = self.addresses.entry(address).or_insert_with(empty);
+        if account.bytes + bytes > ADDRESS_BYTES {
+            return Err(Failure::AddressMemory);
+        }
+        account.bytes += bytes;
+        Ok(account.queue.clone())
+    }
+}
+
+impl Reservation {
+    /// Waits for the earlier jobs of the address. The next one starts when the result is dropped.
+    pub async fn turn(&self) -> Option<MutexGuard<'_, ()>> {
+        let (_, queue) = self.payer.as_ref()?;
+        Some(queue.lock().await)
+    }
+
+    /// Charges the address with the work of a job that starts now.
+    pub fn pay(&self, work: usize, now: Instant) -> Result<(), Failure> {
+        let mut usage = self.quotas.0.lock();
+        let Some(account) = self.account(&mut usage) else { return Ok(()) };
+        if !account.work.delay(now).is_zero() {
+            return Err(Failure::AddressRate);
+        }
+        account.work.spend(UNIT * work.max(MIN_WORK) as u32, now);
+        Ok(())
+    }
+
+    fn account<'a>(&self, usage: &'a mut Usage) -> Option<&'a mut Account> {
+        usage.addresses.get_mut(&self.payer.as_ref()?.0)
+    }
+}
+
+impl Drop for Reservation {
+    fn drop(&mut self) {
+        let mut usage = self.quotas.0.lock();
+        usage.bytes -= self.bytes;
+        if let Some(account) = self.account(&mut usage) {
+            account.bytes -= self.bytes;
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::clip::{FRAMES_PER_MINUTE, MAX_CLIP_MINUTES};
+    use std::net::Ipv4Addr;
+    use tokio::time::timeout;
+
+    fn address(number: u32) -> Option<IpAddr> {
+        Some(Ipv4Addr::from_bits(number).into())
+    }
+
+    #[test]
+    fn an_address_gets_a_quarter_of_the_memory_until_its_responses_are_sent() {
+        let now = Instant::now();
+        let quotas = Quotas::new(now);
+        let share = ADDRESS_BYTES - JOB_BYTES;
+        let first = quotas.reserve(address(1), share, now).unwrap();
+        assert_eq!(quotas.reserve(address(1), 0, now).err(), Some(Failure::AddressMemory));
+        let _others = [2, 3, 4].map(|number| quotas.reserve(address(number), share, now).unwrap());
+        assert_eq!(quotas.reserve(address(5), 0, now).err(), Some(Failure::NodeFull));
+        assert_eq!(quotas.reserve(None, 0, now).err(), Some(Failure::NodeFull));
+        drop(first);
+        assert!(quotas.reserve(address(1), share, now).is_ok());
+    }
+
+    #[test]
+    fn the_longest_clip_fits_into_the_memory_of_an_address() {
+        let now = Instant::now();
+        let bytes = crate::routes::MAX_CLIP_BYTES + MAX_CLIP_MINUTES * 60 * 16_000 * 2;
+        assert!(Quotas::new(now).reserve(address(1), bytes, now).is_ok());
+    }
+
+    #[test]
+    fn an_address_decodes_five_full_chats_at_once_and_then_200_seconds_per_second() {
+        let start = Instant::now();
+        let quotas = Quotas::new(start);
+        let decode = |payer, now| quotas.reserve(payer, 0, now)?.pay(FRAMES_PER_MINUTE, now);
+        let minutes = |payer, now| (0..10_000).filter(|_| decode(payer, now).is_ok()).count();
+        assert_eq!(minutes(address(1), start), 1_667);
+        assert_eq!(decode(address(1), start), Err(Failure::AddressRate));
+        assert_eq!(decode(address(2), start), Ok(()));
+        assert_eq!(minutes(address(1), start + Duration::from_secs(60)), 200);
+        assert_eq!(minutes(None, start), 10_000);
+    }
+
+    #[test]
+    fn the_number_of_addresses_is_limited_and_idle_ones_are_forgotten() {
+        let now = Instant::now();
+        let quotas = Quotas::new(now);
+        let _running = quotas.reserve(address(0), 0, now).unwrap();
+        for number in 1..MAX_ADDRESSES as u32 {
+            quotas.reserve(address(number), 0, now).unwrap();
+        }
+        assert_eq!(quotas.reserve(address(u32::MAX), 0, now).err(), Some(Failure::NodeFull));
+        assert!(quotas.reserve(address(u32::MAX), 0, now + SWEEP_INTERVAL).is_ok());
+        assert_eq!(quotas.0.lock().addresses.len(), 2);
+    }
+
+    #[tokio::test]
+    async fn jobs_wait_only_for_those_of_their_address() {
+        let now = Instant::now();
+        let quotas = Quotas::new(now);
+        let [first, second, other] = [1, 1, 2].map(|number| quotas.reserve(address(number), 0, now).unwrap());
+        let turn = first.turn().await;
+        assert!(timeout(Duration::ZERO, second.turn()).await.is_err());
+        assert!(timeout(Duration::ZERO, other.turn()).await.is_ok());
+        drop(turn);
+        assert!(timeout(Duration::ZERO, second.turn()).await.is_ok());
+    }
+}

@@ -1,0 +1,146 @@
+//! Runs jobs on blocking threads, with a quarter of the machine's CPU time.
+//!
+//! Jobs take turns after each step, so a long one does not delay a short one. A job ends when its future is dropped.
+
+use crate::{budget::Budget, codec::Job, failure::Failure, metrics::Metrics};
+use parking_lot::Mutex;
+use std::{
+    num::NonZeroUsize,
+    sync::Arc,
+    time::{Duration, Instant},
+};
+use tokio::{sync::Semaphore, task::spawn_blocking, time::sleep};
+
+/// The codec gets one of this many cores.
+const SHARE: u32 = 4;
+/// The share of this period can be used at once.
+const BURST: Duration = Duration::from_secs(20);
+
+/// See the module documentation.
+pub struct Workers {
+    threads: Arc<Semaphore>,
+    cores: u32,
+    time: Arc<Mutex<Budget>>,
+    metrics: Arc<Metrics>,
+}
+
+impl Workers {
+    pub fn new(cores: NonZeroUsize, metrics: Arc<Metrics>) -> Self {
+        let cores = cores.get() as u32;
+        Self {
+            threads: Arc::new(Semaphore::new(cores.div_ceil(SHARE) as usize)),
+            cores,
+            time: Arc::new(Mutex::new(Budget::new(BURST, Instant::now()))),
+            metrics,
+        }
+    }
+
+    pub async fn run<J: Job>(&self, job: J) -> Result<J::Output, Failure> {
+        let mut job = Box::new(job);
+        loop {
+            let thread = self.threads.clone().acquire_owned().await.expect("the semaphore is never closed");
+            let delay = self.time.lock().delay(Instant::now());
+            if !delay.is_zero() {
+                sleep(delay).await;
+            }
+            let (cores, time, metrics) = (self.cores, self.time.clone(), self.metrics.clone());
+            // The step keeps its thread and pays its time, even if the request is abandoned or the codec panics.
+            let step = spawn_blocking(move || {
+                let _thread = thread;
+                let _meter = Meter { began: Instant::now(), cores, time, metrics };
+                (job.step(), job)
+            });
+            let (result, rest) = step.await.map_err(|_| Failure::Codec)?;
+            match result? {
+                Some(output) => return Ok(output),
+                None => job = rest,
+            }
+        }
+    }
+}
+
+/// Charges the time until it is dropped.
+struct Meter {
+    began: Instant,
+    cores: u32,
+    time: Arc<Mutex<Budget>>,
+    metrics: Arc<Metrics>,
+}
+
+impl Drop for Meter {
+    fn drop(&mut self) {
+        let elapsed = self.began.elapsed();
+        self.metrics.steps.observe_time(elapsed);
+        self.time.lock().spend(elapsed * SHARE / self.cores, self.began);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::codec::Cost;
+    use std::thread;
+
+    /// A job whose steps call a function, until that returns `true`.
+    struct Steps<F>(F);
+
+    impl<F: FnMut() -> bool + Send + 'static> Job for Steps<F> {
+        type Output = ();
+
+        fn cost(&self) -> Cost {
+            Cost { bytes: 0, work: 0 }
+        }
+
+        fn step(&mut self) -> Result<Option<()>, Failure> {
+            Ok(self.0().then_some(()))
+        }
+    }
+
+    fn one_core() -> Workers {
+        Workers::new(NonZeroUsize::MIN, Arc::default())
+    }
+
+    #[tokio::test]
+    async fn a_panic_fails_only_its_job() {
+        let workers = one_core();
+        assert_eq!(workers.run(Steps(|| panic!("a fault of the codec"))).await, Err(Failure::Codec));
+        assert_eq!(workers.run(Steps(|| true)).await, Ok(()));
+        assert_eq!(workers.metrics.steps.count(), 2);
+    }
+
+    #[tokio::test]
+    async fn steps_do_not_run_on_the_async_thread() {
+        let own = thread::current().id();
+        let step = move || {
+            assert_ne!(thread::current().id(), own);
+            true
+        };
+        assert_eq!(one_core().run(Steps(step)).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn an_endless_job_lets_others_finish_and_ends_with_its_request() {
+        let workers = one_core();
+        tokio::select! {
+            biased;
+            _ = workers.run(Steps(|| false)) => unreachable!(),
+            result = workers.run(Steps(|| true)) => assert_eq!(result, Ok(())),
+        }
+        assert_eq!(workers.run(Steps(|| true)).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn after_the_burst_the_codec_gets_a_quarter_of_the_time() {
+        let workers = one_core();
+        let start = Instant::now();
+        workers.time.lock().spend(BURST, start);
+        let step = || {
+            thread::sleep(Duration::from_millis(20));
+            true
+        };
+        for _ in 0..4 {
+            workers.run(Steps(step)).await.unwrap();
+        }
+        assert!(start.elapsed() >= Duration::from_millis(3 * 80 + 20), "{:?}", start.elapsed());
+    }
+}
