@@ -2,6 +2,7 @@
 
 use super::{
     Webhooks,
+    answer::Answer,
     endpoint::Endpoint,
     events,
     request::{self, Failure, Payload},
@@ -14,7 +15,7 @@ use hongyan_core::{
 use hongyan_http::Error;
 use hongyan_hub::apps::App;
 use hongyan_interfaces::webhooks::Rejected;
-use serde_json::{Value, json};
+use serde_json::json;
 use std::{
     net::IpAddr,
     sync::{Arc, atomic::Ordering},
@@ -23,9 +24,6 @@ use tokio::time::Instant;
 
 /// Maximum number of checks at a time, per app and node.
 const MAX_CHECKS: usize = 1_024;
-/// Longest reason for a refusal, in characters, and longest text of a notification, in bytes.
-const MAX_REASON: usize = 1_024;
-const MAX_PUSH: usize = 4_096;
 /// Typing indicators are not checked.
 const TYPING: &str = "RC:TypSts";
 
@@ -67,18 +65,12 @@ impl Webhooks {
         self.count(Hook::BeforeSend, answer.is_ok());
         endpoint.record(answer.as_ref().err());
         match answer {
-            Ok((true, answer)) => self.replace(message, &answer).map_err(|why| {
+            Ok(answer) if answer.passes => answer.apply(message, self.max_content).map_err(|why| {
                 // The back end does not want the original to be delivered.
                 endpoint.record(Some(&Failure::new(&why)));
                 Rejected::Refused(format!("the application's server has replaced the message, but {why}"))
             }),
-            Ok((false, answer)) => {
-                let reason =
-                    text(&answer["extra"]).map(|extra| extra.chars().take(MAX_REASON).collect::<String>());
-                Err(Rejected::Refused(
-                    reason.unwrap_or_else(|| "the application has refused the message".into()),
-                ))
-            }
+            Ok(answer) => Err(Rejected::Refused(answer.reason())),
             Err(_) => match app.webhooks.before_send_failure {
                 OnFailure::Pass => Ok(()),
                 OnFailure::Refuse => {
@@ -129,11 +121,9 @@ impl Webhooks {
         content["content"].as_str().map(Arc::from).ok_or_else(|| Rejected::Refused(why.into()))
     }
 
-    /// Whether the message passes, and the whole answer.
-    async fn ask(&self, app: &App, payload: &Payload) -> Result<(bool, Value), Failure> {
+    async fn ask(&self, app: &App, payload: &Payload) -> Result<Answer, Failure> {
         let (timeout, started) = (app.webhooks.before_send_timeout, Instant::now());
-        // JSON needs up to six bytes for a character.
-        let max_body = 6 * (self.max_content + MAX_PUSH + MAX_REASON);
+        let max_body = Answer::max_bytes(self.max_content);
         let request = request::build(app, Hook::BeforeSend, payload, self.hub.now())?;
         let mut response = self.client.send(request, timeout, max_body).await;
         if matches!(response, Err(Error::Transport(_))) {
@@ -143,46 +133,6 @@ impl Webhooks {
         }
         let response = response.map_err(Failure::new)?;
         Failure::check(response.status())?;
-        let body: &[u8] = response.body();
-        let answer = hongyan_core::model::json::parse(body.strip_prefix(b"\xef\xbb\xbf").unwrap_or(body))
-            .unwrap_or_default();
-        let pass = flag(&answer["pass"])
-            .ok_or_else(|| Failure::new("the answer is not JSON with pass 0, 1 or 2"))?;
-        Ok((pass, answer))
-    }
-
-    fn replace(&self, message: &mut Outgoing, answer: &Value) -> Result<(), String> {
-        if let Some(content) = text(&answer["replaceContent"]) {
-            message.content =
-                Content::from_text(&content, self.max_content).map_err(|error| error.to_string())?;
-        }
-        if let Some(push) = text(&answer["replacePushContent"]) {
-            if push.len() > MAX_PUSH {
-                return Err(format!("replacePushContent exceeds {MAX_PUSH} bytes"));
-            }
-            message.push.get_or_insert_default().text = push;
-        }
-        if flag(&answer["replaceDisablePush"]) == Some(true) {
-            message.push.get_or_insert_default().options.disabled = true;
-        }
-        Ok(())
-    }
-}
-
-/// A field of an answer as text. An object stands for its JSON. `None` if it is missing or empty.
-fn text(value: &Value) -> Option<String> {
-    match value {
-        Value::String(text) => Some(text.clone()).filter(|text| !text.is_empty()),
-        Value::Null => None,
-        other => Some(other.to_string()),
-    }
-}
-
-/// Back ends write numbers, strings or booleans. 2 passes, too: RongCloud then skips further checks.
-fn flag(value: &Value) -> Option<bool> {
-    match text(value)?.as_str() {
-        "0" | "false" => Some(false),
-        "1" | "2" | "true" => Some(true),
-        _ => None,
+        Answer::parse(response.body())
     }
 }

@@ -2,16 +2,16 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | `settings` | the URLs of an app |
 //! | `events`, `request` | the form of events, and signed requests |
 //! | `endpoint` | sends the events of one webhook, and repeats failed requests |
 //! | `aside`, `erasure` | events that a receiver keeps refusing, and their removal with their user |
 //! | `presence` | events of sessions, including those of lost nodes |
-//! | `before_send` | the check of a message |
+//! | `before_send`, `answer` | the check of a message |
 //! | `status` | what operators see |
 //!
 //! The log is the queue of `messages`. The events of `presence` and `rooms` wait in memory.
 
+mod answer;
 mod aside;
 mod before_send;
 mod endpoint;
