@@ -1,7 +1,7 @@
 //! The frames of RongCloud's web SDKs.
 
-use bytes::Bytes;
 use crate::frame::{BadFrame, Call, Incoming, Outgoing};
+use bytes::Bytes;
 use proptest::{
     collection::vec,
     prelude::*,

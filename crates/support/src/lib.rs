@@ -1,4 +1,4 @@
-//! Small tools that Hongyan's node, mesh and load generator share.
+//! Small tools that several of Hongyan's crates use.
 
 pub mod calendar;
 pub mod files;

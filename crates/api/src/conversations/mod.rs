@@ -15,7 +15,7 @@ use hongyan_server::api::{
     call::{Outcome, call, parameters},
     conversations::ListedKind,
     error::ApiError,
-    parameter::{Parameter, Text},
+    parameter::Text,
     reply::Fields,
 };
 

@@ -77,3 +77,26 @@ impl Files {
         Ok(())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn bytes_count_for_their_owner_and_app_until_their_claim_is_dropped() {
+        let claims = Claims::default();
+        let [ann, bo] = ["ann", "bo"].map(|id| UserKey::new("app", id).unwrap());
+        let claim = |owner: &UserKey, bytes| {
+            let mut claim = Claim { claims: claims.clone(), owner: owner.clone(), bytes: 0 };
+            claim.set(bytes);
+            claim
+        };
+        let (mut first, other) = (claim(&ann, 10), claim(&bo, 100));
+        first.absorb(claim(&ann, 5));
+        assert_eq!(claims.of(&ann), (15, 115));
+        drop(first);
+        assert_eq!(claims.of(&ann), (0, 100));
+        drop(other);
+        assert!(claims.0.lock().apps.is_empty());
+    }
+}

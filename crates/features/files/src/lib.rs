@@ -27,7 +27,7 @@ mod bucket;
 mod check;
 mod checksums;
 mod claims;
-pub mod content;
+mod content;
 mod copies;
 mod disk;
 mod download;

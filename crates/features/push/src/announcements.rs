@@ -230,3 +230,42 @@ impl Push {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn texts(list: &str) -> Vec<String> {
+        list.split_whitespace().map(String::from).collect()
+    }
+
+    #[test]
+    fn conditions_on_tags_are_combined_from_left_to_right() {
+        let all = |tags| TagItem { tags: texts(tags), ..TagItem::default() };
+        // ((a and b) or (c or d)) and not e
+        let filter = TagFilter(vec![
+            all("a b"),
+            TagItem { any: true, or: true, ..all("c d") },
+            TagItem { not: true, ..all("e") },
+        ]);
+        for (tags, expected) in [("a b", true), ("a", false), ("d", true), ("a b e", false), ("", false)] {
+            assert_eq!(filter.matches(&texts(tags)), expected, "{tags}");
+        }
+        assert!(TagFilter::default().matches(&[]));
+    }
+
+    #[test]
+    fn a_device_gets_the_alert_of_its_platform_if_the_package_fits() {
+        let alert = |title: &str| Some(Alert { title: title.into(), ..Alert::default() });
+        let platforms = Platforms { ios: alert("iOS"), android: alert("Android"), web: None };
+        let announcement = Announcement { id: MessageId(1), platforms, package: "shop".into() };
+        let title = |service, app_id: &str| {
+            let device = Registration { service, app_id: app_id.into(), ..Registration::default() };
+            announcement.notification(&UserKey::new("app", "ann").unwrap(), &device).map(|shown| shown.title)
+        };
+        assert_eq!(title(Service::Apns, "shop").as_deref(), Some("iOS"));
+        assert_eq!(title(Service::Gateway, "shop").as_deref(), Some("Android"));
+        assert_eq!(title(Service::Fcm, "game"), None);
+        assert_eq!(title(Service::WebPush, "shop"), None);
+    }
+}

@@ -13,15 +13,15 @@ mod author;
 mod holders;
 mod interface;
 mod metrics;
-pub mod notification;
+mod notification;
 mod outcomes;
 mod owner;
-pub mod providers;
+mod providers;
 mod queue;
 mod recent;
 mod registrations;
 mod seen;
-pub mod settings;
+mod settings;
 mod threads;
 
 #[cfg(test)]

@@ -28,3 +28,19 @@ impl<K: Hash + Eq, V: Default, const SIZE: usize> RecentMap<K, V, SIZE> {
         self.new.entry(key).or_insert_with(|| earlier.unwrap_or_default())
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_entry_in_use_outlives_newer_ones() {
+        let mut map = RecentMap::<u32, u32, 3>::default();
+        for key in 1..100 {
+            *map.entry(0) += 1;
+            map.entry(key);
+            assert!(map.new.len() + map.old.len() <= 6);
+        }
+        assert_eq!([0, 1, 98, 99].map(|key| map.get(&key).copied()), [Some(99), None, Some(0), Some(0)]);
+    }
+}

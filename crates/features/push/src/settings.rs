@@ -81,3 +81,29 @@ impl Restrictions {
         self.retain(&mut vec![mention], |mention| *mention).err()
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOBODY: Mention = Mention { user: false, everybody: false };
+    const USER: Mention = Mention { user: true, everybody: false };
+    const EVERYBODY: Mention = Mention { user: false, everybody: true };
+
+    #[test]
+    fn a_ban_is_reported_before_a_mute_and_a_mute_before_quiet_hours() {
+        let refusal = |banned, level, quiet| Restrictions { banned, quiet, level }.refusal(USER);
+        assert_eq!(refusal(true, Level::Never, Level::Never), Some(Outcome::Banned));
+        assert_eq!(refusal(false, Level::Never, Level::Never), Some(Outcome::Muted));
+        assert_eq!(refusal(false, Level::Always, Level::Never), Some(Outcome::Quiet));
+        assert_eq!(refusal(false, Level::Unset, Level::Unset), None);
+    }
+
+    #[test]
+    fn a_message_has_to_pass_both_the_conversations_level_and_that_of_quiet_hours() {
+        let restrictions = Restrictions { banned: false, quiet: Level::UserMentions, level: Level::Mentions };
+        let mut messages = vec![NOBODY, EVERYBODY, USER];
+        assert_eq!(restrictions.retain(&mut messages, |mention| *mention), Ok(()));
+        assert_eq!(messages, [USER]);
+    }
+}

@@ -1,11 +1,11 @@
-use hongyan_core::{
-    log::{Body, Item, ItemId, Series},
-    model::{Content, Flags, Kind, Message, MessageId, NodeId, Push, PushOptions, Timestamp, UserKey},
-};
 use crate::{
     notification::{Digest, Notification},
     providers::retry_after,
     settings::QuietHours,
+};
+use hongyan_core::{
+    log::{Body, Item, ItemId, Series},
+    model::{Content, Flags, Kind, Message, MessageId, NodeId, Push, PushOptions, Timestamp, UserKey},
 };
 use proptest::{prelude::*, test_runner::RngSeed};
 use serde_json::{Value, json};
@@ -79,6 +79,14 @@ fn contents_of_any_form_have_a_text() {
         let digest = Digest::of(&item(&content, None)).unwrap();
         assert_eq!(digest.texts("42", ["", ""], "鸿", true), ("club".to_owned(), expected.to_owned()));
     }
+}
+
+#[test]
+fn without_a_preview_neither_names_nor_content_are_shown() {
+    let digest = Digest::of(&item(&json!({"content": "secret"}), None)).unwrap();
+    let texts = |language| digest.texts("bo", ["Ann", "Club"], language, false);
+    assert_eq!(texts("en-GB"), ("New message".into(), "You have a new message".into()));
+    assert_eq!(texts("ZH-cn"), ("新消息".into(), "你收到了一条新消息".into()));
 }
 
 proptest! {

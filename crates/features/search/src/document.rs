@@ -145,3 +145,53 @@ pub(super) fn hash(bytes: &[u8]) -> u64 {
         .iter()
         .fold(0xcbf2_9ce4_8422_2325, |hash, byte| (hash ^ u64::from(*byte)).wrapping_mul(0x0100_0000_01b3))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    fn searched(class: &str, content: &Value) -> Vec<String> {
+        let mut text = String::new();
+        collect(&content.to_string(), members(class), &mut text);
+        text.lines().filter(|line| !line.is_empty()).map(String::from).collect()
+    }
+
+    #[test]
+    fn case_width_and_accents_make_no_difference() {
+        assert_eq!(fold("ＣＡＦÉ Straße"), "cafe strasse");
+    }
+
+    #[test]
+    fn a_syllable_does_not_match_a_part_of_another() {
+        assert!(!fold("한").contains(&fold("하")));
+        assert!(!fold("ガ").contains(&fold("カ")));
+    }
+
+    #[test]
+    fn only_the_members_that_a_class_displays_are_searched() {
+        let content = json!({"content": "a", "title": "b", "name": "c", "extra": "d"});
+        assert_eq!(searched("RC:TxtMsg", &content), ["a"]);
+        assert_eq!(searched("RC:FileMsg", &content), ["c"]);
+        assert_eq!(searched("App:Order", &content), ["a", "b"]);
+        // The content of a picture is its thumbnail.
+        assert!(searched("RC:ImgMsg", &content).is_empty());
+    }
+
+    #[test]
+    fn contents_of_any_form_are_searched_as_clients_show_them() {
+        assert_eq!(searched("RC:TxtMsg", &json!("plain")), ["plain"]);
+        assert_eq!(searched("RC:TxtMsg", &json!(r#"{"content":"inner"}"#)), ["inner"]);
+        assert_eq!(searched("RC:TxtMsg", &json!({"content": 12})), ["12"]);
+        assert_eq!(searched("RC:CombineMsg", &json!({"summaryList": ["a", "b"]})), ["a", "b"]);
+        assert!(searched("RC:TxtMsg", &json!({"content": {"a": "b"}})).is_empty());
+    }
+
+    #[test]
+    fn an_edit_is_searched_in_the_members_of_every_class() {
+        let classes = "RC:TxtMsg RC:ImgTextMsg RC:FileMsg RC:LBSMsg RC:InfoNtf RC:CombineMsg App:Order";
+        for member in classes.split(' ').flat_map(members) {
+            assert!(ALL_MEMBERS.contains(member), "{member}");
+        }
+    }
+}

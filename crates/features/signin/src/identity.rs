@@ -126,3 +126,6 @@ fn display_name(text: &str) -> Arc<str> {
     }
     name.into()
 }
+
+#[cfg(test)]
+mod tests;

@@ -2,7 +2,6 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | `settings` | the keys `oidc` and `profile` of an app |
 //! | `invitations` | links that work once |
 //! | `oidc`, `identity` | the code flow, and the user behind the claims. `hongyan-oidc` makes the requests |
 //! | `sign_outs` | single tokens that were revoked |

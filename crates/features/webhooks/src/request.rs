@@ -122,3 +122,33 @@ impl Webhooks {
         }
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_a_status_that_names_the_event_as_the_cause_makes_it_invalid() {
+        let is_invalid =
+            |status| Failure::check(StatusCode::from_u16(status).unwrap()).map_err(|why| why.is_invalid);
+        assert_eq!([200, 204].map(is_invalid), [Ok(()); 2]);
+        assert_eq!([400, 413, 422].map(is_invalid), [Err(true); 3]);
+        assert_eq!([302, 401, 404, 429, 500].map(is_invalid), [Err(false); 5]);
+    }
+
+    #[test]
+    fn a_request_keeps_the_query_of_its_url_and_has_a_signature_for_each_secret() {
+        let mut app = App::new("key", "new");
+        app.previous.push("old".into());
+        app.webhooks.messages = "https://example.com/hook?shop=1".into();
+        let payload = Payload { id: "msg_1".into(), body: "a=b".into() };
+        let request =
+            build(&app, Hook::Messages, &payload, Timestamp::from_millis(1_700_000_000_000)).unwrap();
+        assert!(request.uri().query().unwrap().starts_with("shop=1&appKey=key&nonce="));
+        // HMAC-SHA256 of `msg_1.1700000000.a=b`.
+        assert_eq!(
+            request.headers()["webhook-signature"],
+            "v1,PyV/QdIyFU0gYC/0nq70qZoFYUulQOpsdgLocIk7Pd8= v1,jTe7V8Kx8D1+4vx8FNt2xT8d+hQKI/n5EzAlXU3eqRg="
+        );
+    }
+}

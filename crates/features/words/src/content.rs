@@ -102,3 +102,56 @@ fn rewrite(
         replacement(check_text(found.text))
     })
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use serde_json::{Value, json};
+
+    /// The content after `bad` is replaced with `***`.
+    fn checked(class: &str, content: &Value) -> Value {
+        let replace = |text: &str| {
+            if text.contains("bad") { Verdict::Replaced(text.replace("bad", "***")) } else { Verdict::Pass }
+        };
+        match check(class, &Content::trusted(content.to_string().into()), 10_000, replace) {
+            Verdict::Pass => content.clone(),
+            Verdict::Replaced(content) => serde_json::from_slice(content.json()).unwrap(),
+            Verdict::Blocked => panic!("{content} is blocked"),
+        }
+    }
+
+    #[test]
+    fn texts_and_names_are_checked_but_data_is_not() {
+        assert_eq!(
+            checked(
+                "RC:TxtMsg",
+                &json!({"content": "bad", "extra": "bad", "user": {"id": "bad", "name": "bad"}})
+            ),
+            json!({"content": "***", "extra": "bad", "user": {"id": "bad", "name": "***"}})
+        );
+        assert_eq!(checked("RC:ImgMsg", &json!({"content": "bad"})), json!({"content": "bad"}));
+    }
+
+    #[test]
+    fn in_the_classes_of_applications_only_mentions_are_checked() {
+        assert_eq!(
+            checked("App:Order", &json!({"content": "bad", "mentionedInfo": {"mentionedContent": "bad"}})),
+            json!({"content": "bad", "mentionedInfo": {"mentionedContent": "***"}})
+        );
+    }
+
+    #[test]
+    fn a_quoted_text_is_checked_but_a_quoted_thumbnail_is_not() {
+        let reply = |quoted: &str| json!({"referMsg": {"content": quoted}});
+        assert_eq!(checked("RC:ReferenceMsg", &reply("bad")), reply("***"));
+        let thumbnail = reply(&"bad+".repeat(50));
+        assert_eq!(checked("RC:ReferenceMsg", &thumbnail), thumbnail);
+    }
+
+    #[test]
+    fn json_within_a_string_does_not_hide_a_word() {
+        assert_eq!(checked("RC:TxtMsg", &json!(r#"{"content":"b\u0061d"}"#)), json!(r#"{"content":"***"}"#));
+        let notice = |data| json!({ "data": data });
+        assert_eq!(checked("RC:GrpNtf", &notice(r#"{"name":"b\u0061d"}"#)), notice(r#"{"name":"***"}"#));
+    }
+}

@@ -158,3 +158,6 @@ impl List {
         if copied == 0 { Verdict::Pass } else { Verdict::Replaced(out + &text[copied..]) }
     }
 }
+
+#[cfg(test)]
+mod tests;

@@ -24,6 +24,26 @@ fn the_id_is_found_in_links_with_any_base() {
     }
 }
 
+#[test]
+fn types_that_can_run_a_script_are_not_shown_in_the_browser() {
+    assert!(["image/png", "video/mp4", "application/pdf"].into_iter().all(content::is_inline));
+    assert!(!["image/svg+xml", "text/html", "text/xml", ""].into_iter().any(content::is_inline));
+}
+
+#[test]
+fn a_range_is_cut_to_the_file_and_one_that_cannot_be_served_whole_is_ignored() {
+    for (header, expected) in [
+        ("bytes=2-4", Some(2..5)),
+        ("bytes=8-", Some(8..10)),
+        ("bytes=-30", Some(0..10)),
+        ("bytes=10-20", Some(10..10)),
+        ("bytes=4-2", None),
+        ("bytes=0-1,4-5", None),
+    ] {
+        assert_eq!(content::range(header, 10), expected, "{header}");
+    }
+}
+
 proptest! {
     #![proptest_config(ProptestConfig { rng_seed: RngSeed::Fixed(26), failure_persistence: None, ..ProptestConfig::default() })]
 
