@@ -1,7 +1,6 @@
 //! Hongyan (鸿雁): self-hosted instant messaging.
 //!
-//! `ARCHITECTURE.md` explains the design. `hongyan-core` contains the state machine of a node, `hongyan-store` the embedded
-//! store. This crate connects them to clients, back ends and other nodes.
+//! `ARCHITECTURE.md` explains the design. This crate assembles the others into a [`node`], and has the command line ([`cli`]).
 
 pub mod admin;
 mod assets;

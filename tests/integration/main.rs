@@ -14,6 +14,7 @@ mod delivery;
 mod fuzz_short;
 mod hostile;
 mod kill9;
+mod layers;
 mod operator_input;
 mod operators;
 mod protocol_examples;
