@@ -8,7 +8,7 @@
 //! | `GET /status` | JSON, see [`Status`](crate::node::status::Status) |
 //! | `POST /backup?directory=/path` | 200 after a copy of the data has been written to this new directory |
 //! | `POST /forget?nodes=eu-2,us-3` | 200 after these lost nodes have been removed from the cluster, otherwise 409 with the reason |
-//! | `POST /apps` | lists and changes apps, see [`routes`](crate::node::apps). Needs the token of [`access`] |
+//! | `POST /apps` | lists and changes apps, see `node::apps`. Needs the token of [`access`] |
 //! | `POST /drain` | 202. The node drains and shuts down, as after SIGTERM. `?timeout=60` sets the longest duration in seconds |
 //!
 //! Web pages can send requests to loopback addresses. `POST` requests from browsers are therefore refused, and [`only_local_names`]
