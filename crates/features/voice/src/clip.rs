@@ -56,6 +56,25 @@ impl Clip {
     pub const fn bytes(&self) -> usize {
         self.rest.len()
     }
+
+    /// Divides the clip into equal parts, and keeps at most the first `frames` of each.
+    pub fn excerpts(self, parts: usize, frames: usize) -> Self {
+        if self.frames <= parts * frames {
+            return self;
+        }
+        let mut kept = Vec::new();
+        let mut rest = &self.rest[..];
+        for part in 0..parts {
+            for index in 0..(part + 1) * self.frames / parts - part * self.frames / parts {
+                let (frame, more) = rest.split_at(layout(self.variant, type_index(rest[0])).1);
+                if index < frames {
+                    kept.extend(frame);
+                }
+                rest = more;
+            }
+        }
+        Self { rest: kept.into(), frames: parts * frames, ..self }
+    }
 }
 
 impl Iterator for Clip {
@@ -125,6 +144,18 @@ mod tests {
         assert_eq!(frames[1].0, FrameKind::Lost);
         assert_eq!(frames[2], (FrameKind::NoData, 7, true));
         assert_eq!(frames.len(), 3);
+    }
+
+    #[test]
+    fn excerpts_are_the_first_frames_of_equal_parts() {
+        let frames: Vec<_> = (0..11).map(|number| [vec![header(7)], vec![number; 31]].concat()).collect();
+        let excerpts = |parts, length| -> Vec<u8> {
+            let clip = parse(&[b"#!AMR\n", &frames.concat()]).unwrap();
+            clip.excerpts(parts, length).map(|frame| frame.data[0]).collect()
+        };
+        assert_eq!(excerpts(3, 2), [0, 1, 3, 4, 7, 8]);
+        assert_eq!(excerpts(3, 3), [0, 1, 2, 3, 4, 5, 7, 8, 9]);
+        assert_eq!(excerpts(3, 4).len(), 11);
     }
 
     #[test]

@@ -19,7 +19,7 @@ pub enum Failure {
     NotAmr,
     #[error("the body must consist of 16-bit samples, but its length is odd")]
     OddLength,
-    #[error("the query must be bitrate=N, with a rate of AMR in bit/s, such as 12200")]
+    #[error("the query must contain bitrate=N, with a rate of AMR in bit/s, such as 12200")]
     Bitrate,
     #[error("the body has not arrived completely")]
     Incomplete,

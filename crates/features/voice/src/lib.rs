@@ -41,15 +41,15 @@ impl Voice {
     /// Creates the feature and its metrics. It has no background work.
     #[must_use]
     pub fn new(config: &Config, metrics: &hongyan_hub::metrics::Metrics) -> Arc<Self> {
-        Self::with(config.limits.connections_per_address > 0, metrics.add())
+        Self::with(config.limits.connections_per_address > 0, config.limits.outgoing, metrics.add())
     }
 
-    fn with(limits_addresses: bool, metrics: Arc<Metrics>) -> Arc<Self> {
+    fn with(limits_addresses: bool, memory: usize, metrics: Arc<Metrics>) -> Arc<Self> {
         let cores = thread::available_parallelism().unwrap_or(NonZeroUsize::MIN);
         metrics.start();
         Arc::new(Self {
             limits_addresses,
-            quotas: Quotas::new(Instant::now()),
+            quotas: Quotas::new(memory, Instant::now()),
             workers: Workers::new(cores, metrics.clone()),
             waveforms: Waveforms::default(),
             metrics,
@@ -61,10 +61,8 @@ impl Voice {
         let payer = self.limits_addresses.then(|| network(client));
         let cost = job.cost();
         let reservation = self.quotas.reserve(payer, cost.bytes, Instant::now())?;
-        let turn = reservation.turn().await;
         reservation.pay(cost.work, Instant::now())?;
-        let output = self.workers.run(job).await?;
-        drop(turn);
+        let output = self.workers.run(job, reservation.queue()).await?;
         Ok((output, reservation))
     }
 }

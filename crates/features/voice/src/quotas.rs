@@ -1,6 +1,4 @@
 //! Decides whether a client may start a conversion: by the memory of those in progress, and by the work of its network address.
-//!
-//! Invariant: an address runs one job at a time. Its further jobs wait for each other, and do not delay other addresses.
 
 use crate::{budget::Budget, failure::Failure};
 use parking_lot::Mutex;
@@ -10,11 +8,10 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::sync::{Mutex as Queue, MutexGuard};
+use tokio::sync::Mutex as Queue;
 
-/// Memory for all conversions, and for those of an address, in bytes.
-const NODE_BYTES: usize = 256 << 20;
-const ADDRESS_BYTES: usize = NODE_BYTES / 4;
+/// The node and each address get at least this much memory, so that the longest clip fits.
+const MIN_BYTES: usize = 48 << 20;
 /// Each conversion counts this much more, for the state of its codec and its request.
 const JOB_BYTES: usize = 64 << 10;
 /// The time in which an address earns one unit of [work](crate::codec::Cost::work). It can decode 200 s of sound per second.
@@ -31,6 +28,8 @@ const SWEEP_INTERVAL: Duration = Duration::from_secs(10);
 pub struct Quotas(Mutex<Usage>);
 
 struct Usage {
+    /// Memory for all conversions. An address gets a quarter.
+    max_bytes: usize,
     bytes: usize,
     addresses: HashMap<IpAddr, Account>,
     swept_at: Instant,
@@ -50,8 +49,9 @@ pub struct Reservation {
 }
 
 impl Quotas {
-    pub fn new(now: Instant) -> Arc<Self> {
-        Arc::new(Self(Mutex::new(Usage { bytes: 0, addresses: HashMap::new(), swept_at: now })))
+    pub fn new(max_bytes: usize, now: Instant) -> Arc<Self> {
+        let max_bytes = max_bytes.max(MIN_BYTES);
+        Arc::new(Self(Mutex::new(Usage { max_bytes, bytes: 0, addresses: HashMap::new(), swept_at: now })))
     }
 
     /// Reserves memory. Without a `payer`, only the limits of the node apply.
@@ -64,7 +64,7 @@ impl Quotas {
         let bytes = bytes + JOB_BYTES;
         let mut usage = self.0.lock();
         usage.sweep(now);
-        if usage.bytes + bytes > NODE_BYTES {
+        if usage.bytes + bytes > usage.max_bytes {
             return Err(Failure::NodeFull);
         }
         let payer = match payer {
@@ -96,7 +96,7 @@ impl Usage {
         }
         let empty = || Account { bytes: 0, work: Budget::new(BURST, now), queue: Arc::default() };
         let account = self.addresses.entry(address).or_insert_with(empty);
-        if account.bytes + bytes > ADDRESS_BYTES {
+        if account.bytes + bytes > MIN_BYTES.max(self.max_bytes / 4) {
             return Err(Failure::AddressMemory);
         }
         account.bytes += bytes;
@@ -105,10 +105,9 @@ impl Usage {
 }
 
 impl Reservation {
-    /// Waits for the earlier jobs of the address. The next one starts when the result is dropped.
-    pub async fn turn(&self) -> Option<MutexGuard<'_, ()>> {
-        let (_, queue) = self.payer.as_ref()?;
-        Some(queue.lock().await)
+    /// The queue that all jobs of the address share.
+    pub fn queue(&self) -> Option<&Queue<()>> {
+        self.payer.as_ref().map(|(_, queue)| &**queue)
     }
 
     /// Charges the address with the work of a job that starts now.
@@ -142,7 +141,8 @@ mod tests {
     use super::*;
     use crate::clip::{FRAMES_PER_MINUTE, MAX_CLIP_MINUTES};
     use std::net::Ipv4Addr;
-    use tokio::time::timeout;
+
+    const NODE_BYTES: usize = 256 << 20;
 
     fn address(number: u32) -> Option<IpAddr> {
         Some(Ipv4Addr::from_bits(number).into())
@@ -151,8 +151,8 @@ mod tests {
     #[test]
     fn an_address_gets_a_quarter_of_the_memory_until_its_responses_are_sent() {
         let now = Instant::now();
-        let quotas = Quotas::new(now);
-        let share = ADDRESS_BYTES - JOB_BYTES;
+        let quotas = Quotas::new(NODE_BYTES, now);
+        let share = NODE_BYTES / 4 - JOB_BYTES;
         let first = quotas.reserve(address(1), share, now).unwrap();
         assert_eq!(quotas.reserve(address(1), 0, now).err(), Some(Failure::AddressMemory));
         let _others = [2, 3, 4].map(|number| quotas.reserve(address(number), share, now).unwrap());
@@ -166,13 +166,13 @@ mod tests {
     fn the_longest_clip_fits_into_the_memory_of_an_address() {
         let now = Instant::now();
         let bytes = crate::routes::MAX_CLIP_BYTES + MAX_CLIP_MINUTES * 60 * 16_000 * 2;
-        assert!(Quotas::new(now).reserve(address(1), bytes, now).is_ok());
+        assert!(Quotas::new(16 << 20, now).reserve(address(1), bytes, now).is_ok());
     }
 
     #[test]
     fn an_address_decodes_five_full_chats_at_once_and_then_200_seconds_per_second() {
         let start = Instant::now();
-        let quotas = Quotas::new(start);
+        let quotas = Quotas::new(NODE_BYTES, start);
         let decode = |payer, now| quotas.reserve(payer, 0, now)?.pay(FRAMES_PER_MINUTE, now);
         let minutes = |payer, now| (0..10_000).filter(|_| decode(payer, now).is_ok()).count();
         assert_eq!(minutes(address(1), start), 1_667);
@@ -185,7 +185,7 @@ mod tests {
     #[test]
     fn the_number_of_addresses_is_limited_and_idle_ones_are_forgotten() {
         let now = Instant::now();
-        let quotas = Quotas::new(now);
+        let quotas = Quotas::new(NODE_BYTES, now);
         let _running = quotas.reserve(address(0), 0, now).unwrap();
         for number in 1..MAX_ADDRESSES as u32 {
             quotas.reserve(address(number), 0, now).unwrap();
@@ -195,15 +195,15 @@ mod tests {
         assert_eq!(quotas.0.lock().addresses.len(), 2);
     }
 
-    #[tokio::test]
-    async fn jobs_wait_only_for_those_of_their_address() {
+    #[test]
+    fn jobs_wait_only_for_those_of_their_address() {
         let now = Instant::now();
-        let quotas = Quotas::new(now);
+        let quotas = Quotas::new(NODE_BYTES, now);
         let [first, second, other] = [1, 1, 2].map(|number| quotas.reserve(address(number), 0, now).unwrap());
-        let turn = first.turn().await;
-        assert!(timeout(Duration::ZERO, second.turn()).await.is_err());
-        assert!(timeout(Duration::ZERO, other.turn()).await.is_ok());
+        let turn = first.queue().unwrap().try_lock().unwrap();
+        assert!(second.queue().unwrap().try_lock().is_err());
+        assert!(other.queue().unwrap().try_lock().is_ok());
         drop(turn);
-        assert!(timeout(Duration::ZERO, second.turn()).await.is_ok());
+        assert!(second.queue().unwrap().try_lock().is_ok());
     }
 }

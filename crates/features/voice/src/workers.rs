@@ -1,6 +1,6 @@
 //! Runs jobs on blocking threads, with a quarter of the machine's CPU time.
 //!
-//! Jobs take turns after each step, so a long one does not delay a short one. A job ends when its future is dropped.
+//! Addresses take turns after each step, and so do the jobs of an address. A long job thus does not hold up a short one. A job ends when its future is dropped.
 
 use crate::{budget::Budget, codec::Job, failure::Failure, metrics::Metrics};
 use parking_lot::Mutex;
@@ -9,7 +9,11 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::{sync::Semaphore, task::spawn_blocking, time::sleep};
+use tokio::{
+    sync::{Mutex as Queue, Semaphore},
+    task::spawn_blocking,
+    time::sleep,
+};
 
 /// The codec gets one of this many cores.
 const SHARE: u32 = 4;
@@ -35,9 +39,14 @@ impl Workers {
         }
     }
 
-    pub async fn run<J: Job>(&self, job: J) -> Result<J::Output, Failure> {
+    /// Jobs with the same `queue` run one step at a time.
+    pub async fn run<J: Job>(&self, job: J, queue: Option<&Queue<()>>) -> Result<J::Output, Failure> {
         let mut job = Box::new(job);
         loop {
+            let _turn = match queue {
+                Some(queue) => Some(queue.lock().await),
+                None => None,
+            };
             let thread = self.threads.clone().acquire_owned().await.expect("the semaphore is never closed");
             let delay = self.time.lock().delay(Instant::now());
             if !delay.is_zero() {
@@ -103,8 +112,8 @@ mod tests {
     #[tokio::test]
     async fn a_panic_fails_only_its_job() {
         let workers = one_core();
-        assert_eq!(workers.run(Steps(|| panic!("a fault of the codec"))).await, Err(Failure::Codec));
-        assert_eq!(workers.run(Steps(|| true)).await, Ok(()));
+        assert_eq!(workers.run(Steps(|| panic!("a fault of the codec")), None).await, Err(Failure::Codec));
+        assert_eq!(workers.run(Steps(|| true), None).await, Ok(()));
         assert_eq!(workers.metrics.steps.count(), 2);
     }
 
@@ -115,7 +124,7 @@ mod tests {
             assert_ne!(thread::current().id(), own);
             true
         };
-        assert_eq!(one_core().run(Steps(step)).await, Ok(()));
+        assert_eq!(one_core().run(Steps(step), None).await, Ok(()));
     }
 
     #[tokio::test]
@@ -123,10 +132,25 @@ mod tests {
         let workers = one_core();
         tokio::select! {
             biased;
-            _ = workers.run(Steps(|| false)) => unreachable!(),
-            result = workers.run(Steps(|| true)) => assert_eq!(result, Ok(())),
+            _ = workers.run(Steps(|| false), None) => unreachable!(),
+            result = workers.run(Steps(|| true), None) => assert_eq!(result, Ok(())),
         }
-        assert_eq!(workers.run(Steps(|| true)).await, Ok(()));
+        assert_eq!(workers.run(Steps(|| true), None).await, Ok(()));
+    }
+
+    #[tokio::test]
+    async fn many_jobs_of_one_address_get_no_more_steps_than_one_job_of_another() {
+        let workers = one_core();
+        let [busy, other] = [Queue::new(()), Queue::new(())];
+        let mut steps = 0..9;
+        tokio::select! {
+            biased;
+            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
+            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
+            _ = workers.run(Steps(|| false), Some(&busy)) => unreachable!(),
+            result = workers.run(Steps(move || steps.next().is_none()), Some(&other)) => assert_eq!(result, Ok(())),
+        }
+        assert!(workers.metrics.steps.count() <= 21, "{}", workers.metrics.steps.count());
     }
 
     #[tokio::test]
@@ -139,7 +163,7 @@ mod tests {
             true
         };
         for _ in 0..4 {
-            workers.run(Steps(step)).await.unwrap();
+            workers.run(Steps(step), None).await.unwrap();
         }
         assert!(start.elapsed() >= Duration::from_millis(3 * 80 + 20), "{:?}", start.elapsed());
     }

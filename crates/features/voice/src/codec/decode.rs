@@ -11,6 +11,8 @@ use std::mem;
 const WAV_HEADER: usize = 44;
 /// The bars of a waveform in the chat page.
 const BARS: usize = 36;
+/// A bar measures at most its first second. Pages ask for waveforms without a click, so a long clip must not cost its readers more.
+const BAR_FRAMES: usize = 50;
 
 /// The root mean square of equal parts of a sound, from 0 to 32,768.
 pub type Levels = [u16; BARS];
@@ -100,7 +102,8 @@ pub struct Measure {
 }
 
 impl Measure {
-    pub const fn new(clip: Clip) -> Self {
+    pub fn new(clip: Clip) -> Self {
+        let clip = clip.excerpts(BARS, BAR_FRAMES);
         let samples = clip.samples() as u64;
         Self { decoder: Decoder { clip, codec: None }, samples, position: 0, energy: [0; BARS] }
     }

@@ -107,3 +107,13 @@ fn levels_follow_the_loudness() {
     assert!(levels[..17].iter().all(|&level| level < 50), "{levels:?}");
     assert!(levels[18..].iter().all(|&level| (1_000..8_000).contains(&level)), "{levels:?}");
 }
+
+#[test]
+fn the_waveform_of_a_long_clip_costs_no_more_than_that_of_36_seconds() {
+    let [silence, sound] = [vec![0; 48_000], vowel()].map(|raw| encode(&raw, 12_200)[6..].to_vec());
+    let job = Measure::new(clip(&[b"#!AMR\n".to_vec(), silence.repeat(200), sound.repeat(200)].concat()));
+    assert_eq!(job.cost().work, 36 * 50);
+    let levels = complete(job).unwrap();
+    assert!(levels[..18].iter().all(|&level| level < 50), "{levels:?}");
+    assert!(levels[18..].iter().all(|&level| (1_000..8_000).contains(&level)), "{levels:?}");
+}

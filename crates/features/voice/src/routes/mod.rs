@@ -37,9 +37,12 @@ impl Voice {
     pub fn routes(self: &Arc<Self>) -> Router {
         let clips = DefaultBodyLimit::max(MAX_CLIP_BYTES);
         Router::new()
-            .route("/v1/voice/decode", post(decode).layer(clips))
-            .route("/v1/voice/levels", post(levels).layer(clips))
-            .route("/v1/voice/encode", post(encode).layer(DefaultBodyLimit::max(MAX_RECORDING_BYTES)))
+            .route("/v1/voice/decode", post(decode).options(preflight).layer(clips))
+            .route("/v1/voice/levels", post(levels).options(preflight).layer(clips))
+            .route(
+                "/v1/voice/encode",
+                post(encode).options(preflight).layer(DefaultBodyLimit::max(MAX_RECORDING_BYTES)),
+            )
             .with_state(self.clone())
     }
 
@@ -99,8 +102,9 @@ async fn decode(State(voice): Shared, caller: Caller, body: Body) -> Response {
 async fn levels(State(voice): Shared, caller: Caller, body: Body) -> Response {
     let work = async {
         let file = received(body, Failure::ClipTooLarge)?;
-        let job = Measure::new(Clip::parse(&file)?);
-        let measure = async || voice.convert(caller.address, job).await.map(|(levels, _)| levels);
+        let clip = Clip::parse(&file)?;
+        let measure =
+            async || voice.convert(caller.address, Measure::new(clip)).await.map(|(levels, _)| levels);
         let levels = *voice.waveforms.of(&file).get_or_try_init(measure).await?;
         Ok(Json(levels.as_slice()).into_response())
     };
@@ -109,9 +113,20 @@ async fn levels(State(voice): Shared, caller: Caller, body: Body) -> Response {
 
 async fn encode(State(voice): Shared, caller: Caller, RawQuery(query): RawQuery, body: Body) -> Response {
     let work = async {
-        let bitrate = query.and_then(|query| query.strip_prefix("bitrate=")?.parse().ok());
+        let bitrate = query
+            .and_then(|query| query.split('&').find_map(|pair| pair.strip_prefix("bitrate="))?.parse().ok());
         let recording = received(body, Failure::RecordingTooLarge)?;
         voice.file(&caller, Encode::new(recording, bitrate.ok_or(Failure::Bitrate)?)?, "audio/amr").await
     };
     voice.respond(work).await
+}
+
+/// Browsers ask this before a request that names the type of its body.
+async fn preflight() -> Response {
+    let headers = [
+        (header::ACCESS_CONTROL_ALLOW_ORIGIN, "*"),
+        (header::ACCESS_CONTROL_ALLOW_HEADERS, "content-type"),
+        (header::ACCESS_CONTROL_MAX_AGE, "86400"),
+    ];
+    (StatusCode::NO_CONTENT, headers).into_response()
 }

@@ -11,7 +11,7 @@ use tower::ServiceExt as _;
 const ANN: &str = "2001:db8::1";
 
 fn voice() -> Arc<Voice> {
-    Voice::with(true, Arc::default())
+    Voice::with(true, 256 << 20, Arc::default())
 }
 
 /// A clip whose frames have no data.
@@ -32,7 +32,7 @@ async fn body(response: Response) -> Bytes {
 #[tokio::test]
 async fn a_recording_is_encoded_and_decoded() {
     let voice = voice();
-    let clip = body(post(&voice, ANN, "encode?bitrate=7950", vec![0; 16_000]).await).await;
+    let clip = body(post(&voice, ANN, "encode?unknown=1&bitrate=7950", vec![0; 16_000]).await).await;
     assert_eq!(clip.len(), 6 + 50 * 21);
     let response = post(&voice, ANN, "decode", clip.to_vec()).await;
     assert_eq!(response.headers()[header::CONTENT_TYPE], "audio/wav");
@@ -100,4 +100,24 @@ async fn a_group_behind_one_address_gets_a_waveform_that_is_measured_once() {
         assert_eq!(serde_json::from_slice::<Vec<u16>>(&levels).unwrap().len(), 36);
     }
     assert_eq!(voice.metrics.steps.count(), 1);
+}
+
+#[tokio::test]
+async fn a_short_clip_overtakes_a_long_one_of_the_same_address() {
+    let voice = voice();
+    tokio::select! {
+        biased;
+        _ = post(&voice, ANN, "decode", silence(63_000)) => panic!("the short clip has waited"),
+        short = post(&voice, ANN, "decode", silence(250)) => assert_eq!(short.status(), 200),
+    }
+    assert!(voice.metrics.steps.count() < 10);
+}
+
+#[tokio::test]
+async fn pages_of_all_origins_may_name_the_type_of_the_body() {
+    let request = Request::options("/v1/voice/decode").body(axum::body::Body::empty()).unwrap();
+    let response = voice().routes().oneshot(request).await.unwrap();
+    assert_eq!(response.status(), 204);
+    assert_eq!(response.headers()[header::ACCESS_CONTROL_ALLOW_ORIGIN], "*");
+    assert_eq!(response.headers()[header::ACCESS_CONTROL_ALLOW_HEADERS], "content-type");
 }
