@@ -296,7 +296,9 @@ const en = {
   'image.load': 'Show photo',
   'image.load.why': 'The photo is stored on {host}, which will see your IP address.',
   'image.broken': 'This photo cannot be displayed.',
-  'voice.play': 'Play voice message, {n} seconds',
+  'voice.play': 'Play voice message, {n} {n|second|seconds}',
+  'voice.title': 'Voice message',
+  'voice.unreachable': 'Could not load the recording. Try again.',
   'voice.pause': 'Pause voice message',
   'voice.position': 'Position in the recording',
   'voice.broken': 'This recording cannot be played.',
@@ -377,7 +379,6 @@ const en = {
   'record.insecure': 'Recording requires a secure connection (https).',
   'record.unsupported': 'This browser cannot record audio.',
   'record.failed': 'The recording failed.',
-  'record.codec': 'Could not convert the recording. Check your network and send it again.',
 };
 
 /** @type {Record<string, string>} */
@@ -672,6 +673,8 @@ const zh = {
   'image.load.why': '图片存放在 {host}，显示图片时对方会看到你的 IP 地址。',
   'image.broken': '图片无法显示。',
   'voice.play': '播放语音，{n} 秒',
+  'voice.title': '语音消息',
+  'voice.unreachable': '语音加载失败，请重试。',
   'voice.pause': '暂停播放',
   'voice.position': '播放进度',
   'voice.broken': '语音无法播放。',
@@ -752,7 +755,6 @@ const zh = {
   'record.insecure': '录音需要使用安全连接（https）。',
   'record.unsupported': '此浏览器不支持录音。',
   'record.failed': '录音失败。',
-  'record.codec': '语音转换失败，请检查网络后重新发送。',
 };
 
 export const tables = { en, zh };

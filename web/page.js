@@ -71,12 +71,12 @@ export class Page {
     this.groups = new Groups(client, store, this.names);
     this.rooms = new Rooms(client, store, session);
     this.memory = new Memory(store, account);
-    this.uploads = new Uploads(client, store, this.chat);
+    this.connection = new Connection(client, () => ping(client.node?.url ?? ''));
+    this.uploads = new Uploads(client, store, this.chat, this.connection);
     this.alerts = new Alerts(client);
     this.presence = new Presence(client, store);
     this.profile = new Profile(client, store);
     this.search = new Search(client, store);
-    this.connection = new Connection(client, () => ping(client.node?.url ?? ''));
     this.actions = new Actions(this);
     this.refresher = new Refresher({ ...this, visible: () => this.#attention() !== 'away' });
     client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
@@ -203,6 +203,10 @@ export class Page {
       attach: (key, files) => {
         if (this.thread) this.thread.stuck = true;
         for (const file of files) this.uploads.send(key, file);
+      },
+      record: (key, recording) => {
+        if (this.thread) this.thread.stuck = true;
+        this.uploads.sendRecording(key, recording);
       },
       typing: (what) => chat.sendTyping(what),
       draft: (key, draft) => this.memory.setDraft(key, draft),

@@ -10,7 +10,7 @@
 const PAUSES = [0, 1000, 2000, 4000];
 /** Time until a response begins, ms. A node takes up to 30 s. */
 const PATIENCE = 35_000;
-/** The slowest upload, bytes per ms. */
+/** The slowest transfer, bytes per ms. */
 const SLOWEST = 2;
 /** Statuses with which a node refuses the sound itself, so that another attempt cannot succeed. */
 const FINAL = [400, 413, 422];
@@ -25,6 +25,7 @@ const WAV_RATE = 24;
  * @param {string} route
  * @param {Uint8Array<ArrayBuffer> | Int16Array<ArrayBuffer>} body
  * @returns {Promise<Response>} a successful one
+ * @throws {Error} with the `code` of the node, or `network`
  */
 export async function convert(nodes, route, body) {
   let failure;
@@ -33,21 +34,31 @@ export async function convert(nodes, route, body) {
     for (const node of nodes) {
       const response = await post(`${node}/v1/voice/${route}`, body);
       if (response?.ok) return response;
-      const reason = (await response?.json().catch(() => null))?.msg;
-      failure = new Error(`cannot convert the sound: ${reason ?? (response ? `status ${response.status}` : `${node} is unreachable`)}`);
+      const { msg, code = 'network' } = (await response?.json().catch(() => null)) ?? {};
+      const reason = msg ?? (response ? `status ${response.status}` : `${node} is unreachable`);
+      failure = Object.assign(new Error(`cannot convert the sound: ${reason}`), { code });
       if (response && FINAL.includes(response.status)) throw failure;
     }
   }
   throw failure;
 }
 
-/** @param {string} url @param {ArrayBufferView<ArrayBuffer>} body @returns {Promise<Response | null>} null: there is no response */
+/** @param {string} url @param {ArrayBufferView<ArrayBuffer>} body @returns {Promise<Response | null>} one that has arrived completely, or null */
 async function post(url, body) {
   const request = new AbortController();
-  const timer = setTimeout(() => request.abort(), PATIENCE + body.byteLength / SLOWEST);
-  const response = await fetch(url, { method: 'POST', body, credentials: 'omit', signal: request.signal }).catch(() => null);
-  clearTimeout(timer);
-  return response;
+  /** @param {number} bytes */
+  const limit = (bytes) => setTimeout(() => request.abort(), PATIENCE + bytes / SLOWEST);
+  let timer = limit(body.byteLength);
+  try {
+    const response = await fetch(url, { method: 'POST', body, credentials: 'omit', signal: request.signal });
+    clearTimeout(timer);
+    timer = limit(Number(response.headers.get('content-length')));
+    return new Response(await response.arrayBuffer(), { status: response.status });
+  } catch {
+    return null;
+  } finally {
+    clearTimeout(timer);
+  }
 }
 
 /** Whether a WAV file of a node contains samples. @param {ArrayBuffer} wav */

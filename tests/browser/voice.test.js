@@ -120,6 +120,51 @@ describe('voice', { skip }, () => {
     await cy.leave();
   });
 
+  it('a recording is sent after the user has left its chat, and after the connection has returned', async () => {
+    const gus = await Person.login('Gus', PHONE);
+    const { page } = gus;
+    await gus.begin('hal');
+    const record = async () => {
+      await page.locator('#record').tap();
+      await until('a second is recorded', async () => (await page.textContent('#record-time')) >= '0:01');
+      await page.locator('#record-send').tap();
+      await page.locator('.message').getByRole('progressbar').waitFor();
+    };
+    const hal = client({ url: Person.server.origin });
+    await hal.connect(await Person.server.token('hal'));
+    const received = (count) => until('the recording has arrived', async () => (await hal.history(1, 'gus')).messages.filter(({ content }) => content.content).length === count);
+    await page.evaluate(() => {
+      const { fetch } = window;
+      const released = new Promise((resolve) => (window.release = resolve));
+      window.fetch = async (url, options) => {
+        if (/voice\/encode/.test(url)) await released;
+        return fetch(url, options);
+      };
+      navigator.mediaDevices.getUserMedia = async () => {
+        const context = new AudioContext();
+        const [source, microphone] = [new OscillatorNode(context), context.createMediaStreamDestination()];
+        source.connect(microphone);
+        source.start();
+        return microphone.stream;
+      };
+    });
+    await record();
+    await inspect(gus, 'voice-sending-phone');
+    await page.goBack();
+    await page.locator('#record').waitFor({ state: 'hidden' });
+    await page.evaluate('release()');
+    await received(1);
+
+    await gus.open('hal');
+    await page.context().setOffline(true);
+    await page.getByText('when you are back online').waitFor();
+    await record();
+    await page.context().setOffline(false);
+    await received(2);
+    await hal.disconnect();
+    await gus.leave();
+  });
+
   it('the chat page asks only for the waveforms in view, and tries again if the node is busy', async () => {
     const eve = await Person.login('Eve');
     await eve.page.evaluate(listen);

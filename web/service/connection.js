@@ -60,6 +60,18 @@ export class Connection extends EventTarget {
     this.#checking = false;
   }
 
+  /** Resolves when the connection is not lost. @param {AbortSignal} signal */
+  async established(signal) {
+    signal.throwIfAborted();
+    while (this.lost) {
+      await new Promise((resolve) => {
+        this.addEventListener('change', resolve, { once: true, signal });
+        signal.addEventListener('abort', resolve, { once: true });
+      });
+      signal.throwIfAborted();
+    }
+  }
+
   #update() {
     const lost = this.#silent || this.state !== 'connected';
     if (!lost || this.#silent) {

@@ -1,5 +1,5 @@
 /**
- * Uploads files and sends their messages. One file is uploaded at a time, so the messages keep their order.
+ * Uploads files and recordings, and sends their messages. One is uploaded at a time, so the messages keep their order.
  */
 
 import { keyOf } from '../model/conversation.js';
@@ -19,11 +19,26 @@ import { code } from './chat.js';
  * @property {boolean} [needsConsent] it is a photo whose metadata cannot be removed. It is sent only if the user selects it
  */
 
+/**
+ * @typedef {object} Recording
+ * @property {number} duration seconds
+ * @property {() => Promise<object>} convert lets a node make the content of its message. Fails with the code `network` if no node has responded
+ */
+
+/**
+ * @typedef {object} Job
+ * @property {number} size bytes, or 0 if there is no progress to show
+ * @property {(options: Transfer) => Promise<object>} run returns the content
+ * @property {AbortController} abort
+ */
+
+/** @typedef {{onProgress(progress: {loaded: number, total: number}): void, signal: AbortSignal}} Transfer */
+
 /** The server takes no files. */
 const UNAVAILABLE = new Set(['not_allowed', 'not_supported', 'bad_frame']);
 
 export class Uploads {
-  /** Files that are not uploaded yet, by `local` of their message. @type {Map<string, {attachment: Attachment, abort: AbortController}>} */
+  /** What is not uploaded yet, by `local` of its message. @type {Map<string, Job>} */
   #jobs = new Map();
   #queue = Promise.resolve();
 
@@ -31,23 +46,34 @@ export class Uploads {
    * @param {import('../model/types.js').Client} client
    * @param {import('../model/store.js').Store} store
    * @param {import('./chat.js').Chat} chat
+   * @param {import('./connection.js').Connection} connection
    */
-  constructor(client, store, chat) {
+  constructor(client, store, chat, connection) {
     this.client = client;
     this.store = store;
     this.chat = chat;
+    this.connection = connection;
   }
 
-  /** Whether a file would be lost if the page were closed. */
+  /** Whether a file or a recording would be lost if the page were closed. */
   get busy() {
     return this.#jobs.size > 0;
   }
 
   /** @param {string} key of the conversation @param {Attachment} attachment */
   send(key, attachment) {
-    const item = this.chat.addPending(key, attachment.type, attachment.content);
+    this.#add(this.chat.addPending(key, attachment.type, attachment.content), attachment.blob.size, (transfer) => this.#upload(attachment, transfer));
+  }
+
+  /** @param {string} key of the conversation @param {Recording} recording */
+  sendRecording(key, { duration, convert }) {
+    this.#add(this.chat.addPending(key, 'RC:VcMsg', { content: '', duration }), 0, ({ signal }) => this.#whenConnected(convert, signal));
+  }
+
+  /** @param {Item | null} item @param {Job['size']} size @param {Job['run']} run */
+  #add(item, size, run) {
     if (!item) return;
-    this.#jobs.set(item.local ?? '', { attachment, abort: new AbortController() });
+    this.#jobs.set(item.local ?? '', { size, run, abort: new AbortController() });
     this.#enqueue(item);
   }
 
@@ -70,14 +96,14 @@ export class Uploads {
     const job = this.#jobs.get(local);
     if (!job) return;
     const key = keyOf(kind, target);
-    const { attachment, abort: { signal } } = job;
+    const { size, run, abort: { signal } } = job;
     const onProgress = (/** @type {{loaded: number, total: number}} */ upload) => this.store.setUpload(key, local, upload);
     this.store.setSending(key, local, 'sending');
-    onProgress({ loaded: 0, total: attachment.blob.size });
+    onProgress({ loaded: 0, total: size });
     this.#queue = this.#queue.then(async () => {
       try {
         signal.throwIfAborted();
-        const content = await this.#upload(attachment, { name: attachment.name, onProgress, signal });
+        const content = await run({ onProgress, signal });
         signal.throwIfAborted();
         this.#jobs.delete(local);
         this.store.setUpload(key, local, undefined, content);
@@ -88,13 +114,33 @@ export class Uploads {
     });
   }
 
-  /** @param {Attachment} attachment @param {Parameters<import('../model/types.js').Client['upload']>[1]} options @returns {Promise<object>} the content */
-  async #upload({ blob, content, field, inline }, options) {
+  /** @param {Attachment} attachment @param {Transfer} transfer @returns {Promise<object>} the content */
+  async #upload({ blob, name, content, field, inline }, transfer) {
     try {
-      return { ...content, [field]: (await this.client.upload(blob, options)).url };
+      return { ...content, [field]: (await this.client.upload(blob, { name, ...transfer })).url };
     } catch (e) {
       if (inline && UNAVAILABLE.has(code(e))) return inline();
       throw e;
+    }
+  }
+
+  /** Begins again after each loss of the connection. @param {() => Promise<object>} work @param {AbortSignal} signal */
+  async #whenConnected(work, signal) {
+    let wasLost = false;
+    const watch = () => (wasLost ||= this.connection.lost);
+    this.connection.addEventListener('change', watch);
+    try {
+      for (;;) {
+        await this.connection.established(signal);
+        wasLost = false;
+        try {
+          return await work();
+        } catch (e) {
+          if (code(e) !== 'network' || !wasLost) throw e;
+        }
+      }
+    } finally {
+      this.connection.removeEventListener('change', watch);
     }
   }
 }

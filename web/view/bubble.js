@@ -42,6 +42,7 @@ const unsupported = (type) => ({ kind: 'unknown', body: h('p', { class: 'text', 
 /** @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
 function bodyOf({ what, key, item }, people, actions) {
   const view = () => actions.view(item);
+  if (item.upload && what.as === 'voice') return attachment('mic', t('voice.title'), [duration(what.seconds)], '');
   if (item.upload && !('data' in what && what.data)) {
     return attachment(what.as === 'file' ? 'file' : 'image', what.as === 'file' ? what.name : t('image.alt'), [bytes(item.upload.total)], '');
   }

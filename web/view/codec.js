@@ -8,7 +8,7 @@ import { FILE_LIMIT } from './media.js';
 import { audioType } from './sniff.js';
 
 /** Samples per second, and per frame, of narrow-band AMR. */
-const AMR_RATE = 8000;
+export const AMR_RATE = 8000;
 const AMR_FRAME = 160;
 /** Bit rates in bit/s, and the bytes of a frame. The last one fits 70 s into a message. */
 const AMR_MODES = [[12_200, 32], [10_200, 27], [7950, 21]];
@@ -20,7 +20,7 @@ export const BARS = 36;
 let measuring = Promise.resolve();
 
 /** @param {Uint8Array<ArrayBuffer>} file in a format of the browser @returns {Promise<Float32Array>} one channel at `AMR_RATE` */
-async function samplesOf(file) {
+export async function samplesOf(file) {
   const buffer = await new OfflineAudioContext(1, 1, AMR_RATE).decodeAudioData(file.slice().buffer);
   return buffer.getChannelData(0);
 }
@@ -47,18 +47,16 @@ export async function loudness(file, needed) {
 }
 
 /**
- * Converts a recording of the browser, with the best quality that fits into a message.
+ * Converts a recording, with the best quality that fits into a message.
  *
- * @param {Blob} recording
- * @returns {Promise<{amr: Uint8Array, seconds: number} | null>} null: it is too long
+ * @param {Float32Array} samples at `AMR_RATE`
  */
-export async function toAmr(recording) {
-  const samples = await samplesOf(new Uint8Array(await recording.arrayBuffer()));
+export async function toAmr(samples) {
   const mode = AMR_MODES.find(([, size]) => (samples.length / AMR_FRAME + 1) * size <= FILE_LIMIT);
-  if (!mode) return null;
+  if (!mode) throw Object.assign(new Error('the recording is too long'), { code: 'too_large' });
   const pcm = Int16Array.from(samples, (sample) => Math.max(-1, Math.min(1, sample)) * 0x7fff);
   const response = await convert(ownNodes(), `encode?bitrate=${mode[0]}`, pcm);
-  return { amr: new Uint8Array(await response.arrayBuffer()), seconds: samples.length / AMR_RATE };
+  return new Uint8Array(await response.arrayBuffer());
 }
 
 /** A file that browsers can play. @param {Uint8Array<ArrayBuffer>} file */

@@ -27,6 +27,7 @@ import { askFiles } from './send-files.js';
  * @typedef {object} ComposerActions
  * @property {(type: string, content: any) => void} send
  * @property {(key: string, files: import('../service/uploads.js').Attachment[]) => void} attach
+ * @property {(key: string, recording: import('../service/uploads.js').Recording) => void} record
  * @property {(what: string) => void} typing
  * @property {(key: string, draft: string) => void} draft
  * @property {() => import('./mention-list.js').Person[]} members whom the message can mention
@@ -45,7 +46,6 @@ export class Composer {
   #subject = null;
   /** The draft, while the field has the text of a subject. @type {string | null} */
   #aside = null;
-  #finishing = false;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #ticker;
 
@@ -264,20 +264,14 @@ export class Composer {
 
   async #sendRecording() {
     const recorder = this.#recorder;
-    if (!recorder || this.#finishing) return;
-    this.#finishing = true;
-    clearInterval(this.#ticker);
-    this.form.classList.add('is-full');
+    if (!recorder) return;
+    const [key, finished] = [this.#key, recorder.finish()];
+    this.#endRecording();
     try {
-      const content = await recorder.finish();
-      if (this.#recorder === recorder) this.actions.send('RC:VcMsg', content);
+      this.actions.record(key, await finished);
     } catch (e) {
       toast(t(`record.${e instanceof RecordError ? e.code : 'failed'}`));
-      if (e instanceof RecordError && e.code === 'codec') return; // the recording stays for another attempt
-    } finally {
-      this.#finishing = false;
     }
-    if (this.#recorder === recorder) this.#endRecording();
   }
 
   #endRecording() {

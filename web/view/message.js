@@ -125,10 +125,11 @@ export function updateBubble(li, row, people, actions) {
 /** Keeps the button, so that a click on it is not lost. @param {Element} note @param {{loaded: number, total: number}} upload @param {() => void} cancel */
 function drawUpload(note, { loaded, total }, cancel) {
   if (!note.querySelector('.upload')) {
-    fill(note, h('div', { class: 'upload' }, h('progress', { max: total, 'aria-label': t('files.progress') }), h('span'),
+    fill(note, h('div', { class: 'upload' }, h('progress', { 'aria-label': t('files.progress') }), h('span'),
       h('button', { type: 'button', class: 'link', onclick: cancel }, t('cancel'))));
   }
-  note.querySelector('progress')?.setAttribute('value', String(loaded));
+  if (!total) return; // the bar only shows activity
+  Object.assign(/** @type {Element} */ (note.querySelector('progress')), { max: total, value: loaded });
   setText(/** @type {Element} */ (note.querySelector('span')), `${bytes(loaded)} / ${bytes(total)}`);
 }
 

@@ -8,6 +8,10 @@ import { audioType, fromBase64 } from './sniff.js';
 
 /** @typedef {{data: string, url: string}} Clip base64, or the address of a file */
 
+/** @typedef {'broken' | 'unreachable'} Failure `unreachable`: another attempt can succeed */
+
+/** Codes with which the conversion of a good clip fails. */
+const TEMPORARY = ['network', 'busy', 'rate_limited'];
 /** Larger files are streamed by the browser, and have no waveform, bytes. */
 const FETCH_LIMIT = 4_000_000;
 
@@ -33,8 +37,8 @@ class Player extends EventTarget {
   /** Key of the current message, or ''. */
   key = '';
   playing = false;
-  /** Keys of the messages that could not be played. */
-  failed = new Set();
+  /** Why messages could not be played, by their key. @type {Map<string, Failure>} */
+  failed = new Map();
   #audio = new Audio();
   #loading = false;
   #turn = 0;
@@ -45,7 +49,7 @@ class Player extends EventTarget {
       this.#audio.addEventListener(name, () => {
         if (this.#loading) return; // the event belongs to the previous clip
         this.playing = !this.#audio.paused && !this.#audio.ended;
-        if (name === 'ended' || name === 'error') this.#end(name === 'error');
+        if (name === 'ended' || name === 'error') this.#end(name === 'error' ? 'broken' : null);
         else this.dispatchEvent(new Event('change'));
       });
     }
@@ -77,10 +81,14 @@ class Player extends EventTarget {
     Object.assign(this, { key, playing: true });
     this.#loading = true;
     this.dispatchEvent(new Event('change'));
-    const file = await clipBytes(clip).then((bytes) => bytes && playable(bytes)).catch(() => null);
+    let isTemporary = false;
+    const file = await clipBytes(clip).then((bytes) => bytes && playable(bytes)).catch((e) => {
+      isTemporary = TEMPORARY.includes(e?.code);
+      return null;
+    });
     if (turn !== this.#turn) return false;
-    if (!file && !clip.url) {
-      this.#end(true);
+    if (isTemporary || (!file && !clip.url)) {
+      this.#end(isTemporary ? 'unreachable' : 'broken');
       return false;
     }
     URL.revokeObjectURL(this.#audio.src);
@@ -89,9 +97,9 @@ class Player extends EventTarget {
     return true;
   }
 
-  /** @param {boolean} failed */
-  #end(failed) {
-    if (failed && this.key) this.failed.add(this.key);
+  /** @param {Failure | null} failure */
+  #end(failure) {
+    if (failure && this.key) this.failed.set(this.key, failure);
     Object.assign(this, { key: '', playing: false });
     this.#loading = false;
     this.dispatchEvent(new Event('change'));
@@ -99,7 +107,7 @@ class Player extends EventTarget {
 
   stop() {
     this.#turn++;
-    if (this.#loading) this.#end(false);
+    if (this.#loading) this.#end(null);
     this.#audio.pause();
   }
 }

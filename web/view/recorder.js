@@ -3,7 +3,7 @@
  */
 
 import { toBase64 } from './sniff.js';
-import { toAmr } from './codec.js';
+import { AMR_RATE, samplesOf, toAmr } from './codec.js';
 
 /** Formats in order of preference. Browsers can decode what they can record. */
 const TYPES = ['audio/webm;codecs=opus', 'audio/ogg;codecs=opus', 'audio/mp4', 'audio/webm'];
@@ -14,7 +14,7 @@ const SLICE = 200;
 
 /** Explains why there is no recording. */
 export class RecordError extends Error {
-  /** @param {'denied' | 'missing' | 'insecure' | 'unsupported' | 'failed' | 'short' | 'codec'} code */
+  /** @param {'denied' | 'missing' | 'insecure' | 'unsupported' | 'failed' | 'short'} code */
   constructor(code) {
     super(code);
     this.code = code;
@@ -84,26 +84,23 @@ export class Recorder extends EventTarget {
   }
 
   /**
-   * Ends the recording.
+   * Ends the recording. `cancel` has no effect afterwards.
    *
-   * @returns {Promise<{content: string, duration: number}>} for `RC:VcMsg`
-   * @throws {RecordError} `short`: there is nothing to send; `codec`: no node has converted it, and a later call can succeed
+   * @returns {Promise<import('../service/uploads.js').Recording>}
+   * @throws {RecordError} `short`: there is nothing to send
    */
   async finish() {
     if (!this.#recorder) throw new RecordError('failed');
     this.#halt();
     await this.#stopped;
     if (this.seconds < 0.6 || !this.#parts.length) throw new RecordError('short');
-    const clip = await toAmr(new Blob(this.#parts)).catch((e) => {
-      throw new RecordError(e instanceof DOMException ? 'failed' : 'codec');
-    });
-    if (!clip) throw new RecordError('failed');
-    return { content: toBase64(clip.amr), duration: Math.max(1, Math.min(MAX_SECONDS, Math.round(clip.seconds))) };
+    const samples = await samplesOf(new Uint8Array(await new Blob(this.#parts).arrayBuffer()));
+    const duration = Math.max(1, Math.min(MAX_SECONDS, Math.round(samples.length / AMR_RATE)));
+    return { duration, convert: async () => ({ content: toBase64(await toAmr(samples)), duration }) };
   }
 
   cancel() {
     this.#halt();
-    this.#parts = [];
     this.#recorder = null;
   }
 }

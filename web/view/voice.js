@@ -73,7 +73,7 @@ export function voice(what, key) {
     played.setAttribute('d', path(levels.slice(0, Math.round((position / total) * BARS))));
     seek.valueAsNumber = position;
     setText(time, duration(position || total));
-    setText(note, p.failed.has(key) ? t('voice.broken') : '');
+    setText(note, p.failed.has(key) ? t(`voice.${p.failed.get(key)}`) : '');
   };
   const follow = () => (body.isConnected ? draw() : p.removeEventListener('change', follow));
   draw();
