@@ -167,7 +167,7 @@ impl<'a> Reader<'a> {
 
     /// Whether the user sees the item of a row, as far as the row tells. With [`Flags::DIRECTED`], also ask [`Self::sees`].
     #[must_use]
-    pub fn may_see(&self, row: &Row) -> bool {
+    pub(crate) fn may_see(&self, row: &Row) -> bool {
         self.is_in_time(row.at) && (!self.has_sent(row) || self.has_own_copy(row.flags, || row.conversation))
     }
 

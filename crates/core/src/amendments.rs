@@ -3,7 +3,7 @@
 use crate::log::Keys;
 
 /// Longest reaction, in bytes. An emoji of a family has 25.
-pub const MAX_EMOJI: usize = 64;
+pub(crate) const MAX_EMOJI: usize = 64;
 /// Maximum number of keys in one change of an expansion.
 pub const MAX_KEYS: usize = 100;
 /// Longest key of an expansion, in characters.

@@ -19,7 +19,7 @@ pub const MAX_MEMBERS: usize = 3_000;
 pub const MAX_INVITATIONS: usize = crate::small_in_tests(500, 2);
 
 /// How often a user can invite ids that are not registered. Memberships are stored forever, and anybody can invent ids.
-pub const MAX_UNREGISTERED: usize = crate::small_in_tests(5_000, 3);
+pub(crate) const MAX_UNREGISTERED: usize = crate::small_in_tests(5_000, 3);
 
 /// The state of a discussion.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -101,7 +101,7 @@ impl Discussion {
     ///
     /// # Errors
     /// If `by` may not reach one of the users, has invited one of them to [`MAX_INVITATIONS`] discussions that the user has not left, or would
-    /// exceed [`MAX_UNREGISTERED`]. Also if the store cannot be read.
+    /// exceed `MAX_UNREGISTERED`. Also if the store cannot be read.
     pub fn invitations(
         &self,
         view: View<'_>,

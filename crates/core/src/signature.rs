@@ -7,7 +7,7 @@ use hmac::{Hmac, Mac as _};
 use sha2::Sha256;
 
 /// Length of a signature in bytes.
-pub const LENGTH: usize = 32;
+pub(crate) const LENGTH: usize = 32;
 
 /// What is signed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

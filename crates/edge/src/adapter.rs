@@ -2,8 +2,11 @@
 
 use super::{
     Edge,
-    protocol::{ServerFrame, errors::ClientError},
-    transport::polling::{PollRequest, PollResponse},
+    protocol::{
+        ServerFrame,
+        errors::ClientError,
+        polling::{PollRequest, PollResponse},
+    },
 };
 use async_trait::async_trait;
 use hongyan_core::{model::UserKey, read::GroupLimits};

@@ -2,17 +2,20 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
+//! | `cluster` | what the other nodes send, and the reports to them |
 //! | `transport` | HTTP routes, WebSocket and polling |
-//! | `protocol` | frames, errors and their encodings |
-//! | `session` | one session with its outbox and its quota; all sessions: limits, timeouts, shutdown |
-//! | `requests` | processes the frames of clients, and checks their texts |
-//! | `peers` | the other nodes |
-//! | `adapter` | how another client protocol joins |
 //! | `local` | the login by name and the sample group |
+//! | `requests` | processes the frames of clients, and checks their texts |
+//! | `session` | one session with its outbox and its quota; all sessions: limits, timeouts, shutdown |
+//! | `peers` | the other nodes, and requests to and from them |
+//! | `adapter` | how another client protocol joins |
+//! | `protocol` | frames, errors and their encodings |
 //!
 //! If a client violates the protocol, its session ends. Others are not affected. All queues are bounded.
 
 mod adapter;
+mod address;
+mod cluster;
 pub mod local;
 pub mod peers;
 pub mod protocol;
@@ -21,8 +24,8 @@ pub mod session;
 pub mod transport;
 
 pub use adapter::{Adapter, Tap};
-pub use protocol::codec::json::polling::is_poll;
-pub use transport::http::PeerAddress;
+pub use address::PeerAddress;
+pub use transport::poll_routes::is_poll;
 
 use hongyan_config::Config;
 use hongyan_core::model::NodeId;

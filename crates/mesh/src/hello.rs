@@ -228,7 +228,7 @@ mod tests {
     #[test]
     fn hello_and_welcome_have_a_stable_encoding() {
         let bytes = encode(&hello()).unwrap();
-        let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+        let hex = hex::encode(&bytes);
         assert_eq!(
             hex,
             "002b01020465752d31ac02c0843d000265751365752e6578616d706c652e636f6d3a373430300005302e312e30"

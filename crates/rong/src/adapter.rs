@@ -22,7 +22,13 @@ use futures_util::{
     future::{BoxFuture, poll_fn},
     stream::FuturesUnordered,
 };
-use hongyan_core::{log::Vector, model::Timestamp, read::CatchUp, replica::Input, store::StoreError};
+use hongyan_core::{
+    log::Vector,
+    model::Timestamp,
+    read::{CatchUp, NEW_DEVICE},
+    replica::Input,
+    store::StoreError,
+};
 use hongyan_edge::{
     Edge,
     peers::nodes,
@@ -47,8 +53,6 @@ use tokio::time::{Sleep, sleep, timeout};
 const MAX_TASKS: usize = 64;
 /// A browser with an unknown time resumes this long before it, in microseconds: an hour.
 const MARGIN: u64 = 3_600_000_000;
-/// New devices get the unread messages of this period, in microseconds: seven days.
-const NEW_DEVICE: u64 = 7 * 86_400_000_000;
 /// Earlier values, in milliseconds, are not times: the browser is new.
 const FIRST_TIME: i64 = 1_000_000_000_000;
 /// Time for each step of a move: the confirmation of the last page, and the replication of the cursor.

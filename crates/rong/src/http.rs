@@ -17,10 +17,13 @@ use axum::{
 use bytes::Bytes;
 use hongyan_edge::{
     Edge,
-    protocol::errors::{ClientError, Code},
+    protocol::{
+        errors::{ClientError, Code},
+        polling::PollRequest,
+    },
     transport::{
         http::{limited, refuse_origin},
-        polling::{PollRequest, request},
+        polling::request,
     },
 };
 use hongyan_server::{connections::Connection, public::Caller};

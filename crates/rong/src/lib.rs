@@ -48,8 +48,11 @@ use async_trait::async_trait;
 use hongyan_core::read::GroupLimits;
 use hongyan_edge::{
     Edge,
-    protocol::errors::ClientError,
-    transport::polling::{PollRequest, PollResponse, no_session},
+    protocol::{
+        errors::ClientError,
+        polling::{PollRequest, PollResponse},
+    },
+    transport::polling::no_session,
 };
 
 use bytes::Bytes;

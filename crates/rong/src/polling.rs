@@ -13,9 +13,12 @@ use super::{
 use bytes::Bytes;
 use hongyan_edge::{
     Edge,
-    protocol::errors::{ClientError, Code},
+    protocol::{
+        errors::{ClientError, Code},
+        polling::{PollRequest, PollResponse},
+    },
     session::{End, Transport},
-    transport::polling::{PollRequest, PollResponse, create_sid, no_session},
+    transport::polling::{create_sid, no_session},
 };
 use hongyan_server::public::Caller;
 use parking_lot::Mutex;

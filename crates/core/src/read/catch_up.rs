@@ -23,7 +23,7 @@ use crate::{
 use std::{cmp::Reverse, collections::BTreeSet, sync::Arc};
 
 /// A device without a cursor gets the unread messages of this period, in microseconds: seven days.
-const NEW_DEVICE: u64 = 7 * 86_400 * 1_000_000;
+pub const NEW_DEVICE: u64 = 7 * 86_400 * 1_000_000;
 const ROWS: usize = crate::small_in_tests(256, 3);
 
 /// Limits for the group messages of a catch-up.

@@ -28,7 +28,7 @@ mod unread;
 #[cfg(test)]
 pub(crate) use amendments::CLEAR_GRACE;
 pub use amendments::{amendments, expansion};
-pub use catch_up::{CatchUp, Entry, Gap, GroupLimits, NotResumed, Page};
+pub use catch_up::{CatchUp, Entry, Gap, GroupLimits, NEW_DEVICE, NotResumed, Page};
 pub use conversations::{
     ListPage, ListRequest, Listed, Order, all_unread, conversation, conversation_page, conversations,
     total_unread,

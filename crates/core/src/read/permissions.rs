@@ -5,7 +5,7 @@ use crate::{
     account::deactivation,
     log::{Fact, FactKey, Table},
     model::{Kind, Timestamp, UserKey},
-    replica::Refused,
+    refused::Refused,
     store::Result,
 };
 

@@ -80,7 +80,7 @@ fn all() -> Vec<(Frame, &'static str)> {
 fn frames_have_a_fixed_encoding() {
     for (frame, expected) in all() {
         let bytes = postcard::to_stdvec(&frame).unwrap();
-        let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+        let hex = hex::encode(&bytes);
         assert_eq!(hex, expected, "{frame:?}");
         assert_eq!(postcard::from_bytes(&bytes), Ok(frame));
     }

@@ -29,7 +29,6 @@ mod backlog;
 mod checks;
 mod cluster;
 mod facts;
-mod fault;
 #[cfg(test)]
 mod frame_tests;
 mod presence;
@@ -51,11 +50,11 @@ mod tests;
 mod user;
 mod writer;
 
+pub use crate::{fault::Fault, refused::Refused};
 pub use amending::{Target, target};
 pub use api::*;
 pub use backlog::Backlog;
 pub use cluster::LEVEL;
-pub use fault::Fault;
 pub(crate) use presence::select;
 pub use query::{Admission, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};

@@ -70,7 +70,7 @@ pub struct Plan {
 
 /// A message gets a second row if it is older than the newest checkpoint by more than this, in microseconds. To find everything
 /// that was stored after a checkpoint, readers therefore start this much before the checkpoint's time.
-pub const LATE_AFTER: u64 = 60_000_000;
+pub(crate) const LATE_AFTER: u64 = 60_000_000;
 
 /// An item gets a [`Note::delayed`] if it is stored more than this after it was accepted, in microseconds. Items that were accepted within
 /// this time share a note.
@@ -86,7 +86,7 @@ pub struct Indexer {
     pub checkpoint_every: u64,
     /// A fault that the simulator has to find.
     #[cfg(test)]
-    pub fault: Option<crate::replica::Fault>,
+    pub fault: Option<crate::fault::Fault>,
 }
 
 impl Default for Indexer {
@@ -120,7 +120,7 @@ impl Indexer {
         let mut items = Vec::with_capacity(batch.items.len());
         for item in &batch.items {
             #[cfg(test)]
-            let repeats = self.fault == Some(crate::replica::Fault::StoreAgain);
+            let repeats = self.fault == Some(crate::fault::Fault::StoreAgain);
             #[cfg(not(test))]
             let repeats = false;
             if state.vector.covers(item.id) && !repeats {
@@ -165,7 +165,7 @@ impl Indexer {
     /// Whether a message gets a second row, because readers of the newest rows would not find its first one.
     fn is_late(&self, message: MessageId, checkpoint: &Checkpoint) -> bool {
         #[cfg(test)]
-        if self.fault == Some(crate::replica::Fault::ForgetLate) {
+        if self.fault == Some(crate::fault::Fault::ForgetLate) {
             return false;
         }
         message.time() < checkpoint.at.minus(LATE_AFTER)

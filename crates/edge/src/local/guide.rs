@@ -82,7 +82,7 @@ fn group(app: &UserKey) -> Option<GroupKey> {
 }
 
 /// Adds a user who has logged in to the sample group, unless the user has been a member before.
-pub async fn add_member(hub: &Hub, user: &UserKey, name: &str, chinese: bool) {
+pub(crate) async fn add_member(hub: &Hub, user: &UserKey, name: &str, chinese: bool) {
     if let Err(error) = try_add(hub, user, name, texts(chinese)).await {
         tracing::warn!(%error, "cannot add a user to the sample group");
     }

@@ -7,9 +7,9 @@
 
 use crate::{
     Edge,
+    address::ClientAddress,
     local::guide,
     protocol::errors::{ClientError, Code},
-    transport::http::ClientAddress,
 };
 use axum::{
     Json,

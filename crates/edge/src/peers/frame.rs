@@ -1,6 +1,6 @@
 //! Frames between the edges of two nodes.
 
-use crate::transport::polling::PollRequest;
+use crate::protocol::polling::PollRequest;
 use serde::{Deserialize, Serialize};
 
 /// Larger responses are sent in parts of this size, in bytes.
@@ -92,7 +92,7 @@ mod tests {
     fn frames_have_a_fixed_encoding() {
         for (frame, expected) in all() {
             let bytes = postcard::to_stdvec(&frame).unwrap();
-            let hex: String = bytes.iter().map(|byte| format!("{byte:02x}")).collect();
+            let hex = hex::encode(&bytes);
             assert_eq!(hex, expected.replace(' ', ""), "{frame:?}");
             assert_eq!(postcard::from_bytes(&bytes), Ok(frame));
         }

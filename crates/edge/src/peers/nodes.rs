@@ -1,25 +1,9 @@
 //! The nodes to which clients can connect (`docs/protocol.md`, section 7).
 
-use crate::Edge;
-use std::sync::Arc;
+use crate::{Edge, protocol::Node};
 
 /// Maximum number of nodes in the list.
 const MAX_NODES: usize = 16;
-
-/// A node, as clients see it.
-#[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Node {
-    /// Its name.
-    pub name: Arc<str>,
-    /// Its region.
-    pub region: Arc<str>,
-    /// Its address for clients. Empty if the node does not know it.
-    pub url: Arc<str>,
-    /// Sessions in thousandths of the limit: 0 (idle) to 1,000 (full).
-    pub load: u64,
-    /// Whether it is shutting down.
-    pub draining: bool,
-}
 
 /// This node, and the others that accept clients.
 pub fn list(edge: &Edge) -> Vec<Node> {

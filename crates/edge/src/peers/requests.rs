@@ -3,8 +3,10 @@
 use super::frame::{Frame, PART};
 use crate::{
     Edge,
-    protocol::errors::{ClientError, Code},
-    transport::polling::{self, PollRequest, PollResponse},
+    protocol::{
+        errors::{ClientError, Code},
+        polling::{PollRequest, PollResponse},
+    },
 };
 use hongyan_core::model::NodeId;
 use parking_lot::Mutex;
@@ -37,7 +39,7 @@ struct Pending {
 
 /// Requests that were forwarded to other nodes.
 #[derive(Default)]
-pub(super) struct Requests {
+pub(crate) struct Requests {
     last: AtomicU64,
     pending: Mutex<HashMap<u64, Pending>>,
     /// Requests of other nodes that are running here.
@@ -68,12 +70,8 @@ impl Requests {
     }
 }
 
-/// Forwards a request to the node with the session. `None` if that is this node, or if it does not respond.
-pub(crate) async fn forward(edge: &Arc<Edge>, request: &PollRequest) -> Option<Outcome> {
-    let to = polling::node_of(request.sid()).filter(|node| *node != edge.node())?;
-    if !polling::is_genuine(request.sid(), &edge.apps.now()) {
-        return Some(Err(polling::no_session()));
-    }
+/// Forwards a request to the node with the session. `None` if it does not respond.
+pub(crate) async fn forward(edge: &Edge, to: NodeId, request: &PollRequest) -> Option<Outcome> {
     let requests = &edge.peers.requests;
     let number = requests.last.fetch_add(1, Ordering::Relaxed) + 1;
     let wait = Duration::from_secs(if let PollRequest::Receive { wait, .. } = request { *wait } else { 0 });
@@ -99,8 +97,13 @@ impl Drop for RemoveOnDrop<'_> {
     }
 }
 
-/// Processes a request that another node has forwarded.
-pub(super) fn requested(edge: &Arc<Edge>, from: NodeId, number: u64, request: PollRequest) {
+/// Responds to a request that another node has forwarded, with the outcome of `work`.
+pub(crate) fn requested(
+    edge: &Arc<Edge>,
+    from: NodeId,
+    number: u64,
+    work: impl Future<Output = Outcome> + Send + 'static,
+) {
     let running = &edge.peers.requests.running;
     if running.fetch_add(1, Ordering::AcqRel) >= MAX_RUNNING {
         running.fetch_sub(1, Ordering::AcqRel);
@@ -109,7 +112,7 @@ pub(super) fn requested(edge: &Arc<Edge>, from: NodeId, number: u64, request: Po
     }
     let edge = edge.clone();
     edge.tracker.clone().spawn(async move {
-        let outcome = polling::request_here(&edge, request).await;
+        let outcome = work.await;
         respond(&edge, from, number, &outcome);
         edge.peers.requests.running.fetch_sub(1, Ordering::AcqRel);
     });

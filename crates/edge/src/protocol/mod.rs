@@ -4,8 +4,8 @@
 
 pub mod codec;
 pub mod errors;
+pub mod polling;
 
-use super::peers::nodes::Node;
 use errors::ClientError;
 use hongyan_core::{
     log::{Amend, ConversationSetting, Item, RecallMarks, Vector},
@@ -460,4 +460,19 @@ impl Response {
             _ => 0,
         }
     }
+}
+
+/// A node, as clients see it.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Node {
+    /// Its name.
+    pub name: Arc<str>,
+    /// Its region.
+    pub region: Arc<str>,
+    /// Its address for clients. Empty if the node does not know it.
+    pub url: Arc<str>,
+    /// Sessions in thousandths of the limit: 0 (idle) to 1,000 (full).
+    pub load: u64,
+    /// Whether it is shutting down.
+    pub draining: bool,
 }

@@ -13,36 +13,13 @@ use hongyan_core::{
     replica::{Caller, Input, Outgoing, Request},
 };
 use hongyan_interfaces::webhooks::Rejected;
-use parking_lot::Mutex;
-use std::sync::{
-    Arc,
-    atomic::{AtomicUsize, Ordering},
-};
-use tokio::sync::{Semaphore, oneshot};
+use std::sync::{Arc, atomic::Ordering};
+use tokio::sync::oneshot;
 
-/// Maximum number of held requests per session, and of its checks at a time.
+/// Maximum number of held requests per session.
 const MAX_HELD: usize = 256;
-const PARALLEL: usize = 32;
 /// Milliseconds after which a client repeats a message that could not be checked.
 const RETRY_AFTER: u64 = 200;
-
-/// The request number of the last refused message, and that of its predecessor. The state machine has never seen the former, so the next
-/// message follows the latter.
-type Skipped = Option<(u64, Option<u64>)>;
-
-/// The held requests of a session.
-pub(crate) struct Held {
-    count: AtomicUsize,
-    checks: Semaphore,
-    /// Resolves when the latest one has left.
-    last: Mutex<Option<oneshot::Receiver<Skipped>>>,
-}
-
-impl Default for Held {
-    fn default() -> Self {
-        Self { count: AtomicUsize::new(0), checks: Semaphore::new(PARALLEL), last: Mutex::new(None) }
-    }
-}
 
 /// Takes the messages that have to be checked, and the requests behind them. Returns the inputs that need not wait.
 pub(crate) fn hold(session: &Arc<Session>, inputs: Vec<Input>) -> Vec<Input> {

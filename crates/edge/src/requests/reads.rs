@@ -5,12 +5,12 @@ use crate::{
         Response,
         errors::{ClientError, Code},
     },
-    session::Session,
+    session::{Session, kept::KeptOrder},
 };
 use hongyan_core::{
     log::{FactKey, FactValue, GroupKey},
     model::{Conversation, MessageId, UserKey},
-    read::{self, Direction, ListRequest, Order},
+    read::{self, Direction, ListRequest},
     replica::{Answer, Caller, Input, Request},
 };
 use std::{sync::Arc, time::Duration};
@@ -24,12 +24,6 @@ pub(crate) const PAGE_BYTES: usize = 256 << 10;
 const KEEP_ORDER: Duration = Duration::from_secs(10);
 
 type Result<T = Response, E = ClientError> = std::result::Result<T, E>;
-
-/// The rest of a conversation list, and the task that drops it after [`KEEP_ORDER`].
-pub(crate) struct KeptOrder {
-    order: Order,
-    _expiry: AbortOnDropHandle<()>,
-}
 
 pub(crate) async fn block(session: Arc<Session>, other: Arc<str>, block: bool) -> Result {
     let known = blocked_users(&session, Some(&other)).await?;

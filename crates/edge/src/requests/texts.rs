@@ -1,6 +1,6 @@
 //! Which texts of a request other users can read, and the checks of these texts: sensitive words, and the webhook `before_send`.
 //!
-//! Every request of a client passes [`filter`]. [`texts`] names every kind of request, so a new one has to say which texts it has.
+//! Every request of a client passes `filter`. `texts` names every kind of request, so a new one has to say which texts it has.
 
 use super::checks;
 use crate::{

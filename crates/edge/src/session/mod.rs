@@ -5,6 +5,7 @@
 
 pub(crate) mod drain;
 pub(crate) mod idle;
+pub(crate) mod kept;
 pub mod open;
 mod outbox;
 pub(crate) mod rate;
@@ -19,7 +20,6 @@ use super::{
         codec::Codec,
         errors::{ClientError, Code},
     },
-    requests::reads::KeptOrder,
 };
 use futures_util::task::AtomicWaker;
 use hongyan_core::{
@@ -29,6 +29,7 @@ use hongyan_core::{
     replica::{Answer, Kick, Piece, Refused, RoomEnd, SessionId, Welcome},
 };
 use hongyan_hub::{Encoded, Hub, Port, ReadQuota};
+use kept::{Held, KeptOrder};
 use outbox::Outbox;
 use parking_lot::Mutex;
 use rate::Quota;
@@ -186,7 +187,7 @@ pub struct Session {
     /// The rest of the conversation list, while the client reads it page by page.
     pub(super) order: Mutex<Option<Box<KeptOrder>>>,
     /// The requests that wait for the webhook `before_send`.
-    pub(super) held: OnceLock<Arc<super::requests::checks::Held>>,
+    pub(super) held: OnceLock<Arc<Held>>,
     /// The number of entries that the client has acknowledged.
     acknowledged: AtomicU64,
     /// When something was last received, in seconds since the edge started.
@@ -245,7 +246,7 @@ impl Session {
     }
 
     /// The client has received a part of what is being sent to it.
-    pub fn mark_reading(&self) {
+    pub(crate) fn mark_reading(&self) {
         let now = self.edge.seconds().max(1);
         let _ = self
             .waiting_since
@@ -421,7 +422,7 @@ impl Session {
     }
 
     /// Whether there is something to send, or the session has ended.
-    pub fn has_news(&self) -> bool {
+    pub(crate) fn has_news(&self) -> bool {
         self.state.lock().has_news()
     }
 
@@ -458,12 +459,12 @@ impl Session {
     }
 
     /// Asks the client to connect to another node in `after` milliseconds. The session continues until it does.
-    pub fn ask_to_move(&self, after: u64) {
+    pub(crate) fn ask_to_move(&self, after: u64) {
         self.send(&ServerFrame::Move(after));
     }
 
     /// Asks the transport to send a WebSocket ping. Browsers answer it without the page, even if it is hidden.
-    pub fn request_probe(&self) {
+    pub(crate) fn request_probe(&self) {
         self.probe.store(true, Ordering::Release);
         self.waker.wake();
     }

@@ -1,44 +1,23 @@
 //! HTTP routes, and which pages may use them.
 
-use super::websocket;
-use crate::{Edge, local::login, peers::nodes, protocol::codec::json};
+use super::{poll_routes, websocket};
+use crate::{Edge, address::ClientAddress, local::login, peers::nodes, protocol::codec::json};
 use axum::{
     Extension, Router,
-    extract::{DefaultBodyLimit, FromRequestParts, Request, State, WebSocketUpgrade},
-    http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header, request::Parts},
+    extract::{DefaultBodyLimit, Request, State, WebSocketUpgrade},
+    http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode, header},
     middleware::Next,
     response::{IntoResponse, Response},
     routing::{any, get, post},
 };
 use hongyan_config::BaseUrl;
 use hongyan_server::{connections::Connection, public::Caller};
-use std::{
-    convert::Infallible,
-    net::{IpAddr, Ipv4Addr, SocketAddr},
-    sync::Arc,
-};
-
-/// The remote address of a connection. The listener adds it to every request.
-#[derive(Clone, Copy, Debug)]
-pub struct PeerAddress(pub SocketAddr);
-
-/// Extracts the client's address from a request.
-pub struct ClientAddress(pub IpAddr);
-
-impl<S: Sync> FromRequestParts<S> for ClientAddress {
-    type Rejection = Infallible;
-
-    async fn from_request_parts(parts: &mut Parts, _state: &S) -> Result<Self, Infallible> {
-        let peer = || parts.extensions.get::<PeerAddress>().map(|peer| peer.0.ip());
-        let address = parts.extensions.get::<Caller>().map(|caller| caller.address).or_else(peer);
-        Ok(Self(address.unwrap_or(Ipv4Addr::UNSPECIFIED.into())))
-    }
-}
+use std::sync::Arc;
 
 pub(crate) fn router(edge: &Arc<Edge>) -> Router {
     let clients = Router::new()
         .route("/v1/ws", any(upgrade))
-        .merge(json::polling::routes())
+        .merge(poll_routes::routes())
         .route("/v1/nodes", get(all_nodes))
         .route("/v1/relays", get(all_relays))
         .route("/v1/ping", get(ping))
@@ -145,7 +124,7 @@ impl Edge {
         if request.method() == Method::OPTIONS {
             return preflight(origin);
         }
-        share(origin, json::polling::serve(self, request, connection).await)
+        share(origin, poll_routes::serve(self, request, connection).await)
     }
 }
 

@@ -4,11 +4,11 @@
 //! accepts the requests of a session and forwards them to the node of the session.
 
 use crate::{
-    Edge,
-    peers::forward,
+    Edge, peers,
     protocol::{
         codec::Codec,
         errors::{ClientError, Code},
+        polling::{PollRequest, PollResponse},
     },
     requests,
     session::{End, Session, Transport, idle::TIME_PER_BYTE, open},
@@ -18,7 +18,6 @@ use futures_util::future::poll_fn;
 use hongyan_core::{model::NodeId, signature::Purpose};
 use hongyan_hub::apps::{App, Apps};
 use parking_lot::Mutex;
-use serde::{Deserialize, Serialize};
 use std::{
     collections::HashMap,
     net::IpAddr,
@@ -27,51 +26,6 @@ use std::{
     time::{Duration, Instant},
 };
 use tokio::sync::{Notify, Semaphore};
-
-/// A request of a polling client. `sid` is the session's secret.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum PollRequest {
-    /// Waits for frames.
-    Receive {
-        /// The session.
-        sid: String,
-        /// Number of the last response that the client has.
-        seq: u64,
-        /// Longest wait, in seconds.
-        wait: u64,
-    },
-    /// Sends frames.
-    Send {
-        /// The session.
-        sid: String,
-        /// The frames.
-        message: Vec<u8>,
-    },
-    /// Ends the session.
-    End {
-        /// The session.
-        sid: String,
-    },
-}
-
-impl PollRequest {
-    /// The session's secret.
-    #[must_use]
-    pub fn sid(&self) -> &str {
-        match self {
-            Self::Receive { sid, .. } | Self::Send { sid, .. } | Self::End { sid } => sid,
-        }
-    }
-}
-
-/// The response to a [`PollRequest`].
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct PollResponse {
-    /// Its number.
-    pub seq: u64,
-    /// A transport message. Empty if there is nothing to receive.
-    pub message: Bytes,
-}
 
 /// Bytes of the signature in a session's secret.
 const SIGNATURE: usize = 8;
@@ -118,7 +72,7 @@ impl PollSessions {
     }
 
     /// Counts the clients as active that may still be receiving a large response.
-    pub fn keep_downloading(&self) {
+    pub(crate) fn keep_downloading(&self) {
         let now = Instant::now();
         let all = self.0.lock();
         all.values()
@@ -127,7 +81,7 @@ impl PollSessions {
     }
 
     /// Closes the sessions that have ended. Their last response can still be requested for some seconds.
-    pub fn close_ended(&self) {
+    pub(crate) fn close_ended(&self) {
         let mut ended = Vec::new();
         self.0.lock().retain(|_, poll| {
             if poll.session.ended().is_some() {
@@ -216,7 +170,7 @@ pub fn create_sid(node: NodeId, secret: &str) -> Result<String, getrandom::Error
 }
 
 /// Whether a node of the cluster has created this secret. Otherwise, anybody could make nodes forward requests to each other.
-pub fn is_genuine(sid: &str, apps: &Apps) -> bool {
+pub(crate) fn is_genuine(sid: &str, apps: &Apps) -> bool {
     let Some((text, signature)) = sid.split_at_checked(sid.len().saturating_sub(2 * SIGNATURE)) else {
         return false;
     };
@@ -304,7 +258,10 @@ pub async fn request(edge: &Arc<Edge>, request: PollRequest) -> Result<PollRespo
 ///
 /// # Errors
 /// If there is no such session, or the request is invalid.
-pub async fn request_here(edge: &Arc<Edge>, request: PollRequest) -> Result<PollResponse, ClientError> {
+pub(crate) async fn request_here(
+    edge: &Arc<Edge>,
+    request: PollRequest,
+) -> Result<PollResponse, ClientError> {
     if edge.adapter.has_poll(request.sid()) {
         return edge.adapter.poll(request).await;
     }
@@ -375,6 +332,15 @@ impl Drop for Waiting<'_> {
     fn drop(&mut self) {
         self.0.hub.metrics().polls_waiting.dec();
     }
+}
+
+/// Forwards a request to the node with the session. `None` if that is this node, or if it does not respond.
+async fn forward(edge: &Edge, request: &PollRequest) -> Option<Result<PollResponse, ClientError>> {
+    let to = node_of(request.sid()).filter(|node| *node != edge.node())?;
+    if !is_genuine(request.sid(), &edge.apps.now()) {
+        return Some(Err(no_session()));
+    }
+    peers::forward(edge, to, request).await
 }
 
 #[cfg(test)]

@@ -262,12 +262,7 @@ fn gossip_of_link_protocol_2_is_understood() {
     };
     // From b to a.
     let header = "0162000b3132372e302e302e313a31000100000161000b3132372e302e302e313a31000100";
-    let bytes = |hex: String| {
-        (0..hex.len())
-            .step_by(2)
-            .map(|at| u8::from_str_radix(&hex[at..at + 2], 16).unwrap())
-            .collect::<Vec<_>>()
-    };
+    let bytes = |text: String| hex::decode(text).unwrap();
     let now = Instant::now();
     let mut swim = Swim::new(member("a"), now, 1);
     swim.link_up(now, member("b"));

@@ -4,10 +4,7 @@ use super::{
     amendments,
     object::{Object, list},
 };
-use crate::{
-    peers::nodes::Node,
-    protocol::{Response, ServerFrame, Welcome, errors::ClientError},
-};
+use crate::protocol::{Node, Response, ServerFrame, Welcome, errors::ClientError};
 use hongyan_core::{
     log::{Body, ConversationSetting, Item},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Push, PushOptions, UserKey},

@@ -1,11 +1,8 @@
 //! What clients of commit `921edc7` send and request.
 
-use crate::{
-    peers::nodes::Node,
-    protocol::{
-        Decoded,
-        errors::{ClientError, Code},
-    },
+use crate::protocol::{
+    Decoded, Node,
+    errors::{ClientError, Code},
 };
 use hongyan_core::model::Timestamp;
 use serde::{

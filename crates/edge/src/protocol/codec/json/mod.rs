@@ -5,16 +5,12 @@ mod decode;
 mod encode;
 mod former;
 mod object;
-pub mod polling;
 
 pub use decode::MAX_FRAMES;
 pub use former::relay_list;
 
 use super::{Codec, Delimiters};
-use crate::{
-    peers::nodes::Node,
-    protocol::{Decoded, Hello, ServerFrame, errors::ClientError},
-};
+use crate::protocol::{Decoded, Hello, Node, ServerFrame, errors::ClientError};
 use bytes::Bytes;
 use hongyan_core::model::UserKey;
 
@@ -53,11 +49,34 @@ impl Codec for Json {
 }
 
 /// The response to `GET /v1/nodes`.
-pub fn node_list(this: &str, nodes: &[Node]) -> Vec<u8> {
+pub(crate) fn node_list(this: &str, nodes: &[Node]) -> Vec<u8> {
     let mut body = Vec::new();
     let mut object = object::Object::begin(&mut body);
     object.text("node", this);
     encode::nodes(object.key("nodes"), nodes);
+    object.end();
+    body
+}
+
+/// The response to a request of a polling client. `frames` is a transport message, or empty.
+pub(crate) fn poll_response(
+    sid: Option<&str>,
+    seq: Option<u64>,
+    nonce: Option<u64>,
+    frames: &[u8],
+) -> Vec<u8> {
+    let mut body = Vec::with_capacity(frames.len() + 80);
+    let mut object = object::Object::begin(&mut body);
+    if let Some(sid) = sid {
+        object.text("sid", sid);
+    }
+    if let Some(seq) = seq {
+        object.number("seq", seq);
+    }
+    if let Some(nonce) = nonce {
+        object.number("nonce", nonce);
+    }
+    object.key("frames").extend_from_slice(if frames.is_empty() { b"[]" } else { frames });
     object.end();
     body
 }

@@ -2,13 +2,20 @@
 //!
 //! Each message needs several requests, so those of an open session bypass the router and its layers.
 
-use super::{Json, encode, object::Object};
+use super::{
+    http::{JSON, NO_STORE},
+    polling,
+};
 use crate::{
     Edge,
-    protocol::errors::ClientError,
-    transport::{
-        http::{ClientAddress, JSON, NO_STORE},
-        polling::{self, PollRequest, PollResponse},
+    address::ClientAddress,
+    protocol::{
+        codec::{
+            Codec as _,
+            json::{self, Json},
+        },
+        errors::ClientError,
+        polling::{PollRequest, PollResponse},
     },
 };
 use axum::{
@@ -185,20 +192,7 @@ async fn end(edge: &Arc<Edge>, sid: &str) -> Result<Response, ClientError> {
 }
 
 fn respond(sid: Option<&str>, seq: Option<u64>, nonce: Option<u64>, frames: &[u8]) -> Response {
-    let mut body = Vec::with_capacity(frames.len() + 80);
-    let mut object = Object::begin(&mut body);
-    if let Some(sid) = sid {
-        object.text("sid", sid);
-    }
-    if let Some(seq) = seq {
-        object.number("seq", seq);
-    }
-    if let Some(nonce) = nonce {
-        object.number("nonce", nonce);
-    }
-    object.key("frames").extend_from_slice(if frames.is_empty() { b"[]" } else { frames });
-    object.end();
-    let mut response = Response::new(body.into());
+    let mut response = Response::new(json::poll_response(sid, seq, nonce, frames).into());
     response.headers_mut().extend(HEADERS);
     response
 }
@@ -206,7 +200,7 @@ fn respond(sid: Option<&str>, seq: Option<u64>, nonce: Option<u64>, frames: &[u8
 impl IntoResponse for ClientError {
     fn into_response(self) -> Response {
         let mut body = Vec::new();
-        encode::error(&mut body, None, &self);
+        Json.encode_refusal(&mut body, &self);
         let status = StatusCode::from_u16(self.code.status()).unwrap_or(StatusCode::INTERNAL_SERVER_ERROR);
         (status, HEADERS, body).into_response()
     }

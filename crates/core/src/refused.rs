@@ -1,0 +1,83 @@
+//! The reasons for which a request is refused.
+
+use crate::{
+    model::{NodeId, Timestamp},
+    store::StoreError,
+};
+use std::{sync::Arc, time::Duration};
+
+/// Why a request was refused. Nothing has been stored.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+#[non_exhaustive]
+pub enum Refused {
+    /// The receiver has blocked the sender.
+    #[error("{to} has blocked the sender")]
+    Blocked {
+        /// The receiver.
+        to: Arc<str>,
+    },
+    /// The user is banned.
+    #[error("the user is banned until {until} (microseconds since 1970)")]
+    Banned {
+        /// When the ban ends.
+        until: Timestamp,
+    },
+    /// The user may not do this.
+    #[error("{0}")]
+    NotAllowed(&'static str),
+    /// There would be too many of something.
+    #[error("there can be at most {max} {what}")]
+    Full {
+        /// Of what.
+        what: &'static str,
+        /// The limit.
+        max: usize,
+    },
+    /// The token was revoked.
+    #[error("the token was revoked. Request a new one from the application's server")]
+    TokenRevoked,
+    /// The user is muted in the group, or the group is muted.
+    #[error("the user is muted in {group}")]
+    Muted {
+        /// The group.
+        group: Arc<str>,
+    },
+    /// The user is not a member of the group.
+    #[error("the user is not a member of {group}")]
+    NotMember {
+        /// The group.
+        group: Arc<str>,
+    },
+    /// The time of the message's id is too far from the server's time.
+    #[error("the time of the id is too far from the server's time, {now} (microseconds since 1970)")]
+    BadTime {
+        /// The server's time.
+        now: Timestamp,
+    },
+    /// A field is invalid.
+    #[error("{0}")]
+    Invalid(String),
+    /// The node is overloaded.
+    #[error("the server is busy, try again in {0:?}")]
+    Busy(Duration),
+    /// The message could overtake an earlier one. See [`Outgoing::follows`](crate::replica::Outgoing::follows).
+    #[error("the previous message was not accepted. Send the messages again in order")]
+    OutOfOrder,
+    /// The request needs a feature level that this node does not support, or it is not linked.
+    #[error(
+        "node {0} runs an older version or is not linked. Upgrade or start it, or run `hongyan forget {0}` if it is gone"
+    )]
+    Outdated(NodeId),
+    /// The message does not exist, was recalled, or is not for this user.
+    #[error("there is no such message")]
+    NoMessage,
+    /// The store failed.
+    #[error("the server cannot read its store")]
+    Failed,
+}
+
+impl From<StoreError> for Refused {
+    fn from(error: StoreError) -> Self {
+        if error.is_temporary() { Self::Busy(Duration::from_millis(500)) } else { Self::Failed }
+    }
+}
