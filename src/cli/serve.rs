@@ -48,6 +48,10 @@ pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> an
     }
     for problem in config::mistakes(&config, &apps) {
         error!(problem, "the configuration has a mistake");
+        // The mistake can be the filter of the log.
+        if !tracing::enabled!(tracing::Level::ERROR) {
+            eprintln!("hongyan: {problem}");
+        }
     }
     for setting in config::overridden(&sources) {
         warn!(setting, "a variable overrides the configuration file");

@@ -69,6 +69,15 @@ test('check names the cause of what cannot work', async (t) => {
   assert.match((await machine.run('check')).err, /line 2 is not UTF-8/);
 });
 
+test('a node says that its log filter is not a level', async (t) => {
+  const machine = await Machine.create(t);
+  machine.configure('log.filter = "verbose"');
+  const node = machine.spawn(machine.program, ['--config', 'hongyan.toml']);
+  let said = '';
+  node.stderr.on('data', (chunk) => (said += chunk));
+  await until(() => said.includes('is not a level'), 'the node names the mistake');
+});
+
 test('check tells its own node from another program on the same port', async (t) => {
   const machine = await Machine.create(t);
   for (const [key, port] of [['listen', machine.port], ['admin_listen', machine.admin]]) {
