@@ -11,7 +11,7 @@
 //! | `POST /apps` | lists and changes apps, see `node::apps`. Needs the token of [`access`] |
 //! | `POST /drain` | 202. The node drains and shuts down, as after SIGTERM. `?timeout=60` sets the longest duration in seconds |
 //!
-//! Web pages can send requests to loopback addresses. `POST` requests from browsers are therefore refused, and [`only_local_names`]
+//! Web pages can send requests to loopback addresses. `POST` requests from browsers are therefore refused, and `only_local_names`
 //! prevents pages from reading responses.
 
 pub mod access;
@@ -30,10 +30,10 @@ use serde::{Deserialize, Serialize};
 use std::{path::PathBuf, sync::Arc, time::Duration};
 
 /// Longest duration of a drain, in seconds.
-pub const MAX_DRAIN: u64 = 3_600;
+pub(crate) const MAX_DRAIN: u64 = 3_600;
 
 /// The error of a backup that was written, but is older than the cluster's data.
-pub const BEHIND: &str =
+pub(crate) const BEHIND: &str =
     "the backup lacks messages that other nodes have, because this node is behind. Back up another node";
 
 /// The operations of a node that the admin server offers.
@@ -72,7 +72,7 @@ struct DrainQuery {
 }
 
 /// Refuses the requests of browsers to these routes, except for `GET`.
-pub fn without_browsers(routes: Router) -> Router {
+pub(crate) fn without_browsers(routes: Router) -> Router {
     routes.layer(axum::middleware::from_fn(|request: Request, next: Next| async move {
         let refused = refuse_browsers(request.headers()).filter(|_| !request.method().is_safe());
         match refused {
@@ -142,7 +142,7 @@ pub fn router<N: Operations>(metrics: Arc<Metrics>, node: Arc<N>) -> Router {
 }
 
 /// Middleware for a server on a loopback address: refuses requests to other host names.
-pub async fn only_local_names(request: Request, next: Next) -> Response {
+pub(crate) async fn only_local_names(request: Request, next: Next) -> Response {
     let host = request.headers().get(header::HOST);
     if host.is_none_or(|host| host.to_str().is_ok_and(is_loopback_host)) {
         return next.run(request).await;

@@ -132,7 +132,7 @@ mod join;
 mod tests {
     use serde_json::Value;
 
-    /// The tests of `join.js` run the expected scripts.
+    /// `sdk/js/test/rongimlib-script.test.js` runs the expected scripts.
     #[test]
     fn modules_are_joined_or_refused_with_file_and_line() {
         let cases: Vec<Value> =

@@ -4,10 +4,10 @@
 
 pub mod admin;
 mod assets;
-pub mod certificate;
+mod certificate;
 pub mod cli;
 pub mod node;
 mod services;
-pub mod why;
+mod why;
 
 pub use services::server_api;

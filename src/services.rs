@@ -7,7 +7,7 @@ use axum::Router;
 use futures_util::FutureExt as _;
 use hongyan_api::subjects;
 use hongyan_config::Config;
-use hongyan_edge::Features;
+use hongyan_edge::{Edge, Features};
 use hongyan_files::Files;
 use hongyan_hub::{
     Hub,
@@ -99,8 +99,14 @@ impl Services {
         }))
     }
 
+    /// Reads what they need before the first client connects.
+    pub async fn load(&self) -> anyhow::Result<()> {
+        self.words.load().await?;
+        Ok(self.sign_in.sign_outs.load().await?)
+    }
+
     /// Starts their background work. It is aborted after the state machine has stopped.
-    pub fn tasks(self: &Arc<Self>, tasks: &mut Supervisor) {
+    pub fn tasks(self: &Arc<Self>, edge: &Arc<Edge>, tasks: &mut Supervisor) {
         tasks.spawn("files", &self.files, Files::run);
         self.api.tasks(tasks);
         tasks.spawn("webhooks", &self.webhooks, Webhooks::run);
@@ -108,6 +114,9 @@ impl Services {
         tasks.spawn_once("push_senders", self.push.clone().keep_senders().map(Ok));
         tasks.spawn("search", &self.search, Search::run);
         tasks.spawn("words", &self.words, Words::run);
+        tasks.spawn("sign_outs", &(self.sign_in.clone(), edge.clone()), |(sign_in, edge)| async move {
+            sign_in.sign_outs.follow(|| edge.end_signed_out_sessions()).await;
+        });
         tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
             hongyan_hub::recalls::run(hub, calls)
         });
@@ -149,6 +158,16 @@ impl Services {
             options,
         });
         (api, api::reference::routes(reference).merge(self.api.message_logs.routes()))
+    }
+
+    /// Their routes for clients, except those of files.
+    pub fn routes(&self, edge: &Arc<Edge>) -> Router {
+        edge.with_cors(self.sign_in.routes()).merge(self.voice.routes())
+    }
+
+    /// The routes of files, whose bodies are streamed.
+    pub fn file_routes(&self, edge: &Arc<Edge>) -> Router {
+        self.files.router(edge.origin_rule())
     }
 
     /// Their routes on the admin address. Requests other than `GET` are refused if they come from a browser.

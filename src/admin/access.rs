@@ -71,7 +71,7 @@ impl AccessFile {
 
     /// Whether a request has the token.
     #[must_use]
-    pub fn admits(&self, headers: &HeaderMap) -> bool {
+    pub(crate) fn admits(&self, headers: &HeaderMap) -> bool {
         headers.get(HEADER).is_some_and(|token| token.as_bytes().ct_eq(self.access.token.as_bytes()).into())
     }
 }

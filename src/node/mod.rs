@@ -196,7 +196,7 @@ impl Node {
 
     /// Takes a configuration that was loaded again. The running node applies its apps and its TLS files.
     #[must_use]
-    pub fn reloaded(&self) -> watch::Sender<Config> {
+    pub(crate) fn reloaded(&self) -> watch::Sender<Config> {
         self.reloaded.clone()
     }
 
@@ -245,14 +245,12 @@ impl Node {
         let all_apps = ClusterApps::start(&config, &hub, replace_apps).await?;
         let differences = Differences::new(&all_apps, &services.calls);
         let incomplete = Incomplete::new(config.store_directory(), &hub, &services.calls);
-        services.words.load().await?;
-        services.sign_in.sign_outs.load().await?;
+        services.load().await?;
         let (api, documents) = services.server_api(api::Options::from_config(&config));
         let pages = edge
             .router()
             .merge(rong::routes(&edge, vendor))
-            .merge(edge.with_cors(services.sign_in.routes()))
-            .merge(services.voice.routes())
+            .merge(services.routes(&edge))
             .merge(documents)
             .fallback(axum::routing::get(assets::serve));
         let server = HttpServer::new(
@@ -262,16 +260,13 @@ impl Node {
                 edge: pages,
                 api,
                 polls: edge.clone(),
-                files: readiness::guard(services.files.router(edge.origin_rule()), &hub),
+                files: readiness::guard(services.file_routes(&edge), &hub),
             },
             tls.clone(),
         );
 
-        services.tasks(&mut tasks);
+        services.tasks(&edge, &mut tasks);
         tasks.spawn("idle_sessions", &edge, Edge::end_idle_sessions);
-        tasks.spawn("sign_outs", &(services.sign_in.clone(), edge.clone()), |(sign_in, edge)| async move {
-            sign_in.sign_outs.follow(|| edge.end_signed_out_sessions()).await;
-        });
         if config.sample_group_on()
             && let Some(app) = edge.local_app()
         {

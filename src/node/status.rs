@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 /// Nodes compare their newest 8,192 items. A node with this lag can lack more items.
 pub const MAX_LAG: u64 = 8_192;
 /// From this number of epochs on, the status and the log warn of their limit.
-pub const MANY_EPOCHS: usize = 500;
+pub(crate) const MANY_EPOCHS: usize = 500;
 
 /// The state of a node and of its peers.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -218,7 +218,7 @@ impl Status {
 
     /// What the node `name` lacks.
     #[must_use]
-    pub fn backlog_of(&self, name: &str) -> Option<&Backlog> {
+    pub(crate) fn backlog_of(&self, name: &str) -> Option<&Backlog> {
         self.backlog.iter().find(|backlog| backlog.node == name)
     }
 

@@ -5,9 +5,7 @@
 mod targets;
 
 use std::{
-    env,
-    fmt::Write as _,
-    fs,
+    env, fs,
     hash::{BuildHasher as _, RandomState},
     panic::{AssertUnwindSafe, catch_unwind},
     path::{Path, PathBuf},
@@ -129,10 +127,7 @@ fn run(name: &str, target: Target, input: &[u8], seed: u64) {
         return;
     }
     let kind = if result.is_ok() { "slow" } else { "crash" };
-    let mut hex = String::new();
-    for byte in input {
-        write!(hex, "{byte:02x}").expect("writing to a string succeeds");
-    }
+    let hex = hex::encode(input);
     let directory = root().join("artifacts").join(name);
     let file = directory.join(format!("{kind}-{:016x}", checksum(input)));
     let saved = fs::create_dir_all(&directory).and_then(|()| fs::write(&file, input));
@@ -208,9 +203,7 @@ fn parse_input(input: &str) -> Vec<u8> {
             return fs::read(path).expect("the input");
         }
     }
-    assert!(input.len().is_multiple_of(2), "FUZZ_INPUT is neither a file nor hexadecimal");
-    let byte = |at| u8::from_str_radix(&input[at..at + 2], 16).expect("hex");
-    (0..input.len()).step_by(2).map(byte).collect()
+    hex::decode(input).expect("FUZZ_INPUT is neither a file nor hexadecimal")
 }
 
 /// The number in an environment variable.

@@ -1,4 +1,4 @@
-/** Invitations, sign-outs and profiles on two nodes whose link can be cut. tests/browser/chat-sign-in.test.js has the page and OpenID Connect. */
+/** Invitations, sign-outs and profiles on two nodes whose link can be cut. tests/browser/chat-invitation.test.js has the page. */
 
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';

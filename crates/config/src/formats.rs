@@ -62,7 +62,7 @@ pub mod days {
 }
 
 /// An optional address. `None` is written as `off`.
-pub mod address_or_off {
+pub(crate) mod address_or_off {
     use serde::{Deserialize, Deserializer, Serialize, Serializer, de::Error};
     use std::net::SocketAddr;
 

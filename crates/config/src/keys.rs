@@ -299,7 +299,7 @@ impl Kind {
             Self::Credential => "a text, or empty".into(),
             Self::Choice(words) => words.join(" or "),
             Self::LogFilter => "a level (error, warn, info, debug, trace, off) or directives such as \
-                             info,hongyan::mesh=debug"
+                             info,hongyan_mesh=debug"
                 .into(),
         }
     }

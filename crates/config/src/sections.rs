@@ -310,7 +310,7 @@ pub enum LogFormat {
 pub struct LogConfig {
     /// The format.
     pub format: LogFormat,
-    /// A level (`error`, `warn`, `info`, `debug`, `trace`, `off`) or directives such as `info,hongyan::mesh=debug`.
+    /// A level (`error`, `warn`, `info`, `debug`, `trace`, `off`) or directives such as `info,hongyan_mesh=debug`.
     pub filter: String,
 }
 

@@ -22,8 +22,7 @@ use hyper_util::{
     client::legacy,
     rt::{TokioExecutor, TokioTimer},
 };
-use rustls::pki_types::pem::PemObject as _;
-use std::{fmt, io, path::Path, time::Duration};
+use std::{fmt, io, time::Duration};
 
 /// The body of a streamed request.
 pub type Body = BoxBody<Bytes, io::Error>;
@@ -41,7 +40,7 @@ pub struct Options {
     pub public_only: bool,
     /// Exceptions from `public_only`: host names or IP addresses, each with an optional port.
     pub allow_hosts: Vec<String>,
-    /// Certificates to trust besides the system's. See [`read_roots`].
+    /// Certificates to trust besides the system's.
     pub extra_roots: Vec<CertificateDer<'static>>,
     /// Obeys `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY`. Loopback is always reached directly.
     pub use_proxy: bool,
@@ -85,20 +84,6 @@ fn causes<'a>(
 
 fn describe(error: &(dyn std::error::Error + 'static)) -> String {
     causes(error).map(ToString::to_string).collect::<Vec<_>>().join(": ")
-}
-
-/// Reads the certificates of a PEM file, for [`Options::extra_roots`].
-///
-/// # Errors
-/// If the file cannot be read or has no certificate.
-pub fn read_roots(path: &Path) -> io::Result<Vec<CertificateDer<'static>>> {
-    let pem = std::fs::read(path)?;
-    let roots: Vec<_> =
-        CertificateDer::pem_slice_iter(&pem).collect::<Result<_, _>>().map_err(io::Error::other)?;
-    if roots.is_empty() {
-        return Err(io::Error::new(io::ErrorKind::InvalidData, "the file has no PEM certificate"));
-    }
-    Ok(roots)
 }
 
 /// A [`Body`] that is in memory.
@@ -187,7 +172,7 @@ impl Client {
 ///
 /// # Errors
 /// See [`Error`].
-pub fn send_blocking(
+pub(crate) fn send_blocking(
     request: Request<Bytes>,
     timeout: Duration,
     max_body: usize,

@@ -17,10 +17,7 @@ pub struct Backend {
 impl Backend {
     /// Headers with a valid signature.
     pub fn signed_headers() -> Vec<String> {
-        let mut signature = String::new();
-        for byte in Sha1::digest(format!("{SECRET}143141700000000")) {
-            write!(signature, "{byte:02x}").unwrap();
-        }
+        let signature = hex::encode(Sha1::digest(format!("{SECRET}143141700000000")));
         vec![
             format!("App-Key: {KEY}"),
             "Nonce: 14314".into(),

@@ -21,7 +21,6 @@ use hongyan_server::api::{Options, auth};
 use http_body_util::BodyExt as _;
 use serde_json::Value;
 use std::{
-    fmt::Write as _,
     sync::{Arc, Mutex},
     time::Duration,
 };
@@ -230,11 +229,7 @@ pub fn user(id: &str) -> UserKey {
 
 /// The signature of a request in hexadecimal digits.
 pub fn signature(nonce: &str, timestamp: &str) -> String {
-    let mut text = String::new();
-    for byte in auth::signature(SECRET, nonce, timestamp) {
-        write!(text, "{byte:02x}").unwrap();
-    }
-    text
+    hex::encode(auth::signature(SECRET, nonce, timestamp))
 }
 
 /// What a device receives.

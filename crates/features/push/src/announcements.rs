@@ -35,11 +35,11 @@ pub struct Alert {
     pub badge: Option<usize>,
     /// It replaces earlier announcements with this tag.
     pub tag: String,
-    /// See [`Notification::category`].
+    /// See `Notification::category`.
     pub category: String,
-    /// See [`Notification::thread`].
+    /// See `Notification::thread`.
     pub thread: String,
-    /// See [`Notification::wake`].
+    /// See `Notification::wake`.
     pub wake: bool,
 }
 

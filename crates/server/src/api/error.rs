@@ -135,13 +135,13 @@ impl ApiError {
 
     /// `field` has `len` characters, more than `max`.
     #[must_use]
-    pub fn too_many_characters(field: &str, len: usize, max: usize) -> Self {
+    pub(crate) fn too_many_characters(field: &str, len: usize, max: usize) -> Self {
         Self::new(Code::TooLong, format!("{field} is {len} characters, the limit is {max}."))
     }
 
     /// `field` is not valid in the character set of the request.
     #[must_use]
-    pub fn not_text(field: &str) -> Self {
+    pub(crate) fn not_text(field: &str) -> Self {
         Self::parameter(field, "is not UTF-8, or not valid in the charset that Content-Type names")
     }
 

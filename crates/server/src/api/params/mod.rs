@@ -49,7 +49,7 @@ impl<'a> Params<'a> {
 
     /// The fields of an empty body.
     #[must_use]
-    pub const fn blank() -> Self {
+    pub(crate) const fn blank() -> Self {
         Self { fields: Vec::new(), blank: true, max_content: None }
     }
 

@@ -24,7 +24,7 @@ const MAX_CALLS: usize = 200_000;
 /// Rows of the history that are read at a time.
 const ROWS: usize = 500;
 
-/// The calls with a key that this node has received within [`WINDOW`].
+/// The calls with a key that this node has received within `WINDOW`.
 #[derive(Debug, Default)]
 pub struct Repeats(Mutex<Calls>);
 
