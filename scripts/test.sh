@@ -155,7 +155,7 @@ step_rust() {
 }
 
 step_page() {
-    node --test web/test/
+    node --test web/test/*.test.js
 }
 
 step_sdk() {
@@ -202,7 +202,7 @@ step_browser() {
 
 # Whether a Rust test is skipped is decided when it is compiled, see crates/needs. A change of these values compiles the tests again.
 look_for_tools() {
-    TEST_TOOLS=$(id -u; PATH=$PATH:/usr/sbin type -P ip pgbouncer patroni etcd promtool systemd-analyze; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
+    TEST_TOOLS=$(id -u; PATH=$PATH:/usr/sbin type -P ip pgbouncer patroni etcd promtool systemd-analyze sox openssl; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
     export TEST_TOOLS
     # As root, everything could be installed, so these tests fail instead of being skipped.
     if [ "$(id -u)" -eq 0 ]; then

@@ -45,7 +45,7 @@ mod workload;
 
 use parking_lot::{Mutex, MutexGuard};
 
-/// Tests run one at a time. Otherwise, they would influence each other's latencies.
+/// Under `cargo test`, tests run one at a time, so that the latencies in their reports can be compared.
 static EXCLUSIVE: Mutex<()> = Mutex::new(());
 
 /// A running test.
