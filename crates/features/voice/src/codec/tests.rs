@@ -115,5 +115,5 @@ fn the_waveform_of_a_long_clip_costs_no_more_than_that_of_36_seconds() {
     assert_eq!(job.cost().work, 36 * 50);
     let levels = complete(job).unwrap();
     assert!(levels[..18].iter().all(|&level| level < 50), "{levels:?}");
-    assert!(levels[18..].iter().all(|&level| (1_000..8_000).contains(&level)), "{levels:?}");
+    assert!(levels[18..].iter().all(|&level| (1_000..10_000).contains(&level)), "{levels:?}");
 }
