@@ -120,7 +120,7 @@ describe('voice', { skip }, () => {
     await cy.leave();
   });
 
-  it('a recording is sent after the user has left its chat, and after the connection has returned', async () => {
+  it('a recording is sent after the user has left its chat, and after the connection has returned', async (t) => {
     const gus = await Person.login('Gus', PHONE);
     const { page } = gus;
     await gus.begin('hal');
@@ -131,6 +131,7 @@ describe('voice', { skip }, () => {
       await page.locator('.message').getByRole('progressbar').waitFor();
     };
     const hal = client({ url: Person.server.origin });
+    t.after(() => hal.disconnect());
     await hal.connect(await Person.server.token('hal'));
     const received = (count) => until('the recording has arrived', async () => (await hal.history(1, 'gus')).messages.filter(({ content }) => content.content).length === count);
     await page.evaluate(() => {
@@ -157,11 +158,10 @@ describe('voice', { skip }, () => {
 
     await gus.open('hal');
     await page.context().setOffline(true);
-    await page.getByText('when you are back online').waitFor();
+    await page.locator('#banner-text').getByText('when you are back online').waitFor();
     await record();
     await page.context().setOffline(false);
     await received(2);
-    await hal.disconnect();
     await gus.leave();
   });
 
