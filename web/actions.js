@@ -203,7 +203,10 @@ export class Actions {
   async #leave(c) {
     const { name } = this.store.people.peer(c);
     const isRoom = c.kind === KIND.room;
-    if (!isRoom && !(await confirm(t('group.leave.confirm', { name }), t('group.leave')))) return;
+    const { uploads } = this.page;
+    const question = [!isRoom && t('group.leave.confirm', { name }), uploads.unsent(c.key).length && t('files.unsent')].filter(Boolean).join(' ');
+    if (question && !(await confirm(question, t(isRoom ? 'room.leave' : 'group.leave')))) return;
+    for (const item of uploads.unsent(c.key)) uploads.drop(item);
     const wasOpen = this.store.open === c.key;
     this.page.memory.setDraft(c.key, '');
     await this.attempt(isRoom ? this.rooms.leave(c.target) : this.groups.leave(c.key));

@@ -235,7 +235,8 @@ function ended(error) {
 }
 
 async function askToLogOut() {
-  if (current?.via !== 'invitation' || (await confirm(t('logout.invited'), t('logout')))) await logOut();
+  const warning = [page?.uploads.busy && t('files.unsent'), current?.via === 'invitation' && t('logout.invited')].filter(Boolean).join(' ');
+  if (!warning || (await confirm(warning, t('logout')))) await logOut();
 }
 
 /** Reloads the page, which then shows the login. @param {string} [error] code of an error that the login explains */

@@ -397,6 +397,7 @@ export class Page {
 
   #leaveThread() {
     const key = this.store.open;
+    this.composer?.discardRecording();
     this.root.dataset.screen = 'list';
     this.memory.setOpen('');
     player().stop();

@@ -24,28 +24,37 @@ const WAV_RATE = 24;
  * @param {string[]} nodes their addresses
  * @param {string} route
  * @param {Uint8Array<ArrayBuffer> | Int16Array<ArrayBuffer>} body
+ * @param {AbortSignal} [signal]
  * @returns {Promise<Response>} a successful one
- * @throws {Error} with the `code` of the node, or `network`
+ * @throws {Error} with the `code` of the node, or `network`; and with `temporary`, if a later call can succeed
  */
-export async function convert(nodes, route, body) {
+export async function convert(nodes, route, body, signal) {
   let failure;
   for (const pause of PAUSES) {
     if (pause) await new Promise((resolve) => setTimeout(resolve, pause * (0.5 + Math.random())));
     for (const node of nodes) {
-      const response = await post(`${node}/v1/voice/${route}`, body);
+      const response = await post(`${node}/v1/voice/${route}`, body, signal);
+      signal?.throwIfAborted();
       if (response?.ok) return response;
       const { msg, code = 'network' } = (await response?.json().catch(() => null)) ?? {};
       const reason = msg ?? (response ? `status ${response.status}` : `${node} is unreachable`);
-      failure = Object.assign(new Error(`cannot convert the sound: ${reason}`), { code });
-      if (response && FINAL.includes(response.status)) throw failure;
+      failure = Object.assign(new Error(`cannot convert the sound: ${reason}`), { code, temporary: !response || !FINAL.includes(response.status) });
+      if (!failure.temporary) throw failure;
     }
   }
   throw failure;
 }
 
-/** @param {string} url @param {ArrayBufferView<ArrayBuffer>} body @returns {Promise<Response | null>} one that has arrived completely, or null */
-async function post(url, body) {
+/**
+ * @param {string} url
+ * @param {ArrayBufferView<ArrayBuffer>} body
+ * @param {AbortSignal} [signal]
+ * @returns {Promise<Response | null>} one that has arrived completely, or null
+ */
+async function post(url, body, signal) {
+  if (signal?.aborted) return null;
   const request = new AbortController();
+  signal?.addEventListener('abort', () => request.abort(), { once: true });
   /** @param {number} bytes */
   const limit = (bytes) => setTimeout(() => request.abort(), PATIENCE + bytes / SLOWEST);
   let timer = limit(body.byteLength);

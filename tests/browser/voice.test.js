@@ -124,11 +124,14 @@ describe('voice', { skip }, () => {
     const gus = await Person.login('Gus', PHONE);
     const { page } = gus;
     await gus.begin('hal');
+    const isListening = 'microphones.some((stream) => stream.active)';
+    const begin = () => until('the recorder is shown', () => page.evaluate("document.getElementById('record').click(), !document.getElementById('recording').hidden"));
     const record = async () => {
-      await page.locator('#record').tap();
+      await begin();
       await until('a second is recorded', async () => (await page.textContent('#record-time')) >= '0:01');
-      await page.locator('#record-send').tap();
-      await page.locator('.message').getByRole('progressbar').waitFor();
+      await page.evaluate(() => ['record-send', 'record'].forEach((id) => document.getElementById(id).click())); // a double tap
+      await page.locator('.message').locator('.upload').getByText('Sending').waitFor();
+      assert.equal(await page.evaluate(isListening), false);
     };
     const hal = client({ url: Person.server.origin });
     t.after(() => hal.disconnect());
@@ -136,6 +139,7 @@ describe('voice', { skip }, () => {
     const received = (count) => until('the recording has arrived', async () => (await hal.history(1, 'gus')).messages.filter(({ content }) => content.content).length === count);
     await page.evaluate(() => {
       const { fetch } = window;
+      window.microphones = [];
       const released = new Promise((resolve) => (window.release = resolve));
       window.fetch = async (url, options) => {
         if (/voice\/encode/.test(url)) await released;
@@ -144,6 +148,7 @@ describe('voice', { skip }, () => {
       navigator.mediaDevices.getUserMedia = async () => {
         const context = new AudioContext();
         const [source, microphone] = [new OscillatorNode(context), context.createMediaStreamDestination()];
+        window.microphones.push(microphone.stream);
         source.connect(microphone);
         source.start();
         return microphone.stream;
@@ -151,8 +156,9 @@ describe('voice', { skip }, () => {
     });
     await record();
     await inspect(gus, 'voice-sending-phone');
-    await page.goBack();
-    await page.locator('#record').waitFor({ state: 'hidden' });
+    await begin();
+    await page.locator('#back').tap();
+    await holds(page, `!${isListening}`);
     await page.evaluate('release()');
     await received(1);
 

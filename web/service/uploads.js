@@ -22,11 +22,12 @@ import { code } from './chat.js';
 /**
  * @typedef {object} Recording
  * @property {number} duration seconds
- * @property {() => Promise<object>} convert lets a node make the content of its message. Fails with the code `network` if no node has responded
+ * @property {(signal: AbortSignal) => Promise<object>} convert lets a node make the content of its message. Fails with the code `network` if no node has responded
  */
 
 /**
  * @typedef {object} Job
+ * @property {Item} item its message
  * @property {number} size bytes, or 0 if there is no progress to show
  * @property {(options: Transfer) => Promise<object>} run returns the content
  * @property {AbortController} abort
@@ -60,6 +61,11 @@ export class Uploads {
     return this.#jobs.size > 0;
   }
 
+  /** The messages of a conversation that are not uploaded yet. @param {string} key */
+  unsent(key) {
+    return [...this.#jobs.values()].map(({ item }) => item).filter(({ kind, target }) => keyOf(kind, target) === key);
+  }
+
   /** @param {string} key of the conversation @param {Attachment} attachment */
   send(key, attachment) {
     this.#add(this.chat.addPending(key, attachment.type, attachment.content), attachment.blob.size, (transfer) => this.#upload(attachment, transfer));
@@ -67,13 +73,13 @@ export class Uploads {
 
   /** @param {string} key of the conversation @param {Recording} recording */
   sendRecording(key, { duration, convert }) {
-    this.#add(this.chat.addPending(key, 'RC:VcMsg', { content: '', duration }), 0, ({ signal }) => this.#whenConnected(convert, signal));
+    this.#add(this.chat.addPending(key, 'RC:VcMsg', { content: '', duration }), 0, ({ signal }) => this.#convert(convert, signal));
   }
 
   /** @param {Item | null} item @param {Job['size']} size @param {Job['run']} run */
   #add(item, size, run) {
     if (!item) return;
-    this.#jobs.set(item.local ?? '', { size, run, abort: new AbortController() });
+    this.#jobs.set(item.local ?? '', { item, size, run, abort: new AbortController() });
     this.#enqueue(item);
   }
 
@@ -124,8 +130,13 @@ export class Uploads {
     }
   }
 
-  /** Begins again after each loss of the connection. @param {() => Promise<object>} work @param {AbortSignal} signal */
-  async #whenConnected(work, signal) {
+  /**
+   * Converts a recording when there is a connection, and again if that is lost meanwhile. Any other failure is shown, and the user can retry.
+   *
+   * @param {Recording['convert']} convert
+   * @param {AbortSignal} signal
+   */
+  async #convert(convert, signal) {
     let wasLost = false;
     const watch = () => (wasLost ||= this.connection.lost);
     this.connection.addEventListener('change', watch);
@@ -134,7 +145,7 @@ export class Uploads {
         await this.connection.established(signal);
         wasLost = false;
         try {
-          return await work();
+          return await convert(signal);
         } catch (e) {
           if (code(e) !== 'network' || !wasLost) throw e;
         }

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seeded } from '../../sdk/js/test/support/random.js';
 import { Chat } from '../service/chat.js';
+import { Connection } from '../service/connection.js';
 import { Uploads } from '../service/uploads.js';
 import { prepare } from '../view/attachments.js';
 import { withoutMetadata } from '../view/metadata.js';
@@ -55,10 +56,13 @@ function uploading() {
     started.push({ ...options, resolve, reject });
     options.signal.onabort = () => reject(options.signal.reason);
   });
-  const uploads = new Uploads(client, store, new Chat(client, store, () => 'away'));
+  const connection = new Connection(client, async () => {});
+  const uploads = new Uploads(client, store, new Chat(client, store, () => 'away'), connection);
   const { key } = store.conversation(1, 'bo');
   const send = (name, more) => uploads.send(key, { blob: new Blob(['1234']), name, type: 'RC:FileMsg', content: { name }, field: 'fileUrl', ...more });
-  return { uploads, started, send, items: () => store.thread(key).items, sent: () => client.requests('send').map(([m]) => m.content) };
+  const record = () => uploads.sendRecording(key, { duration: 1, convert: (signal) => client.upload(null, { signal }) });
+  const setLost = (lost) => Object.assign(connection, { lost }).dispatchEvent(new Event('change'));
+  return { uploads, key, started, send, record, setLost, items: () => store.thread(key).items, sent: () => client.requests('send').map(([m]) => m.content) };
 }
 
 test('files are sent in their order, and a cancelled one is left out', async () => {
@@ -93,6 +97,45 @@ test('a failed upload can be repeated, and a photo is sent inline if the server 
   started[2].resolve({ url: 'link' });
   await settle();
   assert.deepEqual(sent(), [{ content: 'small' }, { name: 'a', fileUrl: 'link' }]);
+});
+
+test('a recording waits for the connection, and begins again only after its loss', async () => {
+  const { uploads, started, record, setLost, items, sent } = uploading();
+  setLost(true);
+  record();
+  await settle();
+  assert.equal(started.length, 0);
+  setLost(false);
+  await settle();
+  setLost(true);
+  setLost(false);
+  started[0].reject(error('network'));
+  await settle();
+  started[1].reject(error('network'));
+  await settle();
+  assert.deepEqual([started.length, items()[0].error], [2, 'network']);
+  uploads.retry(items()[0]);
+  await settle();
+  started[2].resolve({ content: 'amr', duration: 1 });
+  await settle();
+  assert.deepEqual(sent(), [{ content: 'amr', duration: 1 }]);
+});
+
+test('a cancelled recording does not hold up the next one, whether it waits or is converted', async () => {
+  for (const isLost of [true, false]) {
+    const { uploads, key, started, record, setLost, sent } = uploading();
+    setLost(isLost);
+    record();
+    record();
+    await settle();
+    uploads.drop(uploads.unsent(key)[0]);
+    setLost(false);
+    await settle();
+    assert.deepEqual(started.map(({ signal }) => signal.aborted), isLost ? [false] : [true, false]);
+    started.at(-1).resolve({ content: 'second' });
+    await settle();
+    assert.deepEqual([sent(), uploads.unsent(key)], [[{ content: 'second' }], []]);
+  }
 });
 
 // Node.js decodes no pictures.

@@ -50,12 +50,13 @@ export async function loudness(file, needed) {
  * Converts a recording, with the best quality that fits into a message.
  *
  * @param {Float32Array} samples at `AMR_RATE`
+ * @param {AbortSignal} signal
  */
-export async function toAmr(samples) {
+export async function toAmr(samples, signal) {
   const mode = AMR_MODES.find(([, size]) => (samples.length / AMR_FRAME + 1) * size <= FILE_LIMIT);
   if (!mode) throw Object.assign(new Error('the recording is too long'), { code: 'too_large' });
   const pcm = Int16Array.from(samples, (sample) => Math.max(-1, Math.min(1, sample)) * 0x7fff);
-  const response = await convert(ownNodes(), `encode?bitrate=${mode[0]}`, pcm);
+  const response = await convert(ownNodes(), `encode?bitrate=${mode[0]}`, pcm, signal);
   return new Uint8Array(await response.arrayBuffer());
 }
 

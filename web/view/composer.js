@@ -38,6 +38,9 @@ import { askFiles } from './send-files.js';
  * @property {(key: string, reply: Subject | null) => void} keepReply
  */
 
+/** The button that starts a recording takes the place of the one that sends it, so it ignores clicks for this time, ms. */
+const DOUBLE_CLICK = 500;
+
 export class Composer {
   /** @type {Recorder | null} */
   #recorder = null;
@@ -46,6 +49,8 @@ export class Composer {
   #subject = null;
   /** The draft, while the field has the text of a subject. @type {string | null} */
   #aside = null;
+  /** When the last recording was sent, by `performance.now()`. */
+  #sentAt = -Infinity;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #ticker;
 
@@ -98,7 +103,7 @@ export class Composer {
   open(key, name, draft) {
     this.input.setAttribute('aria-label', t('compose.label', { name }));
     if (key === this.#key) return;
-    if (this.#recorder) this.#endRecording();
+    this.discardRecording();
     this.#key = key;
     this.#setSubject(this.actions.reply(key));
     this.input.value = draft;
@@ -228,7 +233,7 @@ export class Composer {
   // ---- recordings ----
 
   async #startRecording() {
-    if (this.#recorder) return;
+    if (this.#recorder || performance.now() < this.#sentAt + DOUBLE_CLICK) return;
     const recorder = new Recorder();
     this.#recorder = recorder;
     try {
@@ -266,12 +271,18 @@ export class Composer {
     const recorder = this.#recorder;
     if (!recorder) return;
     const [key, finished] = [this.#key, recorder.finish()];
+    this.#sentAt = performance.now();
     this.#endRecording();
     try {
       this.actions.record(key, await finished);
     } catch (e) {
       toast(t(`record.${e instanceof RecordError ? e.code : 'failed'}`));
     }
+  }
+
+  /** Turns the microphone off, if it is on. */
+  discardRecording() {
+    if (this.#recorder) this.#endRecording();
   }
 
   #endRecording() {

@@ -128,9 +128,8 @@ function drawUpload(note, { loaded, total }, cancel) {
     fill(note, h('div', { class: 'upload' }, h('progress', { 'aria-label': t('files.progress') }), h('span'),
       h('button', { type: 'button', class: 'link', onclick: cancel }, t('cancel'))));
   }
-  if (!total) return; // the bar only shows activity
-  Object.assign(/** @type {Element} */ (note.querySelector('progress')), { max: total, value: loaded });
-  setText(/** @type {Element} */ (note.querySelector('span')), `${bytes(loaded)} / ${bytes(total)}`);
+  Object.assign(/** @type {Element} */ (note.querySelector('progress')), { hidden: !total, max: total, value: loaded });
+  setText(/** @type {Element} */ (note.querySelector('span')), total ? `${bytes(loaded)} / ${bytes(total)}` : t('progress.sending'));
 }
 
 /** @param {import('../model/types.js').Readers} readers */

@@ -10,8 +10,6 @@ import { audioType, fromBase64 } from './sniff.js';
 
 /** @typedef {'broken' | 'unreachable'} Failure `unreachable`: another attempt can succeed */
 
-/** Codes with which the conversion of a good clip fails. */
-const TEMPORARY = ['network', 'busy', 'rate_limited'];
 /** Larger files are streamed by the browser, and have no waveform, bytes. */
 const FETCH_LIMIT = 4_000_000;
 
@@ -83,7 +81,7 @@ class Player extends EventTarget {
     this.dispatchEvent(new Event('change'));
     let isTemporary = false;
     const file = await clipBytes(clip).then((bytes) => bytes && playable(bytes)).catch((e) => {
-      isTemporary = TEMPORARY.includes(e?.code);
+      isTemporary = e?.temporary === true;
       return null;
     });
     if (turn !== this.#turn) return false;

@@ -96,7 +96,7 @@ export class Recorder extends EventTarget {
     if (this.seconds < 0.6 || !this.#parts.length) throw new RecordError('short');
     const samples = await samplesOf(new Uint8Array(await new Blob(this.#parts).arrayBuffer()));
     const duration = Math.max(1, Math.min(MAX_SECONDS, Math.round(samples.length / AMR_RATE)));
-    return { duration, convert: async () => ({ content: toBase64(await toAmr(samples)), duration }) };
+    return { duration, convert: async (signal) => ({ content: toBase64(await toAmr(samples, signal)), duration }) };
   }
 
   cancel() {

@@ -110,7 +110,7 @@ impl Reservation {
         self.payer.as_ref().map(|(_, queue)| &**queue)
     }
 
-    /// Charges the address with the work of a job that starts now.
+    /// Charges the address with all the work of a job, before it waits for its turn.
     pub fn pay(&self, work: usize, now: Instant) -> Result<(), Failure> {
         let mut usage = self.quotas.0.lock();
         let Some(account) = self.account(&mut usage) else { return Ok(()) };
