@@ -3,7 +3,7 @@
 use crate::failure::Failure;
 use hongyan_support::metrics::{Counter, Family, Histogram, LATENCY};
 
-/// The outcome of a request that has succeeded. The others are the codes of [`Failure`].
+/// The label of successful requests. Failed ones have the code of their [`Failure`].
 pub const OK: &str = "ok";
 
 hongyan_support::metrics! {

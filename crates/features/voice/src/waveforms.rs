@@ -14,7 +14,7 @@ const CAPACITY: usize = 10_000;
 pub struct Waveforms(Mutex<HashMap<[u8; 32], Arc<OnceCell<Levels>>>>);
 
 impl Waveforms {
-    /// The place for the waveform of a clip. One request fills it, and the others wait for that one.
+    /// Returns the cache entry of a clip. The first request measures the waveform, and concurrent ones wait for it.
     pub fn of(&self, file: &[u8]) -> Arc<OnceCell<Levels>> {
         let hash = Sha256::digest(file).into();
         let mut cells = self.0.lock();

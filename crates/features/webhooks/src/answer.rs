@@ -54,7 +54,7 @@ impl Answer {
     }
 }
 
-/// A field of an answer as text. An object stands for its JSON. `None` if it is missing or empty.
+/// Returns a field as text, with an object serialised as JSON. `None` if the field is missing or empty.
 fn text(value: &Value) -> Option<String> {
     match value {
         Value::String(text) => Some(text.clone()).filter(|text| !text.is_empty()),
