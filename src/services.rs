@@ -59,7 +59,7 @@ pub struct Services {
     pub push: Arc<Push>,
     /// The search for messages.
     pub search: Arc<Search>,
-    /// Invitations and OpenID Connect.
+    /// Invitations, OpenID Connect and devices.
     pub sign_in: Arc<SignIn>,
     /// The conversion of voice messages.
     pub voice: Arc<Voice>,
@@ -117,6 +117,7 @@ impl Services {
         tasks.spawn("sign_outs", &(self.sign_in.clone(), edge.clone()), |(sign_in, edge)| async move {
             sign_in.sign_outs.follow(|| edge.end_signed_out_sessions()).await;
         });
+        tasks.spawn("device_offers", &self.sign_in, SignIn::sweep_offers);
         tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
             hongyan_hub::recalls::run(hub, calls)
         });

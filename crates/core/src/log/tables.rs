@@ -89,6 +89,8 @@ tables! {
     INVITATIONS = 120, Data::Shared;
     /// Tokens that were signed out, by a hash.
     SIGN_OUTS = 121, Data::Shared;
+    /// A user's logins from invitations, providers and other devices, by the hash that names a token in [`Self::SIGN_OUTS`].
+    LOGINS = 122, Data::Personal("logins");
 }
 
 impl Table {

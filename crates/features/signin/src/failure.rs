@@ -8,9 +8,11 @@ use axum::{
 use hongyan_core::{replica::Refused, store::StoreError};
 use hongyan_hub::NotRegistered;
 use hongyan_oidc::Kind;
+use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+/// Nodes send it to each other, so new variants go at the end.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Reason {
     BadRequest,
     InvitationInvalid,
@@ -30,6 +32,18 @@ pub(super) enum Reason {
     /// A node of the cluster is too old.
     NotSupported,
     Busy,
+    /// The token is malformed, has expired, or was revoked.
+    TokenInvalid,
+    /// The token is valid, but cannot do this.
+    NotAllowed,
+    DeviceUnknown,
+    TooManyDevices,
+    TooManyCodes,
+    CodeInvalid,
+    CodeExpired,
+    CodeUsed,
+    /// The first device has refused the code, or its login has ended.
+    CodeRefused,
 }
 
 impl Reason {
@@ -49,12 +63,21 @@ impl Reason {
             Self::Deactivated => ("deactivated", StatusCode::FORBIDDEN),
             Self::NotSupported => ("not_supported", StatusCode::BAD_REQUEST),
             Self::Busy => ("busy", StatusCode::SERVICE_UNAVAILABLE),
+            Self::TokenInvalid => ("token_invalid", StatusCode::UNAUTHORIZED),
+            Self::NotAllowed => ("not_allowed", StatusCode::FORBIDDEN),
+            Self::DeviceUnknown => ("device_unknown", StatusCode::NOT_FOUND),
+            Self::TooManyDevices => ("too_many_devices", StatusCode::CONFLICT),
+            Self::TooManyCodes => ("too_many_codes", StatusCode::TOO_MANY_REQUESTS),
+            Self::CodeInvalid => ("code_invalid", StatusCode::UNAUTHORIZED),
+            Self::CodeExpired => ("code_expired", StatusCode::GONE),
+            Self::CodeUsed => ("code_used", StatusCode::GONE),
+            Self::CodeRefused => ("code_refused", StatusCode::FORBIDDEN),
         }
     }
 }
 
 /// A reason and its explanation, which contains no secret.
-#[derive(Clone, Debug, thiserror::Error)]
+#[derive(Clone, Debug, Serialize, Deserialize, thiserror::Error)]
 #[error("{message}")]
 pub(super) struct Failure {
     pub reason: Reason,

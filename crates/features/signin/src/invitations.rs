@@ -4,7 +4,7 @@
 //! Of the nodes that are linked, rendezvous hashing selects the one that writes this record, so two browsers cannot both be first.
 
 use super::{
-    SignIn, digest,
+    SignIn, Via, digest,
     failure::{Failure, Reason},
     hash,
 };
@@ -98,7 +98,12 @@ impl SignIn {
     }
 
     /// Uses an invitation, and returns a token. If the response is lost, the same `key` gets the same token again.
-    pub(super) async fn accept(&self, invitation: &str, key: &str) -> Result<(UserKey, String), Failure> {
+    pub(super) async fn accept(
+        &self,
+        invitation: &str,
+        key: &str,
+        label: String,
+    ) -> Result<(UserKey, String), Failure> {
         let (Claims { user, issued, .. }, known) = self.usable(invitation, key).await?;
         let wanted = Use { browser: browser(key), at: self.hub.now().max(issued) };
         let first = match known {
@@ -106,7 +111,7 @@ impl SignIn {
             None => self.enter(digest(&user, issued), wanted).await?,
         };
         self.check_use(&user, &first, key)?;
-        let token = self.token(&user, first.at)?;
+        let token = self.log_in(&user, first.at, Via::Invitation, label).await?;
         Ok((user, token))
     }
 

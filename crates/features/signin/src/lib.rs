@@ -1,15 +1,17 @@
-//! How people get a token without a back end, and give it up: invitations and OpenID Connect. `docs/sign-in.md` describes them.
+//! How people get a token without a back end, and give it up: invitations, OpenID Connect and other devices. `docs/sign-in.md` describes them.
 //!
 //! | module | purpose |
 //! | --- | --- |
 //! | `invitations` | links that work once |
 //! | `oidc`, `identity` | the code flow, and the user behind the claims. `hongyan-oidc` makes the requests |
+//! | `devices` | the list of a user's logins, and how one device adds another |
 //! | `sign_outs` | single tokens that were revoked |
 //! | `routes`, `failure` | HTTP for the chat page |
 //!
-//! Invariants: no node keeps the state of an unfinished sign-in, so any node can finish it. Records are named after hashes, and contain
-//! neither secrets nor user ids.
+//! Invariants: no node keeps the state of an unfinished sign-in with an invitation or a provider, so any node can finish it. Records are named
+//! after hashes, and contain no secrets. Only those of devices name a user.
 
+mod devices;
 mod failure;
 mod identity;
 pub mod invitations;
@@ -17,6 +19,7 @@ mod oidc;
 mod routes;
 mod sign_outs;
 
+pub use devices::{Device, Login, Via};
 pub use sign_outs::SignOuts;
 
 use failure::{Failure, Reason};
@@ -27,16 +30,22 @@ use hongyan_core::{
     model::{NodeId, Timestamp, UserKey},
     token::{self, Claims},
 };
-use hongyan_hub::{Hub, apps::SharedApps, peer_calls::PeerCalls};
+use hongyan_hub::{Hub, ReadQuota, apps::SharedApps, peer_calls::PeerCalls};
 use hongyan_interfaces::sign_in::{MAX_NAME, SignIns};
 use sha2::{Digest as _, Sha256};
 use std::sync::Arc;
 
 const DAY_US: u64 = 86_400_000_000;
+/// Lists of devices that a node reads at a time.
+const LIST_READS: usize = 2;
+/// Milliseconds per second that these reads can take.
+const LIST_TIME: u32 = 250;
 
 /// See the module documentation.
 pub struct SignIn {
     hub: Hub,
+    /// The hub with the quota for lists of devices.
+    listing: Hub,
     apps: SharedApps,
     node: NodeId,
     calls: PeerCalls,
@@ -44,6 +53,7 @@ pub struct SignIn {
     lifetime: u64,
     ledger: Arc<invitations::Ledger>,
     providers: hongyan_oidc::Providers,
+    adding: devices::Adding,
     /// The tokens that were signed out.
     pub sign_outs: SignOuts,
 }
@@ -77,16 +87,28 @@ impl SignIn {
     /// Answers other nodes from now on. Contacts no provider.
     #[must_use]
     pub fn new(config: &Config, hub: &Hub, apps: &SharedApps, calls: &PeerCalls) -> Arc<Self> {
-        Arc::new(Self {
+        let this = Arc::new(Self {
             hub: hub.clone(),
+            listing: hub.with_quota(Arc::new(ReadQuota::new(LIST_READS, LIST_TIME))),
             apps: apps.clone(),
             node: NodeId::of(&config.node),
             calls: calls.clone(),
             lifetime: u64::from(config.tokens.lifetime) * DAY_US,
             ledger: invitations::Ledger::new(hub, calls),
             providers: hongyan_oidc::Providers::default(),
+            adding: devices::Adding::default(),
             sign_outs: SignOuts::new(hub),
-        })
+        });
+        this.answer_steps();
+        this
+    }
+
+    /// A node that is starting may lack bans and used invitations.
+    fn require_ready(&self) -> Result<(), Failure> {
+        match self.hub.why_not_ready() {
+            Some(why) => Err(Failure::new(Reason::Busy, format!("{why}. Try again in a moment"))),
+            None => Ok(()),
+        }
     }
 
     /// Refuses users who are banned or deactivated.
@@ -114,11 +136,23 @@ impl SignIn {
         }
     }
 
-    /// A token like those of the server API.
-    fn token(&self, user: &UserKey, issued: Timestamp) -> Result<String, Failure> {
+    /// The expiry of a token that is issued at this time.
+    fn expiry(&self, issued: Timestamp) -> Option<Timestamp> {
+        (self.lifetime > 0).then(|| issued.plus(self.lifetime))
+    }
+
+    /// Issues a token like those of the server API, and records it as a device.
+    async fn log_in(
+        &self,
+        user: &UserKey,
+        issued: Timestamp,
+        via: Via,
+        label: String,
+    ) -> Result<String, Failure> {
         let unknown = || Failure::new(Reason::NotConfigured, "the app is unknown or disabled");
         let secret = self.apps.secret(user.app()).ok_or_else(unknown)?;
-        let expires = (self.lifetime > 0).then(|| issued.plus(self.lifetime));
-        Ok(token::issue(&secret, &Claims { user: user.clone(), issued, expires }))
+        let claims = Claims { user: user.clone(), issued, expires: self.expiry(issued) };
+        self.remember(user, Login::new(&claims, &secret, via, label, issued)).await;
+        Ok(token::issue(&secret, &claims))
     }
 }

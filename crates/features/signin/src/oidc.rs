@@ -4,7 +4,7 @@
 //! HMACs of the flow with the app's secret. So every node can finish a sign-in, and only for the browser that has begun it.
 
 use super::{
-    SignIn,
+    SignIn, Via,
     failure::{Failure, Reason},
     identity::{Claims, Identity},
 };
@@ -93,7 +93,11 @@ impl SignIn {
     }
 
     /// Exchanges the code, registers the user, and returns a token.
-    pub(super) async fn finish(&self, callback: Callback) -> Result<(UserKey, String), Failure> {
+    pub(super) async fn finish(
+        &self,
+        callback: Callback,
+        label: String,
+    ) -> Result<(UserKey, String), Failure> {
         let expired =
             || Failure::new(Reason::Expired, "the sign-in has expired, or was begun in another browser");
         let bytes = URL_SAFE_NO_PAD.decode(&callback.flow).map_err(|_| expired())?;
@@ -131,7 +135,7 @@ impl SignIn {
         };
         let portrait = portrait.filter(|_| !(account.has_portrait && app.profile.portrait));
         self.hub.register(&user, name, portrait).await?;
-        let token = self.token(&user, self.hub.now())?;
+        let token = self.log_in(&user, self.hub.now(), Via::Provider, label).await?;
         Ok((user, token))
     }
 }

@@ -1,14 +1,15 @@
-//! The routes below `/v1/sign-in` and `/v1/sign-out`. Each takes a JSON object, so that no secret is part of a URL.
+//! The routes below `/v1/sign-in`, `/v1/sign-out` and `/v1/devices`. Each takes a JSON object, so that no secret is part of a URL.
 
 use super::{
-    SignIn,
+    Device, SignIn,
+    devices::{self, Progress},
     failure::{Failure, Reason},
 };
 use axum::{
     Json, Router,
     body::Bytes,
     extract::{DefaultBodyLimit, State},
-    http::{HeaderValue, header},
+    http::{HeaderMap, HeaderValue, header},
     middleware::map_response,
     response::Response,
     routing::post,
@@ -34,8 +35,40 @@ struct Invitation {
 }
 
 #[derive(Deserialize)]
-struct SignOut {
+struct Token {
     token: String,
+}
+
+#[derive(Deserialize)]
+struct DeviceSignOut {
+    token: String,
+    id: String,
+}
+
+#[derive(Deserialize)]
+struct Offer {
+    token: String,
+    url: String,
+}
+
+#[derive(Deserialize)]
+struct Request {
+    code: String,
+    /// A random text of the browser.
+    key: String,
+}
+
+#[derive(Deserialize)]
+struct OwnCode {
+    token: String,
+    code: String,
+}
+
+#[derive(Deserialize)]
+struct Confirmation {
+    token: String,
+    code: String,
+    allow: bool,
 }
 
 impl SignIn {
@@ -47,16 +80,20 @@ impl SignIn {
             .route("/v1/sign-in/begin", post(begin))
             .route("/v1/sign-in/finish", post(finish))
             .route("/v1/sign-out", post(sign_out))
+            .route("/v1/devices/list", post(list))
+            .route("/v1/devices/sign-out", post(sign_out_device))
+            .route("/v1/devices/offer", post(offer))
+            .route("/v1/devices/request", post(request))
+            .route("/v1/devices/status", post(status))
+            .route("/v1/devices/confirm", post(confirm))
             .layer(DefaultBodyLimit::max(MAX_BODY))
             .layer(map_response(no_store))
             .with_state(self.clone())
     }
 
-    /// Decodes a request. A node that is starting may lack bans and used invitations.
+    /// Decodes a request, if the node is ready.
     fn parse<T: DeserializeOwned>(&self, body: &[u8], fields: &str) -> Result<T, Failure> {
-        if let Some(why) = self.hub.why_not_ready() {
-            return Err(Failure::new(Reason::Busy, format!("{why}. Try again in a moment")));
-        }
+        self.require_ready()?;
         let invalid =
             |_| Failure::new(Reason::BadRequest, format!("the body must be a JSON object with {fields}"));
         serde_json::from_slice(body).map_err(invalid)
@@ -74,21 +111,31 @@ fn report(failure: &Failure) {
     }
 }
 
-async fn invitation(State(this): Shared, body: Bytes) -> Reply {
-    let Invitation { invitation, key } = this.parse(&body, "invitation")?;
-    let (user, name) = this.invited(&invitation, &key).await?;
-    Ok(Json(json!({ "userId": user.id(), "name": &*name })))
-}
-
-async fn accept(State(this): Shared, body: Bytes) -> Reply {
-    let Invitation { invitation, key } = this.parse(&body, "invitation and key")?;
+fn check_key(key: &str) -> Result<(), Failure> {
     if key.len() < MIN_KEY {
         return Err(Failure::new(
             Reason::BadRequest,
             format!("key must be a random text of at least {MIN_KEY} bytes"),
         ));
     }
-    let (user, token) = this.accept(&invitation, &key).await?;
+    Ok(())
+}
+
+fn label(headers: &HeaderMap) -> String {
+    let user_agent = headers.get(header::USER_AGENT).map(HeaderValue::as_bytes).unwrap_or_default();
+    devices::label(&String::from_utf8_lossy(user_agent))
+}
+
+async fn invitation(State(this): Shared, body: Bytes) -> Reply {
+    let Invitation { invitation, key } = this.parse(&body, "invitation")?;
+    let (user, name) = this.invited(&invitation, &key).await?;
+    Ok(Json(json!({ "userId": user.id(), "name": &*name })))
+}
+
+async fn accept(State(this): Shared, headers: HeaderMap, body: Bytes) -> Reply {
+    let Invitation { invitation, key } = this.parse(&body, "invitation and key")?;
+    check_key(&key)?;
+    let (user, token) = this.accept(&invitation, &key, label(&headers)).await?;
     Ok(Json(json!({ "userId": user.id(), "token": token })))
 }
 
@@ -97,17 +144,69 @@ async fn begin(State(this): Shared, body: Bytes) -> Reply {
     Ok(Json(json!({ "url": url, "flow": flow })))
 }
 
-async fn finish(State(this): Shared, body: Bytes) -> Reply {
-    let (user, token) = this.finish(this.parse(&body, "flow, state and code")?).await.inspect_err(report)?;
+async fn finish(State(this): Shared, headers: HeaderMap, body: Bytes) -> Reply {
+    let callback = this.parse(&body, "flow, state and code")?;
+    let (user, token) = this.finish(callback, label(&headers)).await.inspect_err(report)?;
     Ok(Json(json!({ "userId": user.id(), "token": token })))
 }
 
 /// A token that is not valid needs no revocation.
 async fn sign_out(State(this): Shared, body: Bytes) -> Reply {
-    let SignOut { token } = this.parse(&body, "token")?;
+    let Token { token } = this.parse(&body, "token")?;
     let verified = this.apps.now().verify(&token, this.hub.now());
     if let Ok((claims, _)) = verified {
-        this.sign_outs.add(&claims.user, claims.issued).await?;
+        this.sign_out(&claims.user, claims.issued).await?;
     }
+    Ok(Json(json!({})))
+}
+
+async fn list(State(this): Shared, body: Bytes) -> Reply {
+    let Token { token } = this.parse(&body, "token")?;
+    let caller = this.caller(&token).await?;
+    let (devices, more) = this.list(&caller).await?;
+    let describe = |Device { id, login }| {
+        json!({
+            "id": &*id,
+            "label": login.label,
+            "via": login.via,
+            "created": login.created.millis(),
+            "current": login.issued == caller.claims.issued,
+        })
+    };
+    let devices: Vec<_> = devices.into_iter().map(describe).collect();
+    Ok(Json(json!({ "devices": devices, "more": more, "can_add": caller.can_add() })))
+}
+
+async fn sign_out_device(State(this): Shared, body: Bytes) -> Reply {
+    let DeviceSignOut { token, id } = this.parse(&body, "token and id")?;
+    this.sign_out_for(&this.caller(&token).await?, &id).await?;
+    Ok(Json(json!({})))
+}
+
+async fn offer(State(this): Shared, body: Bytes) -> Reply {
+    let Offer { token, url } = this.parse(&body, "token and url")?;
+    Ok(Json(json!(this.offer(&token, &url).await?)))
+}
+
+async fn request(State(this): Shared, headers: HeaderMap, body: Bytes) -> Reply {
+    let Request { code, key } = this.parse(&body, "code and key")?;
+    check_key(&key)?;
+    let (user, progress) = this.request(&code, &key, label(&headers)).await?;
+    Ok(Json(match progress {
+        Progress::Waiting { name, check } => {
+            json!({ "state": "waiting", "userId": user.id(), "name": &*name, "check": check })
+        }
+        Progress::Granted { token } => json!({ "state": "granted", "userId": user.id(), "token": token }),
+    }))
+}
+
+async fn status(State(this): Shared, body: Bytes) -> Reply {
+    let OwnCode { token, code } = this.parse(&body, "token and code")?;
+    Ok(Json(json!(this.status(&token, &code).await?)))
+}
+
+async fn confirm(State(this): Shared, body: Bytes) -> Reply {
+    let Confirmation { token, code, allow } = this.parse(&body, "token, code and allow")?;
+    this.confirm(&token, &code, allow).await?;
     Ok(Json(json!({})))
 }

@@ -32,14 +32,16 @@ impl SignOuts {
         !known.is_empty() && known.contains(&digest(user, issued))
     }
 
+    pub(super) fn contains_digest(&self, digest: u128) -> bool {
+        self.known.read().contains(&digest)
+    }
+
     pub(super) async fn add(&self, user: &UserKey, issued: Timestamp) -> Result<(), Refused> {
-        if !self.contains(user, issued) {
-            let id = digest(user, issued);
-            self.hub
-                .set_record(Table::SIGN_OUTS, &UserKey::of_cluster(), &format!("{id:032x}"), Some(&true))
-                .await?;
-            self.known.write().insert(id);
-        }
+        let id = digest(user, issued);
+        self.hub
+            .set_record(Table::SIGN_OUTS, &UserKey::of_cluster(), &format!("{id:032x}"), Some(&true))
+            .await?;
+        self.known.write().insert(id);
         Ok(())
     }
 

@@ -1,0 +1,299 @@
+//! Adds a device from another one. The node that has made an offer decides all its steps, and other nodes forward them to it.
+//!
+//! Invariants: a token is handed out only after its record is on disk. Both the node that gets a request and the one that decides it
+//! check the first login again.
+
+use super::{
+    code::Code,
+    login::{self, Login, Via},
+    offers::{Browser, GRACE_US, LIFETIME_US, Offer, Offers, Refusal, Stage, Status},
+    qr::Qr,
+};
+use crate::{
+    SignIn,
+    failure::{Failure, Reason},
+    hash,
+};
+use hongyan_config::BaseUrl;
+use hongyan_core::{
+    account::denies_token,
+    log::Table,
+    model::{NodeId, Timestamp, UserKey},
+    read, token,
+};
+use hongyan_hub::peer_calls::Service;
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use std::{sync::Arc, time::Duration};
+
+/// The request is the text of a code and a [`Step`]. The answer is a `Result<Outcome, Failure>`.
+const SERVICE: Service = Service(121);
+/// Time for the answer of the node that keeps an offer.
+const TIMEOUT: Duration = Duration::from_secs(3);
+/// Time between two sweeps of old offers.
+const SWEEP: Duration = Duration::from_secs(5);
+/// A user with this many devices cannot add one. Invitations and providers still sign the user in.
+const MAX_DEVICES: usize = 50;
+
+/// The state of this module.
+#[derive(Default)]
+pub(crate) struct Adding {
+    offers: Mutex<Offers>,
+    /// Held from the count of a user's devices until the offer is decided.
+    deciding: tokio::sync::Mutex<()>,
+}
+
+/// The response to an offer.
+#[derive(Serialize)]
+pub(crate) struct Offered {
+    code: String,
+    link: String,
+    qr: Qr,
+    /// In seconds.
+    expires_in: u64,
+}
+
+/// Nodes send it to each other, so new variants go at the end.
+#[derive(Serialize, Deserialize)]
+enum Step {
+    Status,
+    Request(Browser),
+    Grant,
+    Refuse,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+struct Outcome {
+    status: Status,
+    /// Only for the browser that owns a granted offer.
+    token: Option<String>,
+}
+
+/// The response to a new device.
+pub(crate) enum Progress {
+    Waiting { name: Arc<str>, check: String },
+    Granted { token: String },
+}
+
+impl From<Refusal> for Failure {
+    fn from(why: Refusal) -> Self {
+        let reason = match why {
+            Refusal::Expired => Reason::CodeExpired,
+            Refusal::Used => Reason::CodeUsed,
+            Refusal::Refused => Reason::CodeRefused,
+            Refusal::NotRequested => Reason::NotAllowed,
+            Refusal::TooMany => Reason::TooManyCodes,
+            Refusal::Full => Reason::Busy,
+        };
+        Self::new(reason, why.to_string())
+    }
+}
+
+fn random() -> u32 {
+    getrandom::u32().expect("the operating system provides random bytes")
+}
+
+fn require_room(devices: usize) -> Result<(), Failure> {
+    if devices >= MAX_DEVICES {
+        let message = format!("a user with {MAX_DEVICES} devices cannot add another. Sign one out first");
+        return Err(Failure::new(Reason::TooManyDevices, message));
+    }
+    Ok(())
+}
+
+impl SignIn {
+    /// Decides the steps that other nodes forward, from now on.
+    pub(crate) fn answer_steps(self: &Arc<Self>) {
+        // The handler belongs to `calls`, and must not keep the node alive.
+        let weak = Arc::downgrade(self);
+        self.calls.answer(SERVICE, move |_: NodeId, (text, step): (String, Step)| {
+            let this = weak.upgrade();
+            async move {
+                let this = this.ok_or_else(|| Failure::new(Reason::Busy, "the node is shutting down"))?;
+                this.require_ready()?;
+                this.decide(&this.code(&text)?, step).await
+            }
+        });
+    }
+
+    /// Makes an offer. `url` is the address of the chat page.
+    pub(crate) async fn offer(&self, token: &str, url: &str) -> Result<Offered, Failure> {
+        let bad_url = || {
+            Failure::new(Reason::BadRequest, "url must be the address of the page, with a slash at the end")
+        };
+        if !url.ends_with('/') || BaseUrl::parse(url).is_none() {
+            return Err(bad_url());
+        }
+        let caller = self.caller(token).await?;
+        if !caller.can_add() {
+            let message = "only a login from an invitation or a provider can add a device";
+            return Err(Failure::new(Reason::NotAllowed, message));
+        }
+        let user = &caller.claims.user;
+        let devices = self.devices(user).await?;
+        require_room(devices.len())?;
+
+        let now = self.hub.now();
+        let expires = {
+            let mut offers = self.adding.offers.lock();
+            let is_taken = |issued: Timestamp| {
+                devices.iter().any(|device| device.login.issued == issued)
+                    || offers.reserves(user, issued)
+                    || self.sign_outs.contains(user, issued)
+            };
+            let added =
+                login::added_claims(&caller.claims, caller.valid_from, self.expiry(now), random(), is_taken);
+            let exhausted = || Failure::new(Reason::NotAllowed, "sign in again to add a device");
+            offers.open(added.ok_or_else(exhausted)?, now)?
+        };
+        let first = caller.claims.issued;
+        let code = Code { node: self.node, user: user.clone(), first, expires, secret: caller.secret }.text();
+        let link = format!("{url}#device={code}");
+        let qr = Qr::new(&link).ok_or_else(bad_url)?;
+        Ok(Offered { code, link, qr, expires_in: Duration::from_micros(LIFETIME_US).as_secs() })
+    }
+
+    /// A new device asks for its token. It repeats this with the same `key` until the first device has decided.
+    pub(crate) async fn request(
+        &self,
+        text: &str,
+        key: &str,
+        label: String,
+    ) -> Result<(UserKey, Progress), Failure> {
+        let code = self.code(text)?;
+        let browser =
+            Browser { key: hash(&[key.as_bytes()]), label, check: format!("{:04}", random() % 10_000) };
+        let Outcome { status, token } = self.step(&code, Step::Request(browser)).await?;
+        if let Some(token) = token {
+            return Ok((code.user, Progress::Granted { token }));
+        }
+        let user = code.user.clone();
+        let name = self.hub.read(move |view| read::profile(view, &user)).await?.name;
+        Ok((code.user, Progress::Waiting { name, check: status.check }))
+    }
+
+    pub(crate) async fn status(&self, token: &str, text: &str) -> Result<Status, Failure> {
+        let code = self.own_code(token, text).await?;
+        match self.step(&code, Step::Status).await {
+            Err(failure) if failure.reason == Reason::CodeExpired => Ok(Status::default()),
+            outcome => Ok(outcome?.status),
+        }
+    }
+
+    pub(crate) async fn confirm(&self, token: &str, text: &str, allow: bool) -> Result<(), Failure> {
+        let code = self.own_code(token, text).await?;
+        self.step(&code, if allow { Step::Grant } else { Step::Refuse }).await.map(drop)
+    }
+
+    /// Drops old offers, and the records of tokens that no device has collected. Never returns.
+    pub async fn sweep_offers(self: Arc<Self>) {
+        loop {
+            tokio::time::sleep(SWEEP).await;
+            let uncollected = self.adding.offers.lock().sweep(self.hub.now());
+            for added in uncollected {
+                self.forget(&added.user, added.issued).await;
+            }
+        }
+    }
+
+    fn code(&self, text: &str) -> Result<Code, Failure> {
+        let code = Code::verify(text, &self.apps.now());
+        code.ok_or_else(|| Failure::new(Reason::CodeInvalid, "the code is not valid"))
+    }
+
+    async fn own_code(&self, token: &str, text: &str) -> Result<Code, Failure> {
+        let claims = self.caller(token).await?.claims;
+        let code = self.code(text)?;
+        if code.user != claims.user || code.first != claims.issued {
+            return Err(Failure::new(Reason::NotAllowed, "another login has created this code"));
+        }
+        Ok(code)
+    }
+
+    /// Lets the node that keeps the offer decide a step.
+    async fn step(&self, code: &Code, step: Step) -> Result<Outcome, Failure> {
+        if code.expires.plus(GRACE_US) <= self.hub.now() {
+            return Err(Refusal::Expired.into());
+        }
+        if code.node == self.node {
+            return self.decide(code, step).await;
+        }
+        self.require_admitted(&code.user, code.first).await?;
+        match self.calls.call(code.node, SERVICE, &(code.text(), step), TIMEOUT).await {
+            Ok(outcome) => outcome,
+            Err(_) if code.expires <= self.hub.now() => Err(Refusal::Expired.into()),
+            Err(_) => Err(Failure::new(
+                Reason::Busy,
+                "the node that has created the code cannot be reached. Try again, or create a new code",
+            )),
+        }
+    }
+
+    async fn decide(&self, code: &Code, step: Step) -> Result<Outcome, Failure> {
+        self.require_admitted(&code.user, code.first).await?;
+        let now = self.hub.now();
+        match step {
+            Step::Status => {
+                let status = self.with_offer(code, |offer| Ok(offer.status(now)))?;
+                return Ok(Outcome { status, token: None });
+            }
+            Step::Request(browser) => return self.hand_out(code, browser, now).await,
+            Step::Grant => {
+                self.grant(code).await?;
+                self.spread().await;
+            }
+            Step::Refuse => {
+                let _deciding = self.adding.deciding.lock().await;
+                self.with_offer(code, Offer::refuse)?;
+            }
+        }
+        Ok(Outcome::default())
+    }
+
+    async fn hand_out(&self, code: &Code, browser: Browser, now: Timestamp) -> Result<Outcome, Failure> {
+        let (status, added) =
+            self.with_offer(code, |offer| Ok((offer.request(browser, now)?, offer.added.clone())))?;
+        if status.state != Stage::Granted {
+            return Ok(Outcome { status, token: None });
+        }
+        // The device is listed since the confirmation, so it may have been signed out.
+        self.require_admitted(&added.user, added.issued).await?;
+        Ok(Outcome { status, token: Some(token::issue(code.secret.reveal(), &added)) })
+    }
+
+    async fn grant(&self, code: &Code) -> Result<(), Failure> {
+        let _deciding = self.adding.deciding.lock().await;
+        let now = self.hub.now();
+        let (browser, added) =
+            self.with_offer(code, |offer| Ok((offer.candidate(now)?, offer.added.clone())))?;
+        let Some(browser) = browser else { return Ok(()) };
+        // An attempt that was interrupted can have written the record.
+        let devices = self.devices(&code.user).await?;
+        require_room(devices.iter().filter(|device| device.login.issued != added.issued).count())?;
+        let login = Login::new(&added, code.secret.reveal(), Via::Device, browser.label, now);
+        self.hub
+            .set_record(Table::LOGINS, &code.user, &login::id(&code.user, added.issued), Some(&login))
+            .await?;
+        Ok(self.with_offer(code, |offer| offer.grant(now))?)
+    }
+
+    fn with_offer<T>(
+        &self,
+        code: &Code,
+        action: impl FnOnce(&mut Offer) -> Result<T, Refusal>,
+    ) -> Result<T, Refusal> {
+        action(self.adding.offers.lock().find(&code.user, code.expires, self.hub.now())?)
+    }
+
+    /// Refuses a code if the user's token with this time of issue is no longer admitted.
+    async fn require_admitted(&self, user: &UserKey, issued: Timestamp) -> Result<(), Failure> {
+        let user = user.clone();
+        let now = self.hub.now();
+        match self.hub.read(move |view| denies_token(view, &user, issued, now)).await? {
+            None => Ok(()),
+            Some(_) => {
+                Err(Failure::new(Reason::CodeRefused, "the login that belongs to this code has ended"))
+            }
+        }
+    }
+}
