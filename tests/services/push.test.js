@@ -45,6 +45,21 @@ describe('notifications', { concurrency: true }, () => {
     assert.notEqual(other.topic, topic);
   });
 
+  test('the badge leaves muted conversations out', async () => {
+    const uma = await absent(node, service, 'uma');
+    await call(node, 'conversation/notification/set', { conversationType: 1, requestId: 'uma', targetId: 'cy', unpushLevel: 1 });
+    await say(node, 'cy', 'uma', 'noise');
+    await say(node, 'cy', 'uma', 'look', mention({ type: 1 }));
+    const muted = await uma.next();
+    assert.deepEqual([muted.unread, muted.badge], [2, 0]);
+    await say(node, 'ann', 'uma', 'hello');
+    assert.equal((await uma.next()).badge, 1);
+    const device = await Device.connect(node, 'uma');
+    const answers = await Promise.all([undefined, true, false, 'no'].map((value) => device.ask({ t: 'unread', muted: value })));
+    device.close();
+    assert.deepEqual(answers.map(({ unread, code }) => unread ?? code), [3, 3, 1, 'bad_frame']);
+  });
+
   test('the sender can choose text, title and data, or no notification', async () => {
     const di = await absent(node, service, 'di');
     await say(node, 'a1', 'di', 'silent', { disablePush: true });

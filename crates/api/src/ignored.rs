@@ -18,7 +18,7 @@ pub const IGNORED: &[Ignored] = &[
     Ignored {
         names: &["count", "contentAvailable"],
         paths: &[PRIVATE, GROUP, SYSTEM, "message/discussion/publish"],
-        why: "The badge of a push notification is the number of unread messages.",
+        why: "The badge of a push notification is the number of unread messages in conversations that are not muted.",
     },
     Ignored {
         names: &["disablePush", "pushExt"],

@@ -8,7 +8,7 @@ use axum::{
 use hongyan_core::{
     log::{ConversationSetting, Item, Vector},
     model::{Conversation, Message, MessageId, NodeId, Timestamp, UserKey},
-    read::{Attribute, CatchUp, Entry, GroupLimits, total_unread},
+    read::{Attribute, CatchUp, Entry, GroupLimits, all_unread},
     replica::{self, Answer, Kick, Open, Refused, RoomEnd, Welcome},
     store::MemoryStore,
 };
@@ -162,7 +162,7 @@ impl TestApi {
     /// The number of unread messages of a user.
     pub async fn unread(&self, id: &str) -> usize {
         let user = user(id);
-        self.hub.read(move |view| total_unread(view, &user)).await.unwrap()
+        self.hub.read(move |view| all_unread(view, &user)).await.unwrap().count
     }
 
     /// Connects a device of a user and waits until it is live. Returns the reason if the hub refuses it.

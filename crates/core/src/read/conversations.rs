@@ -337,8 +337,21 @@ pub fn conversation(view: View<'_>, user: &UserKey, which: &Conversation) -> Res
 /// # Errors
 /// If the store cannot be read or written.
 pub fn all_unread(view: View<'_>, user: &UserKey) -> Result<Unread> {
+    sum_unread(view, user, |_| true)
+}
+
+/// The number on an application's icon: [`all_unread`] without the conversations that the user has muted.
+///
+/// # Errors
+/// If the store cannot be read or written.
+pub fn unmuted_unread(view: View<'_>, user: &UserKey) -> Result<Unread> {
+    let muted = settings(view, user)?.do_not_disturb;
+    sum_unread(view, user, |conversation| !muted.contains(conversation))
+}
+
+fn sum_unread(view: View<'_>, user: &UserKey, counts: impl Fn(&Conversation) -> bool) -> Result<Unread> {
     let (lister, mut places) = (Lister::new(view, user)?, Vec::new());
-    lister.places(|place| places.push(place))?;
+    lister.places(|place| places.extend(counts(&place.conversation).then_some(place)))?;
     // The newest conversations are the most likely to reach the limit.
     places.sort_unstable_by(|a, b| b.cmp(a));
     let mut total = Unread::default();
@@ -353,12 +366,4 @@ pub fn all_unread(view: View<'_>, user: &UserKey) -> Result<Unread> {
         }
     }
     Ok(total)
-}
-
-/// The count of [`all_unread`].
-///
-/// # Errors
-/// If the store cannot be read or written.
-pub fn total_unread(view: View<'_>, user: &UserKey) -> Result<usize> {
-    all_unread(view, user).map(|unread| unread.count)
 }

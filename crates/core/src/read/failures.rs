@@ -82,7 +82,8 @@ fn a_failed_read_never_looks_like_the_end_of_the_data() {
     });
     check("conversations", |view| conversations(view, &bo, MessageId::MAX, 10, 1 << 20));
     check("conversation", |view| conversation(view, &bo, &both));
-    check("total_unread", |view| total_unread(view, &bo));
+    check("all_unread", |view| all_unread(view, &bo));
+    check("unmuted_unread", |view| unmuted_unread(view, &bo));
     check("profile", |view| profile(view, &ann));
     check("find_users", |view| find_users(view, "app", "an", FindFrom::Start, 10));
     check("blocks", |view| blocks(view, &ann));

@@ -211,7 +211,7 @@ fn a_new_member_does_not_read_the_years_before_the_join() {
         counted.fetch_add(1, Relaxed);
         Ok(())
     });
-    assert_eq!(total_unread(View { store: &store, end: &end }, &user("bo")).unwrap(), 1);
+    assert_eq!(all_unread(View { store: &store, end: &end }, &user("bo")).unwrap().count, 1);
     assert!(calls.load(Relaxed) < 100, "{calls:?} reads");
 }
 

@@ -31,7 +31,7 @@ pub use amendments::{amendments, expansion};
 pub use catch_up::{CatchUp, Entry, Gap, GroupLimits, NEW_DEVICE, NotResumed, Page};
 pub use conversations::{
     ListPage, ListRequest, Listed, Order, all_unread, conversation, conversation_page, conversations,
-    total_unread,
+    unmuted_unread,
 };
 pub use copies::{message, receivers};
 pub use directory::{Profile, banned, blocks, cluster, profile, users};

@@ -157,7 +157,10 @@ pub enum ClientRequest {
     /// One conversation, and whether a large content is shortened.
     Conversation(Conversation, bool),
     /// The number of unread messages.
-    Unread,
+    Unread {
+        /// Whether muted conversations count.
+        muted: bool,
+    },
     /// Names and portraits.
     Users(Vec<Arc<str>>),
     /// The groups of which the user is a member.

@@ -281,7 +281,7 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
         ClientRequest::SetProfile(name, portrait) => {
             return read(session, r, profile::set(session.clone(), name, portrait));
         }
-        ClientRequest::Unread => return read(session, r, reads::unread(session.clone())),
+        ClientRequest::Unread { muted } => return read(session, r, reads::unread(session.clone(), muted)),
         ClientRequest::Groups { after, limit } => {
             let limit =
                 (limit.is_some() || after.is_some()).then(|| page_size(limit, 1_000, 1_000)).transpose()?;

@@ -162,9 +162,10 @@ pub(crate) async fn conversation(session: Arc<Session>, which: Conversation, pre
     Ok(Response::Conversation(listed.await?))
 }
 
-pub(crate) async fn unread(session: Arc<Session>) -> Result {
+pub(crate) async fn unread(session: Arc<Session>, with_muted: bool) -> Result {
     let user = session.client.user.clone();
-    Ok(Response::Unread(session.hub.read(move |view| read::all_unread(view, &user)).await?))
+    let count = if with_muted { read::all_unread } else { read::unmuted_unread };
+    Ok(Response::Unread(session.hub.read(move |view| count(view, &user)).await?))
 }
 
 pub(crate) async fn users(session: Arc<Session>, users: Vec<UserKey>) -> Result {

@@ -62,7 +62,7 @@ fn texts(request: &mut ClientRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
         | Of::HistoryAt { .. }
         | Of::Conversations { .. }
         | Of::Conversation(..)
-        | Of::Unread
+        | Of::Unread { .. }
         | Of::Users(_)
         | Of::Groups { .. }
         | Of::Members { .. }

@@ -13,7 +13,7 @@ use super::{
 use hongyan_core::{
     log::{FactKey, GroupKey, MemberSetting, Table, Vector},
     model::{Conversation, Flags, MessageId, Timestamp, UserId, UserKey},
-    notification::Mention,
+    notification::{Levels, Mention},
     read::{
         self, Shown, View,
         records::{self, Record},
@@ -146,6 +146,10 @@ impl Push {
         let unread = read::unread(view, id, reader, &marks)?;
         // This node may not have the message yet.
         let at_least = usize::from(digest.message.flags.has(Flags::COUNTED));
+        let badge = match read::unmuted_unread(view, user)?.count {
+            0 if !Levels::read(view, user, &conversation)?.own.is_muted() => at_least,
+            count => count,
+        };
         let tag = tag(&conversation);
         let common = Notification {
             id: digest.id,
@@ -153,7 +157,7 @@ impl Push {
             user: user.id().into(),
             sender: digest.message.from.id().into(),
             unread: unread.count.max(at_least),
-            badge: Some(read::total_unread(view, user)?.max(at_least)),
+            badge: Some(badge),
             mentioned: unread.mention.is_some() || digest.mention(user.id()).any(),
             data: digest.data().into(),
             thread: tag.clone(),

@@ -118,6 +118,12 @@ struct RawFrame<'a> {
     until: Option<&'a RawValue>,
     #[serde(borrow)]
     types: Option<&'a RawValue>,
+    // Only `unread` decodes this.
+    #[serde(borrow)]
+    muted: Option<&'a RawValue>,
+    // Any value but `true` is ignored.
+    #[serde(borrow)]
+    streamed: Option<&'a RawValue>,
 }
 
 /// A frame that has to be an object: the derived decoder would also accept an array of its fields.
@@ -279,7 +285,9 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
         "push_key" => ClientRequest::Push(PushRequest::Key),
         "profile" => ClientRequest::Profile,
         "profile_set" => ClientRequest::SetProfile(frame.name, frame.portrait),
-        "unread" => ClientRequest::Unread,
+        "unread" => {
+            ClientRequest::Unread { muted: field("muted", frame.muted, "true or false")?.unwrap_or(true) }
+        }
         "users" => ClientRequest::Users(frame.ids.ok_or_else(|| missing("ids"))?),
         "groups" => ClientRequest::Groups { after: group_after(&frame.after)?, limit: frame.limit },
         "members" => ClientRequest::Members {
@@ -339,15 +347,17 @@ fn decode(frame: RawFrame<'_>, max_content: usize) -> Result<ClientFrame, Client
     Ok(ClientFrame::Request(r, request))
 }
 
+/// Decodes a field that other frames ignore.
+fn field<T: serde::de::DeserializeOwned>(
+    name: &str,
+    value: Option<&RawValue>,
+    expected: &str,
+) -> Result<Option<T>, ClientError> {
+    let value = value.map(|value| serde_json::from_str(value.get())).transpose();
+    value.map_err(|_| ClientError::field(name, format_args!("must be {expected}")))
+}
+
 fn search(frame: &RawFrame<'_>) -> Result<SearchRequest, ClientError> {
-    fn field<T: serde::de::DeserializeOwned>(
-        name: &str,
-        value: Option<&RawValue>,
-        expected: &str,
-    ) -> Result<Option<T>, ClientError> {
-        let value = value.map(|value| serde_json::from_str(value.get())).transpose();
-        value.map_err(|_| ClientError::field(name, format_args!("must be {expected}")))
-    }
     let time = |name, value| {
         let time = field(name, value, "a time in microseconds");
         time.map(|time| time.map(|time| Timestamp(time).min(Timestamp::MAX)))
