@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { Users, eventually, levelReached, oldClient } from './support/users.js';
+import { device, messages, say, to } from './support/wire.js';
 
 const cluster = new Cluster(process.env.TEST_HONGYAN, ['east', 'west', 'south']);
 const users = new Users();
@@ -71,6 +72,29 @@ test('a client streams; one who may not write shows nothing', async () => {
   assert.ok(bo.events('stream').every(({ id }) => id === sent.id));
 });
 
+test('a finished stream is marked as streamed wherever it is read', async (t) => {
+  const [ann, bo] = [await device(t, east, 'ann6'), await device(t, west, 'bo6', { streams: true })];
+  const stream = await open(east, 'bo6');
+  await stream.append(east, 1, 'answer 1');
+  await stream.finish(south, 1);
+  const own = say(to('bo6'), 'answer 2', { push: { text: 'ready' } });
+  await ann.ok({ ...own, t: 'piece', seq: 1, text: 'answer', content: {} });
+  const { id } = await ann.ok({ ...own, again: true });
+  await ann.ok(say(to('bo6'), 'answer 3', { streamed: true }));
+  await ann.ok(say(to('bo6'), 'answer 4'));
+  const marks = (list) => list.map(({ content, streamed }) => `${content.content} ${streamed}`).sort();
+  const entries = (one) => one.frames.filter((frame) => frame.t === 'msg').map(({ m }) => m);
+  const expected = ['answer 1 true', 'answer 2 true', 'answer 3 true', 'answer 4 undefined'];
+  for (const one of [bo, await device(t, south, 'bo6')]) {
+    await eventually(() => entries(one).length === 4);
+    assert.deepEqual(marks(entries(one)), expected);
+  }
+  assert.deepEqual(marks((await bo.ok({ t: 'search', text: 'answer' })).messages), expected);
+  assert.equal((await bo.ok({ t: 'conversation', ...to('bot') })).conversation.last.streamed, true);
+  await ann.ok({ t: 'edit', ...to('bo6'), id, content: { content: 'edited' } });
+  assert.deepEqual(marks(await messages(ann, to('bo6'))), [...expected.slice(2), 'edited true']);
+});
+
 test('a stream survives the restart of all nodes, one after the other', async () => {
   await users.disconnect();
   const stream = await open(east, 'bo5');
@@ -87,7 +111,7 @@ test('a stream survives the restart of all nodes, one after the other', async ()
 });
 
 describe('writers that stop', { concurrency: true }, () => {
-  test('a stream ends with what it has if its node dies', async () => {
+  test('a stream ends with what it has if its node dies', async (t) => {
     const bo = await users.connect(west, 'bo3');
     const stream = await open(south, 'bo3');
     await stream.append(south, 1, 'half');
@@ -96,10 +120,11 @@ describe('writers that stop', { concurrency: true }, () => {
     const message = await eventually(() => bo.events('message')[0], 90_000);
     assert.deepEqual(message.content, { interrupted: true, content: 'half', extra: 'x' });
     assert.equal((await bo.history(1, 'bot')).messages.length, 1);
+    assert.equal((await messages(await device(t, west, 'bo3'), to('bot')))[0].streamed, true);
     assert.match((await stream.finish(west, 1)).errorMessage, /has ended/);
   });
 
-  test('the complete text of a writer who returns replaces the interrupted one', async () => {
+  test('the complete text of a writer who returns replaces the interrupted one', async (t) => {
     const [ann, bo] = [await users.connect(east, 'ann4'), await users.connect(west, 'bo4')];
     const stream = ann.stream({ kind: 1, target: 'bo4' });
     stream.append('half');
@@ -112,5 +137,6 @@ describe('writers that stop', { concurrency: true }, () => {
     assert.equal((await eventually(() => bo.events('amended')[0])).content.content, 'half and the rest');
     assert.deepEqual((await bo.history(1, 'ann4')).messages.map(({ content }) => content), [{ content: 'half and the rest' }]);
     assert.deepEqual([await bo.unread(), (await bo.conversation(1, 'ann4')).last.content], [1, { content: 'half and the rest' }]);
+    assert.equal((await messages(await device(t, west, 'bo4'), to('ann4')))[0].streamed, true);
   });
 });

@@ -3,7 +3,7 @@
 
 use crate::Hub;
 use hongyan_core::{
-    model::{Content, INTERRUPTED, MessageId, UserKey},
+    model::{Content, INTERRUPTED, Marks, MessageId, UserKey},
     replica::{Answer, Outgoing, Piece, Refused, Request},
 };
 use serde_json::value::RawValue;
@@ -53,7 +53,7 @@ pub fn message(stream: &Piece, is_interrupted: bool) -> Option<(UserKey, Outgoin
         flags: head.flags,
         push: head.push.clone(),
         only: head.only.clone(),
-        marks: head.marks,
+        marks: Marks { streamed: true, ..head.marks },
         check_allowed: false,
         again: true,
         follows: None,

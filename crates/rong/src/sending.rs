@@ -171,6 +171,7 @@ pub async fn start(
         stored: Some(up.session_id & STORED != 0),
         status: is_status.then_some(true),
         mentioned: up.session_id & MENTIONED != 0,
+        streamed: false,
         content,
         push: (push != Push::default()).then(|| Box::new(push)),
         only,

@@ -378,7 +378,8 @@ fn decode(bytes: &[u8]) -> Option<Body> {
             if let Some(push) = &mut message.push {
                 (push.options, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
             }
-            message.marks = postcard::from_bytes(optional).unwrap_or_default();
+            (message.marks, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
+            message.marks.streamed = postcard::from_bytes(optional).unwrap_or_default();
         }
         Body::Recall(recall) => recall.marks = postcard::from_bytes(optional).unwrap_or_default(),
         Body::Amendment(amendment) => amendment.locks = postcard::from_bytes(optional).unwrap_or_default(),
@@ -402,6 +403,9 @@ fn encode(id: ItemId, body: &Body) -> Result<Bytes, postcard::Error> {
             }
             if has_marks {
                 bytes = postcard::to_extend(marks, bytes)?;
+            }
+            if marks.streamed {
+                bytes = postcard::to_extend(&true, bytes)?;
             }
         }
         Body::Recall(Recall { marks, .. }) if *marks != RecallMarks::default() => {

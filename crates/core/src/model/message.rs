@@ -77,13 +77,16 @@ pub struct Marks {
     pub locked: bool,
     /// Set in the [notices](Message::is_notice) of clients and nodes. The back end has [`Flags::FROM_SERVER`] instead.
     pub origin: Option<Origin>,
+    /// The message has ended a stream. An optional field of the item, after the other marks.
+    #[serde(skip)]
+    pub streamed: bool,
 }
 
 impl Marks {
     /// The marks of a client's message of this class.
     #[must_use]
     pub fn of_client(class: &str) -> Self {
-        Self { locked: false, origin: is_notice(class).then_some(Origin::Client) }
+        Self { origin: is_notice(class).then_some(Origin::Client), ..Self::default() }
     }
 }
 
@@ -158,6 +161,12 @@ impl Message {
         self.content.json().starts_with(INTERRUPTED.as_bytes())
     }
 
+    /// Whether it has ended a stream. Release 0.2 has marked only interrupted ones.
+    #[must_use]
+    pub fn is_streamed(&self) -> bool {
+        self.marks.streamed || self.is_interrupted()
+    }
+
     /// Whether clients show it as a line of the system, not as the words of its sender.
     #[must_use]
     pub fn is_notice(&self) -> bool {
@@ -192,5 +201,6 @@ impl Message {
         self.content = Content::empty();
         self.flags = self.flags.with(Flags::RECALLED, true);
         self.push = None;
+        self.marks.streamed = false;
     }
 }

@@ -70,7 +70,7 @@ impl Replica {
         let id = MessageId::of(user, out.cid);
         check_id(&out.to).map_err(|bad| Refused::Invalid(format!("the receiver {bad}")))?;
         self.streams.check_writer(caller, id)?;
-        self.streams.check_end(id, out)?;
+        let mut ends_stream = self.streams.check_end(id, out)?;
         let look = || {
             let (from, kind, to, now) = (user.clone(), out.kind, out.to.clone(), turn.now);
             Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now }))
@@ -91,6 +91,7 @@ impl Replica {
                 self.acknowledgements.wait_stored(turn, item, caller, answer, &self.replication);
                 return Ok(Attempt::Answered);
             }
+            ends_stream |= is_replaced;
         }
         let cached = self.sessions.caller(caller).and_then(|user| user.allowed(out.kind, &out.to));
         let checks = out.check_allowed && cached.is_none();
@@ -102,7 +103,8 @@ impl Replica {
             return look();
         }
         let ids = cached.unwrap_or_else(|| Concerned::messages(user, out.kind, &out.to));
-        let message = self.message(turn, user, out);
+        let mut message = self.message(turn, user, out);
+        message.marks.streamed |= ends_stream;
         let is_discarded = out.kind == Kind::Chatroom
             && matches!(caller, Caller::Session(..))
             && (state.is_some_and(|state| state.stopped)

@@ -204,8 +204,8 @@ impl Streams {
         }
     }
 
-    /// Refuses a message that would end an open stream, and has another class or other receivers.
-    pub fn check_end(&self, id: MessageId, out: &Outgoing) -> Result<(), Refused> {
+    /// Whether a message ends an open stream. Refuses it if it has another class or other receivers.
+    pub fn check_end(&self, id: MessageId, out: &Outgoing) -> Result<bool, Refused> {
         let head = self
             .open
             .get(&id)
@@ -214,7 +214,7 @@ impl Streams {
         if head.is_some_and(|head| !out.completes(head)) {
             return Err(Refused::NotAllowed("a streamed message keeps its class and its receivers"));
         }
-        Ok(())
+        Ok(head.is_some())
     }
 
     /// The link to a peer is up. It may have restarted, or missed pieces.

@@ -292,6 +292,8 @@ pub struct NewMessage {
     pub status: Option<bool>,
     /// Whether it mentions somebody.
     pub mentioned: bool,
+    /// Whether it ends a stream. The node may not know that stream.
+    pub streamed: bool,
     /// Its content.
     pub content: Content,
     /// The push notification.

@@ -479,7 +479,7 @@ fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientEr
         cid: message.cid,
         kind,
         to: target,
-        marks: Marks::of_client(&class),
+        marks: Marks { streamed: message.streamed, ..Marks::of_client(&class) },
         class,
         content: message.content,
         flags,

@@ -273,7 +273,7 @@ impl Batch {
                     .with(Flags::FROM_SERVER, true),
                 push: self.push.clone(),
                 only: self.only.clone(),
-                marks: Marks { locked: self.locked, origin: None },
+                marks: Marks { locked: self.locked, ..Marks::default() },
                 check_allowed: self.check_allowed,
                 again,
                 follows: None,

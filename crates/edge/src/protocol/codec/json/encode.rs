@@ -295,11 +295,12 @@ fn item_message(out: &mut Vec<u8>, item: &Item, viewer: &UserKey) {
 
 /// Writes the fields of a stored message. The caller ends the object. `None` if the item is not a message.
 fn stored<'a>(out: &'a mut Vec<u8>, item: &Item, viewer: &UserKey) -> Option<Object<'a>> {
+    let of = item.message()?;
     // The item already contains the id, so it is not computed again.
-    let mut object = message(out, item.message()?, item.concerned().message, viewer);
+    let mut object = message(out, of, item.concerned().message, viewer);
     amendments::fields(&mut object, item.amended());
     origin(&mut object, item.origin());
-    object.flag("locked", item.is_locked());
+    object.flag("locked", item.is_locked()).flag("streamed", of.is_streamed());
     Some(object)
 }
 
