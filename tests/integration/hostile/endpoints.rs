@@ -60,6 +60,23 @@ async fn pages_of_other_origins_are_refused() {
 }
 
 #[tokio::test]
+async fn a_page_of_another_origin_can_read_why_it_is_refused() {
+    let node = TestNode::with_config(|config| config.origins = vec![OURS.into()]).await;
+    let refused = http(node.address, "GET /v1/nodes", &[format!("Origin: {THEIRS}")], "").await.unwrap();
+    assert_eq!((refused.status, refused.header("access-control-allow-origin")), (403, Some("*")));
+    assert_eq!(refused.json()["code"], "origin_not_allowed");
+    assert!(refused.json()["msg"].as_str().unwrap().contains("`origins`"));
+    for headers in [vec![], vec![format!("Origin: {OURS}")], vec![format!("Origin: http://{}", node.address)]]
+    {
+        assert_eq!(
+            http(node.address, "GET /v1/nodes", &headers, "").await.unwrap().status,
+            200,
+            "{headers:?}"
+        );
+    }
+}
+
+#[tokio::test]
 async fn all_origins_are_allowed_by_default() {
     let node = TestNode::start().await;
     assert_eq!(upgrade_from(&node, Some(THEIRS)).await, 101);

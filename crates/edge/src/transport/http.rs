@@ -14,6 +14,9 @@ use hongyan_config::BaseUrl;
 use hongyan_server::{connections::Connection, public::Caller};
 use std::sync::Arc;
 
+const ORIGIN_REFUSED: &str =
+    "This page is not allowed to connect. Add its origin to `origins` in the server configuration.";
+
 pub(crate) fn router(edge: &Arc<Edge>) -> Router {
     let clients = Router::new()
         .route("/v1/ws", any(upgrade))
@@ -47,10 +50,13 @@ async fn upgrade(
 
 /// The response to a page that may not connect.
 pub fn refuse_origin(edge: &Edge, headers: &HeaderMap, base: &BaseUrl) -> Option<Response> {
-    let why =
-        "This page is not allowed to connect. Add its origin to `origins` in the server configuration.\n";
-    let is_refused = !allows(edge, headers.get(header::ORIGIN)?, headers, base);
-    is_refused.then(|| (StatusCode::FORBIDDEN, why).into_response())
+    is_refused(edge, headers, base)
+        .then(|| (StatusCode::FORBIDDEN, format!("{ORIGIN_REFUSED}\n")).into_response())
+}
+
+/// Whether a request comes from a page that may not connect.
+fn is_refused(edge: &Edge, headers: &HeaderMap, base: &BaseUrl) -> bool {
+    headers.get(header::ORIGIN).is_some_and(|origin| !allows(edge, origin, headers, base))
 }
 
 /// Sets the limits of a WebSocket.
@@ -71,8 +77,17 @@ pub(crate) const JSON: (HeaderName, HeaderValue) =
 pub(crate) const NO_STORE: (HeaderName, HeaderValue) =
     (header::CACHE_CONTROL, HeaderValue::from_static("no-store"));
 
-/// The nodes to which clients can connect.
-async fn all_nodes(State(edge): State<Arc<Edge>>) -> Response {
+/// The nodes to which clients can connect. A page that may not connect can read why, which browsers hide for WebSockets.
+async fn all_nodes(
+    State(edge): State<Arc<Edge>>,
+    Caller { base, .. }: Caller,
+    headers: HeaderMap,
+) -> Response {
+    if is_refused(&edge, &headers, &base) {
+        let to_all = (header::ACCESS_CONTROL_ALLOW_ORIGIN, HeaderValue::from_static("*"));
+        let body = serde_json::json!({ "code": "origin_not_allowed", "msg": ORIGIN_REFUSED }).to_string();
+        return (StatusCode::FORBIDDEN, [NO_STORE, JSON, to_all], body).into_response();
+    }
     let body = json::node_list(&edge.config.node, &nodes::list(&edge));
     ([NO_STORE, JSON], body).into_response()
 }
