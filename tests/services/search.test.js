@@ -29,6 +29,7 @@ describe('search', { concurrency: 2 }, () => {
       'I ❤️ it 👍🏽': ['❤', '👍', '👍🏽'],
       'a:b (c*) "d" OR -e \\ [1 TO 2]': ['a:b', '(c*)', '"d"', '-e', '\\', '*', '[1 TO', '"'],
       '한국어 ｶﾞｲﾄﾞ привет': ['한국', 'ガイド', 'ПРИВ'],
+      'Łódź Đà Nẵng مَرْحَبًا': ['lodz', 'da nang', 'مرحبا'],
       'line\nbreak\u0000nul': ['break', 'k\u0000n'],
     };
     for (const content of Object.keys(cases)) await ann.send(text(content));

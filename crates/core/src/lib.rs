@@ -9,6 +9,7 @@
 //! | [`account`] | who is admitted |
 //! | [`access`] | who sees which message |
 //! | [`notification`] | which messages cause push notifications |
+//! | [`text`] | the forms in which searches and sensitive words compare texts |
 //! | [`store`] | the storage interface, and a store in memory |
 //! | [`read`] | history, unread counts, conversation lists, and what a returning device lacks |
 //! | [`discussion`] | what members can change in a discussion |
@@ -37,6 +38,7 @@ mod refused;
 pub mod replica;
 pub mod signature;
 pub mod store;
+pub mod text;
 pub mod token;
 
 #[cfg(test)]

@@ -6,7 +6,6 @@ pub mod json_strings;
 pub mod listen;
 pub mod metrics;
 pub mod names;
-pub mod normal;
 pub mod output;
 pub mod subprocess;
 pub mod text;

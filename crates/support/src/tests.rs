@@ -1,6 +1,6 @@
 //! Properties of the functions behind sensitive words and templates.
 
-use crate::{json_strings::rewrite, normal::normalise};
+use crate::json_strings::rewrite;
 use proptest::prelude::*;
 use serde_json::{Value, json};
 use std::convert::Infallible;
@@ -52,20 +52,4 @@ fn strings_know_their_member_in_any_spelling() {
         Ok::<_, Infallible>(None)
     });
     assert_eq!(Value::from(found), json!([["a", "a", "1"], ["a", "b", "2"], ["c", "c", "3"]]));
-}
-
-#[test]
-fn all_cases_and_widths_of_a_character_have_one_form() {
-    for (a, b) in
-        [("ΟΔΟΣ", "οδος"), ("STRASSE", "straße"), ("ｶﾞ", "ガ"), ("e\u{301}", "É"), ("①ﬁ\u{3000}", "1fi ")]
-    {
-        assert_eq!(normalise(a), normalise(b), "{a}");
-    }
-    for c in ('\0'..='\u{2fff}').chain('\u{3000}'..='\u{3020}').chain('\u{ff00}'..='\u{ffef}') {
-        let normal = normalise(&c.to_string());
-        let compatible: String =
-            unicode_normalization::UnicodeNormalization::nfkc(std::iter::once(c)).collect();
-        assert_eq!(normalise(&compatible), normal, "{c:?}");
-        assert_eq!(normalise(&c.to_lowercase().to_string()), normal, "{c:?}");
-    }
 }

@@ -1,10 +1,10 @@
 //! Finds users by id or name.
 //!
 //! A search has three stages: ids that begin with the text, names that begin with it, and ids and names that contain it. The first two use
-//! indexes. The third reads all names, a limited number per page.
+//! indexes, in which accents matter. The third reads all names, a limited number per page, and compares them [folded](fold).
 
 use super::{Profile, View, profile};
-use crate::{log::FactKey, model::UserKey, store::Result};
+use crate::{log::FactKey, model::UserKey, store::Result, text::fold};
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 use serde::{Deserialize, Serialize};
 use std::{fmt, str::FromStr, sync::Arc};
@@ -56,7 +56,7 @@ pub struct UsersPage {
 /// A user who was looked at: the id if the user matches, and the position after the user.
 type Step = (Option<Arc<str>>, FindFrom);
 
-/// At most `limit` registered users of an app whose name or id contains `text`, ignoring case.
+/// At most `limit` registered users of an app whose name or id contains `text`, ignoring case and accents.
 ///
 /// # Errors
 /// If the store cannot be read.
@@ -121,6 +121,8 @@ fn steps(view: View<'_>, app: &str, text: &str, from: &FindFrom) -> Result<(Vec<
             (page.into_iter().map(step).collect(), Next::Stage(FindFrom::Other("".into())))
         }
         FindFrom::Other(after) => {
+            let folded = fold(text);
+            let has_text = |other: &str| !folded.is_empty() && fold(other).contains(&folded);
             let mut steps = Vec::new();
             for (key, fact) in view.store.facts(&FactKey::Name(key(after)), ROWS)? {
                 let FactKey::Name(user) = key else { break };
@@ -129,7 +131,7 @@ fn steps(view: View<'_>, app: &str, text: &str, from: &FindFrom) -> Result<(Vec<
                 }
                 let (id, name) = (user.id(), fact.text().map(|name| name.to_lowercase()).unwrap_or_default());
                 let is_new = !id.starts_with(text) && !name.starts_with(&lower);
-                let matches = is_new && (name.contains(&lower) || id.to_lowercase().contains(&lower));
+                let matches = is_new && (has_text(&name) || has_text(id));
                 steps.push((matches.then(|| id.into()), FindFrom::Other(id.into())));
             }
             (steps, Next::End)

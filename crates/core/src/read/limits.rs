@@ -268,6 +268,28 @@ fn a_search_finds_every_user_once_and_beginnings_first() {
 }
 
 #[test]
+fn a_search_for_users_ignores_accents() {
+    let (mut east, mut items) = (Author::new(1), Vec::new());
+    for (id, name) in [("a", "Łukasz"), ("b", "Lukas"), ("c", "Jean-Lúka"), ("d", "Max")] {
+        items.push(east.fact(FactKey::Registered(user(id)), 1, Some(FactValue::Time(Timestamp(1)))));
+        items.push(east.fact(FactKey::Name(user(id)), 1, Some(FactValue::Text(name.into()))));
+    }
+    let node = Node::with(&items, None);
+    let found = |text| {
+        let (mut ids, mut next) = (Vec::new(), Some(FindFrom::Start));
+        while let Some(from) = next {
+            let page = find_users(node.view(), "app", text, from, 10).unwrap();
+            ids.extend(page.users.iter().map(|(user, _)| user.id().to_owned()));
+            next = page.next;
+        }
+        ids
+    };
+    assert_eq!(found("luka"), ["b", "a", "c"]);
+    assert_eq!(found("ŁUKA"), ["a", "b", "c"]);
+    assert_eq!(found("\u{301}"), [""; 0]);
+}
+
+#[test]
 fn only_members_who_have_received_a_message_can_have_read_it() {
     let mut east = Author::new(1);
     let mut items: Vec<_> = ["ann", "bo", "di"].map(|name| east.membership(name, "club", 1, true)).into();

@@ -6,12 +6,11 @@ use hongyan_core::{
     log::{Amend, Body, Item},
     model::{Content, ConversationId, Flags, Timestamp, UserId},
     store::Seq,
+    text::fold,
 };
 use hongyan_index::Document;
-use hongyan_support::normal::normalise;
 use serde_json::value::RawValue;
 use std::collections::BTreeMap;
-use unicode_normalization::{IsNormalized, UnicodeNormalization as _, is_nfc_quick};
 
 /// An edit does not name the class of its message. It has this key instead, and all members that any class has.
 pub(super) const EDIT: u64 = 0;
@@ -29,18 +28,6 @@ fn members(class: &str) -> &'static [&'static str] {
         _ if class.starts_with("RC:") => &[],
         _ => &["content", "title", "text"],
     }
-}
-
-/// The form in which texts are compared: without differences of case, width and accents, and without invisible characters.
-#[must_use]
-pub fn fold(text: &str) -> String {
-    let mut text = normalise(text);
-    if text.is_ascii() {
-        return text;
-    }
-    text.retain(|c| !matches!(c, '\u{300}'..='\u{36f}'));
-    // Syllables of Korean and Japanese are put together again, so that one does not match a part of another.
-    if is_nfc_quick(text.chars()) == IsNormalized::Yes { text } else { text.nfc().collect() }
 }
 
 /// Appends the texts in a JSON value, each on a line.
@@ -155,17 +142,6 @@ mod tests {
         let mut text = String::new();
         collect(&content.to_string(), members(class), &mut text);
         text.lines().filter(|line| !line.is_empty()).map(String::from).collect()
-    }
-
-    #[test]
-    fn case_width_and_accents_make_no_difference() {
-        assert_eq!(fold("ＣＡＦÉ Straße"), "cafe strasse");
-    }
-
-    #[test]
-    fn a_syllable_does_not_match_a_part_of_another() {
-        assert!(!fold("한").contains(&fold("하")));
-        assert!(!fold("ガ").contains(&fold("カ")));
     }
 
     #[test]

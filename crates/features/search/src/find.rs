@@ -4,7 +4,7 @@
 
 use super::{
     Cursor, Found, SearchRequest,
-    document::{self, Searched, fold},
+    document::{self, Searched},
 };
 use hongyan_core::{
     access::{Access, Reader},
@@ -12,6 +12,7 @@ use hongyan_core::{
     model::{ConversationId, MessageId, Timestamp, UserId, UserKey},
     read::{self, Shown, View},
     store::{Result, Seq},
+    text::fold,
 };
 use hongyan_index::{Candidate, Index, Part, Query, Scope};
 use std::{

@@ -9,7 +9,6 @@ mod indexer;
 mod metrics;
 mod pace;
 
-pub use document::fold;
 use hongyan_config::Config;
 use hongyan_core::{
     model::UserKey,
@@ -53,7 +52,7 @@ impl Searcher for Search {
     }
 
     fn is_blank(&self, text: &str) -> bool {
-        fold(text).trim().is_empty()
+        hongyan_core::text::fold(text).trim().is_empty()
     }
 
     fn find(

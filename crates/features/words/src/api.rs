@@ -1,6 +1,7 @@
 //! Sensitive words.
 
 use crate::{NotChanged, Word, Words};
+use hongyan_core::text::normalise;
 use hongyan_server::api::{
     call::{Call, Context, Outcome, call},
     error::{ApiError, Code},
@@ -10,7 +11,6 @@ use hongyan_server::api::{
     reply::Fields,
     routes::Subject,
 };
-use hongyan_support::normal::normalise;
 use serde_json::{Value, json};
 use std::sync::Arc;
 

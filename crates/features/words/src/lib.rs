@@ -7,7 +7,6 @@ mod content;
 mod finder;
 mod list;
 
-use hongyan_support::normal::normalise;
 pub use list::Word;
 
 use hongyan_core::{
@@ -15,6 +14,7 @@ use hongyan_core::{
     model::{Content, UserKey},
     read::records,
     store::StoreError,
+    text::normalise,
 };
 use hongyan_hub::{Changed, Hub, NotRegistered};
 use hongyan_interfaces::words::{Verdict, WordFilter};

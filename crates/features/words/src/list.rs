@@ -4,7 +4,7 @@
 //! removed: only the map of words says what a match means.
 
 use super::{Verdict, finder::Finder};
-use hongyan_support::normal::{normalise, positions};
+use hongyan_core::text::{normalise, positions};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
 

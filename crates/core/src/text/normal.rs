@@ -85,4 +85,20 @@ mod tests {
             assert!(c.to_lowercase().eq([c]) && c.to_uppercase().eq([c]), "{c:?}");
         }
     }
+
+    #[test]
+    fn all_cases_and_widths_of_a_character_have_one_form() {
+        for (a, b) in
+            [("ΟΔΟΣ", "οδος"), ("STRASSE", "straße"), ("ｶﾞ", "ガ"), ("e\u{301}", "É"), ("①ﬁ\u{3000}", "1fi ")]
+        {
+            assert_eq!(normalise(a), normalise(b), "{a}");
+        }
+        for c in ('\0'..='\u{2fff}').chain('\u{3000}'..='\u{3020}').chain('\u{ff00}'..='\u{ffef}') {
+            let normal = normalise(&c.to_string());
+            let compatible: String =
+                unicode_normalization::UnicodeNormalization::nfkc(std::iter::once(c)).collect();
+            assert_eq!(normalise(&compatible), normal, "{c:?}");
+            assert_eq!(normalise(&c.to_lowercase().to_string()), normal, "{c:?}");
+        }
+    }
 }

@@ -1,0 +1,7 @@
+//! The forms in which texts are compared: for sensitive words, and for searches.
+
+mod folding;
+mod normal;
+
+pub use folding::fold;
+pub use normal::{normalise, positions};
