@@ -10,7 +10,7 @@ mod message;
 mod node;
 mod preview;
 
-pub use class::{ClassFlags, class_flags};
+pub use class::{ClassFlags, class_flags, has_caption};
 pub use clock::{Clock, Timestamp};
 pub use content::{Content, ContentError, MAX_DEPTH};
 pub use conversation::{Conversation, ConversationId, Kind};

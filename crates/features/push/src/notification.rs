@@ -3,7 +3,7 @@
 use super::{Registration, providers::base64};
 use hongyan_core::{
     log::{Item, ItemId},
-    model::{Content, Conversation, Flags, Kind, Message, MessageId, Timestamp},
+    model::{Content, Conversation, Flags, Kind, Message, MessageId, Timestamp, has_caption},
     notification::Mention,
 };
 use hongyan_support::text::shorten;
@@ -47,7 +47,7 @@ pub struct Digest {
     title: String,
     /// The text that the sender has chosen. Can be empty.
     chosen: String,
-    /// The text of the content, or the name of its file. Can be empty.
+    /// The text or the caption of the content, or the name of its file. Can be empty.
     text: String,
     /// The sender's name according to the content. Can be empty.
     name: String,
@@ -74,7 +74,7 @@ impl Digest {
         let message = item.message()?;
         let push = message.push.as_deref().cloned().unwrap_or_default();
         let field = match &*message.class {
-            "RC:TxtMsg" | "RC:ReferenceMsg" => Some("content"),
+            "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => Some("content"),
             "RC:FileMsg" => Some("name"),
             "RC:ImgTextMsg" => Some("title"),
             "RC:LBSMsg" => Some("poi"),
@@ -89,7 +89,9 @@ impl Digest {
             return None;
         }
         let content = hongyan_core::model::json::parse(message.content.json()).unwrap_or_default();
+        let caption = scalar(&content["caption"]);
         let text = match field {
+            _ if has_caption(&message.class) && !caption.trim().is_empty() => caption,
             Some("content") if content.is_string() => scalar(&content),
             Some(field) => scalar(&content[field]),
             None => String::new(),

@@ -38,13 +38,17 @@ fn quiet_hours_span_midnight_in_their_time_zone() {
 }
 
 fn item(content: &Value, push: Option<Push>) -> Arc<Item> {
+    item_of("RC:TxtMsg", content, push)
+}
+
+fn item_of(class: &str, content: &Value, push: Option<Push>) -> Arc<Item> {
     let message = Message {
         cid: MessageId(1),
         kind: Kind::Group,
         from: UserKey::new("app", "ann").unwrap(),
         to: "club".into(),
         at: Timestamp(1),
-        class: "RC:TxtMsg".into(),
+        class: class.into(),
         content: Content::from_text(&content.to_string(), usize::MAX).unwrap(),
         flags: Flags::MENTIONED,
         push: push.map(Box::new),
@@ -78,6 +82,22 @@ fn contents_of_any_form_have_a_text() {
     ] {
         let digest = Digest::of(&item(&content, None)).unwrap();
         assert_eq!(digest.texts("42", ["", ""], "鸿", true), ("club".to_owned(), expected.to_owned()));
+    }
+}
+
+#[test]
+fn streams_and_captions_are_shown_like_texts() {
+    for (class, content, expected) in [
+        ("RC:StreamMsg", json!({"content": "42"}), "ann: 42"),
+        ("RC:ImgMsg", json!({"content": "/9j/", "caption": "Rome"}), "ann: [Image] Rome"),
+        ("RC:SightMsg", json!({"caption": "Rome"}), "ann: [Video] Rome"),
+        ("RC:FileMsg", json!({"name": "a.pdf", "caption": "Sign it"}), "ann: [File] Sign it"),
+        ("RC:FileMsg", json!({"name": "a.pdf", "caption": " "}), "ann: [File] a.pdf"),
+        // Sensitive words do not apply to it.
+        ("RC:TxtMsg", json!({"content": "hi", "caption": "Rome"}), "ann: hi"),
+    ] {
+        let digest = Digest::of(&item_of(class, &content, None)).unwrap();
+        assert_eq!(digest.texts("bo", ["", ""], "en", true).1, expected);
     }
 }
 

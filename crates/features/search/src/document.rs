@@ -4,7 +4,7 @@
 
 use hongyan_core::{
     log::{Amend, Body, Item},
-    model::{Content, ConversationId, Flags, Timestamp, UserId},
+    model::{Content, ConversationId, Flags, Timestamp, UserId, has_caption},
     store::Seq,
     text::fold,
 };
@@ -14,14 +14,16 @@ use std::collections::BTreeMap;
 
 /// An edit does not name the class of its message. It has this key instead, and all members that any class has.
 pub(super) const EDIT: u64 = 0;
-const ALL_MEMBERS: &[&str] = &["content", "title", "text", "name", "poi", "message", "summaryList"];
+const ALL_MEMBERS: &[&str] =
+    &["content", "title", "text", "name", "caption", "poi", "message", "summaryList"];
 
 /// The members of a class's content that are searched.
 fn members(class: &str) -> &'static [&'static str] {
     match class {
         "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
         "RC:ImgTextMsg" => &["title", "content"],
-        "RC:FileMsg" => &["name"],
+        "RC:FileMsg" => &["name", "caption"],
+        _ if has_caption(class) => &["caption"],
         "RC:LBSMsg" => &["poi"],
         "RC:InfoNtf" => &["message"],
         "RC:CombineMsg" => &["summaryList"],
@@ -47,7 +49,7 @@ fn collect(json: &str, members: &[&str], out: &mut String) {
         // Clients parse a content that is a string, if they can.
         if serde_json::from_str::<BTreeMap<String, &RawValue>>(&text).is_ok() {
             collect(&text, members, out);
-        } else {
+        } else if members != ["caption"] {
             out.push_str(&text);
         }
     }
@@ -155,6 +157,15 @@ mod tests {
     }
 
     #[test]
+    fn a_caption_is_searched_without_the_quote() {
+        let content = json!({"caption": "a", "referMsg": {"content": "b"}});
+        for class in ["RC:ImgMsg", "RC:GIFMsg", "RC:SightMsg", "RC:FileMsg"] {
+            assert_eq!(searched(class, &content), ["a"], "{class}");
+        }
+        assert!(searched("RC:ImgMsg", &json!("/9j/4AAQ")).is_empty());
+    }
+
+    #[test]
     fn contents_of_any_form_are_searched_as_clients_show_them() {
         assert_eq!(searched("RC:TxtMsg", &json!("plain")), ["plain"]);
         assert_eq!(searched("RC:TxtMsg", &json!(r#"{"content":"inner"}"#)), ["inner"]);
@@ -165,7 +176,8 @@ mod tests {
 
     #[test]
     fn an_edit_is_searched_in_the_members_of_every_class() {
-        let classes = "RC:TxtMsg RC:ImgTextMsg RC:FileMsg RC:LBSMsg RC:InfoNtf RC:CombineMsg App:Order";
+        let classes =
+            "RC:TxtMsg RC:ImgTextMsg RC:FileMsg RC:ImgMsg RC:LBSMsg RC:InfoNtf RC:CombineMsg App:Order";
         for member in classes.split(' ').flat_map(members) {
             assert!(ALL_MEMBERS.contains(member), "{member}");
         }

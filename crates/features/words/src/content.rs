@@ -2,7 +2,7 @@
 //! not, because their encoded data can contain any word by chance.
 
 use super::Verdict;
-use hongyan_core::model::Content;
+use hongyan_core::model::{Content, has_caption};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
 
@@ -29,7 +29,7 @@ fn is_quote(found: Found<'_>) -> bool {
     const THUMBNAIL: usize = 200;
     let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=\r\n".contains(&byte);
     found.member == "referMsg"
-        && matches!(found.name, "referMsg" | "content" | "title" | "name" | "poi" | "message")
+        && matches!(found.name, "referMsg" | "content" | "title" | "name" | "caption" | "poi" | "message")
         && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
 }
 
@@ -43,6 +43,7 @@ fn is_displayed(class: &str, found: Found<'_>) -> bool {
         return false;
     }
     is_mention
+        || has_caption(class) && found.member == "caption"
         || class.starts_with("RC:")
             && (displayed(class).contains(&found.member) || is_quote(found) || is_sender_name)
 }
@@ -146,6 +147,15 @@ mod tests {
         assert_eq!(checked("RC:ReferenceMsg", &reply("bad")), reply("***"));
         let thumbnail = reply(&"bad+".repeat(50));
         assert_eq!(checked("RC:ReferenceMsg", &thumbnail), thumbnail);
+    }
+
+    #[test]
+    fn captions_and_quotes_of_pictures_and_files_are_checked() {
+        let picture = |text: &str| json!({"content": "bad", "caption": text, "referMsg": {"content": text, "caption": text}});
+        for class in ["RC:ImgMsg", "RC:GIFMsg", "RC:SightMsg", "RC:FileMsg"] {
+            assert_eq!(checked(class, &picture("bad")), picture("***"), "{class}");
+        }
+        assert_eq!(checked("RC:ImgMsg", &json!("bad")), json!("bad"));
     }
 
     #[test]
