@@ -5,7 +5,7 @@
 
 use super::{Amend, Amended, Amendment, Fact, FactKey, ItemId, MAX_RECORD_NAME, Membership, Vector};
 use crate::model::{
-    Content, Conversation, ConversationId, Kind, Marks, Message, MessageId, Origin, PushOptions, Timestamp,
+    Conversation, ConversationId, Flags, Kind, Marks, Message, MessageId, Origin, PushOptions, Timestamp,
     UserId, UserKey, check_id, is_directed_at,
 };
 use bytes::Bytes;
@@ -246,14 +246,20 @@ impl Item {
         self.amended.as_deref()
     }
 
-    /// The message as its users see it after these amendments.
+    /// The message as its users see it after these amendments. The content of an edit decides whom it mentions.
     #[must_use]
     pub fn with_amendments(&self, amended: Amended) -> Arc<Self> {
-        let content = amended.edit.as_ref().map(|(content, _)| content.clone());
-        Arc::new(Self { amended: Some(Arc::new(amended)), ..self.showing(content) })
+        let item = match &amended.edit {
+            Some((content, _)) => self.showing(|message| {
+                message.content = content.clone();
+                message.flags = message.flags.with(Flags::MENTIONED, content.has_mentions());
+            }),
+            None => self.clone(),
+        };
+        Arc::new(Self { amended: Some(Arc::new(amended)), ..item })
     }
 
-    /// A short form of the message, for conversation lists: a [preview](Content::preview) of its content, and no reactions and
+    /// A short form of the message, for conversation lists: a [preview](crate::model::Content::preview) of its content, and no reactions and
     /// expansion if they are large. `None` if nothing is large.
     #[must_use]
     pub fn preview(&self) -> Option<Arc<Self>> {
@@ -262,7 +268,10 @@ impl Item {
         if content.is_none() && large.is_none() {
             return None;
         }
-        let mut item = self.showing(content);
+        let mut item = match content {
+            Some(content) => self.showing(|message| message.content = content),
+            None => self.clone(),
+        };
         if let Some(Amended { at, edit, locked, .. }) = large {
             let short = Amended { at: *at, edit: edit.clone(), locked: *locked, ..Amended::default() };
             item.amended = Some(Arc::new(short));
@@ -284,10 +293,12 @@ impl Item {
         self.message()?.origin().filter(|origin| *origin == Origin::Client || !may_be_from_client)
     }
 
-    fn showing(&self, content: Option<Content>) -> Self {
+    /// The message with another content, and without the notification for the original one.
+    fn showing(&self, change: impl FnOnce(&mut Message)) -> Self {
         let mut item = self.clone();
-        if let (Body::Message(message), Some(content)) = (&mut item.body, content) {
-            (message.content, message.push) = (content, None);
+        if let Body::Message(message) = &mut item.body {
+            change(message);
+            message.push = None;
             // Encoding these types into memory cannot fail.
             item.bytes = encode(self.id, &item.body).unwrap_or_default();
         }

@@ -1,7 +1,7 @@
 //! Messages.
 
 use super::{Content, Conversation, ConversationId, Kind, MessageId, Timestamp, UserKey};
-use serde::{Deserialize, Serialize};
+use serde::{Deserialize, Serialize, de::IgnoredAny};
 use serde_json::Value;
 use std::sync::Arc;
 
@@ -131,6 +131,19 @@ pub const INTERRUPTED: &str = r#"{"interrupted":true,"#;
 struct Mentions {
     /// `type` is 1 for all members, or 2 for those in `userIdList`. Back ends write both as numbers or as strings.
     mentioned_info: super::json::Plain,
+}
+
+impl Content {
+    /// Whether it has `mentionedInfo`.
+    #[must_use]
+    pub fn has_mentions(&self) -> bool {
+        #[derive(Deserialize)]
+        #[serde(rename_all = "camelCase")]
+        struct Probe {
+            mentioned_info: Option<IgnoredAny>,
+        }
+        serde_json::from_slice::<Probe>(self.json()).is_ok_and(|probe| probe.mentioned_info.is_some())
+    }
 }
 
 /// Whether a user can see a message that is directed at `only`.

@@ -165,22 +165,39 @@ impl Amendments {
         reader: Reader<'_>,
         item: Arc<Item>,
     ) -> Result<(Arc<Item>, usize)> {
-        let (mut seen, mut bytes) = (Vec::new(), item.bytes().len());
+        let mut seqs = Vec::new();
         if item.message().is_some_and(|message| !message.flags.has(Flags::RECALLED)) {
-            let rows = self.shared.rows(view, item.concerned().message, self.reverse)?;
-            let seqs: Vec<_> = rows.iter().map(|row| row.seq).collect();
-            view.each_item(&seqs, |of| {
-                bytes += of.bytes().len();
-                if reader.sees(&of) && of.erased_by() == item.erased_by() {
-                    seen.push(of);
-                }
-            })?;
+            seqs.extend(self.rows(view, item.concerned().message)?.iter().map(|row| row.seq));
         }
-        let amended = Amended::of(&seen, item.is_locked());
-        let item = amended.map_or_else(|| item.clone(), |amended| item.with_amendments(amended));
-        let cost = bytes.max(item.weight());
-        Ok((item, cost))
+        apply_stored(view, reader, item, &seqs)
     }
+
+    /// The rows of the amendments of a message that all its users see.
+    pub fn rows(&mut self, view: View<'_>, id: MessageId) -> Result<Vec<&Row>> {
+        self.shared.rows(view, id, self.reverse)
+    }
+}
+
+/// Does the work of [`Amendments::apply`] with the amendments at these positions.
+pub(super) fn apply_stored(
+    view: View<'_>,
+    reader: Reader<'_>,
+    item: Arc<Item>,
+    seqs: &[Seq],
+) -> Result<(Arc<Item>, usize)> {
+    let (mut seen, mut bytes) = (Vec::new(), item.bytes().len());
+    view.each_item(seqs, |of| {
+        bytes += of.bytes().len();
+        if reader.sees(&of) && of.erased_by() == item.erased_by() {
+            seen.push(of);
+        }
+    })?;
+    let item = match Amended::of(&seen, item.is_locked()) {
+        Some(amended) => item.with_amendments(amended),
+        None => item,
+    };
+    let cost = bytes.max(item.weight());
+    Ok((item, cost))
 }
 
 /// All amendments of a message that its users see.

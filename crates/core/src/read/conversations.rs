@@ -9,7 +9,7 @@ use super::{
     history::{self, Newest, is_shown},
     memberships, settings,
     summaries::Summaries,
-    unread,
+    unread::{count_unread, unread},
 };
 use crate::{
     access::{Access, Reader},
@@ -357,7 +357,8 @@ fn sum_unread(view: View<'_>, user: &UserKey, counts: impl Fn(&Conversation) -> 
     let mut total = Unread::default();
     for places in places.chunks(ROWS) {
         for candidate in lister.candidates(places)?.into_iter().flatten() {
-            let unread = lister.unread(&candidate)?;
+            let reader = lister.reader.within(candidate.access.as_ref());
+            let unread = count_unread(view, candidate.id, reader, &candidate.summary.read)?;
             total.count += unread.count;
             total.partial |= unread.partial;
             if total.count >= MAX_UNREAD {

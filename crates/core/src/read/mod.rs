@@ -15,6 +15,7 @@ mod hostile;
 #[cfg(test)]
 mod limits;
 mod memberships;
+mod mentions;
 pub mod names;
 pub mod permissions;
 pub mod records;

@@ -4,6 +4,7 @@ use super::{
     View,
     amendments::Amendments,
     copies::{copies, ranked},
+    mentions,
     rows::{Rows, StoredAfter},
 };
 use crate::{
@@ -19,8 +20,6 @@ pub const MAX_UNREAD: usize = 1_000;
 const MAX_ROWS: usize = 100_000;
 /// If a group was last read this many items of the log ago, counting begins at the member's join instead.
 const LONG_AGO: Seq = 4_096;
-/// Messages with mentions that are loaded at a time.
-const MENTIONS: usize = 16;
 
 /// Unread messages of a conversation.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -45,6 +44,27 @@ pub fn unread(
     reader: Reader<'_>,
     read: &Vector,
 ) -> Result<Unread> {
+    let Counter { unread, amendments, rows, .. } = count(view, conversation, reader, read)?;
+    let Some(mut amendments) = amendments else { return Ok(unread) };
+    Ok(Unread { mention: mentions::newest(view, reader, &mut amendments, &rows)?, ..unread })
+}
+
+/// Counts like [`unread`], but does not look for a mention.
+pub(super) fn count_unread(
+    view: View<'_>,
+    conversation: ConversationId,
+    reader: Reader<'_>,
+    read: &Vector,
+) -> Result<Unread> {
+    Ok(count(view, conversation, reader, read)?.unread)
+}
+
+fn count<'a>(
+    view: View<'a>,
+    conversation: ConversationId,
+    reader: Reader<'a>,
+    read: &'a Vector,
+) -> Result<Counter<'a>> {
     let mut counter = Counter {
         view,
         conversation,
@@ -52,14 +72,14 @@ pub fn unread(
         reader,
         read,
         unread: Unread::default(),
-        mentions: Vec::new(),
+        rows: Vec::new(),
     };
     // A short conversation needs only this read.
     let mut rows = Rows::new(view, conversation, reader.ids(), true);
     let first = rows.next()?.unwrap_or_default();
     if rows.position().is_none() {
         counter.add(&first)?;
-        return counter.finish();
+        return Ok(counter);
     }
     let wanted = |row: &Row| row.what == What::Late && reader.may_see(row) && is_unread(reader, read, row);
     let start = start(view, reader, read)?;
@@ -75,7 +95,7 @@ pub fn unread(
         count += page.len();
         counter.add(&page)?;
     }
-    counter.finish()
+    Ok(counter)
 }
 
 /// A checkpoint after which all unread messages were stored.
@@ -103,8 +123,8 @@ struct Counter<'a> {
     reader: Reader<'a>,
     read: &'a Vector,
     unread: Unread,
-    /// Positions of the unread messages that mention somebody, newest first.
-    mentions: Vec<Seq>,
+    /// The unread messages, newest first.
+    rows: Vec<Row>,
 }
 
 impl Counter<'_> {
@@ -119,7 +139,7 @@ impl Counter<'_> {
             {
                 self.unread.count += 1;
                 self.unread.first = Some(row.message);
-                self.mentions.extend(row.flags.has(Flags::MENTIONED).then_some(row.seq));
+                self.rows.push(row.clone());
             }
         }
         Ok(())
@@ -131,18 +151,5 @@ impl Counter<'_> {
             none => none.insert(Amendments::of(self.view, self.conversation, self.reader, true)?),
         };
         amendments.hides(self.view, row.message, row.at)
-    }
-
-    fn finish(self) -> Result<Unread> {
-        let user = self.reader.user().id();
-        for seqs in self.mentions.chunks(MENTIONS) {
-            let mut items = self.view.store.items(seqs)?.into_iter().flatten();
-            if let Some(item) =
-                items.find(|item| item.message().is_some_and(|message| message.mentions(user)))
-            {
-                return Ok(Unread { mention: Some(item.concerned().message), ..self.unread });
-            }
-        }
-        Ok(self.unread)
     }
 }

@@ -22,8 +22,11 @@ impl World {
         let conversation = message.conversation(&user);
         let (text, on) = (format!("\"{}\"", self.now.0), self.rng.chance(600));
         let change = match self.rng.below(40) {
-            0..15 => Amend::Edit(Content::trusted(text.into())),
-            15..28 => Amend::Reaction(["a", "b"][self.rng.below(2)].into(), on),
+            0..5 => Amend::Edit(Content::trusted(text.into())),
+            5..10 => Amend::Edit(mentioning("bo", self.now.0)),
+            10..15 => Amend::Edit(mentioning("ann", self.now.0)),
+            15..22 => Amend::Reaction(["👍", "❤"][self.rng.below(2)].into(), on),
+            22..28 => Amend::Reaction(["👍\u{fe0f}", "❤\u{fe0f}"][self.rng.below(2)].into(), on),
             28..36 => Amend::Expansion(vec![("key".into(), on.then(|| text.into()))]),
             36..39 => Amend::Hide,
             _ => Amend::Clear,
@@ -34,6 +37,31 @@ impl World {
         }
         self.request(device, request);
     }
+}
+
+/// A content that mentions a user. `number` tells it from others.
+pub fn mentioning(user: &str, number: u64) -> Content {
+    Content::trusted(
+        format!(r#"{{"n":{number},"mentionedInfo":{{"type":2,"userIdList":["{user}"]}}}}"#).into(),
+    )
+}
+
+/// Whether a message mentions a user after its latest edit. `sees`: whether the user sees what was written at a time.
+pub fn mentions(log: &[Stored], message: &Item, user: &UserKey, sees: impl Fn(Timestamp) -> bool) -> bool {
+    let edits = all(log).filter_map(|(item, of)| match &of.change {
+        Amend::Edit(content) if item.erased_by() == message.erased_by() && sees(of.sent) && sees(of.at) => {
+            Some(((of.at, item.id), content))
+        }
+        _ => None,
+    });
+    let latest = edits.max_by_key(|(order, _)| *order).map(|(_, content)| content);
+    let content = latest.or_else(|| message.message().map(|message| &message.content));
+    content.is_some_and(|content| content.text().contains(&format!(r#"["{}"]"#, user.id())))
+}
+
+/// The slot of a user's reaction.
+fn reaction(emoji: &str, user: &str) -> String {
+    format!("{} {user}", emoji.trim_end_matches('\u{fe0f}'))
 }
 
 fn all(log: &[Stored]) -> impl Iterator<Item = (&Arc<Item>, &Amendment)> {

@@ -1,6 +1,7 @@
 //! What users and their devices do in the simulated cluster.
 
 use super::{
+    amendments,
     device::Unsent,
     world::{Failure, World},
 };
@@ -105,13 +106,14 @@ impl World {
             for unsent in device.outbox.iter_mut().filter(|unsent| unsent.request.is_none()) {
                 device.requests += 1;
                 unsent.request = Some(device.requests);
+                let has_mention = unsent.cid.0.is_multiple_of(3);
                 let out = Outgoing {
                     cid: unsent.cid,
                     kind: unsent.conversation.kind,
                     to: unsent.conversation.target.clone(),
                     class: "RC:TxtMsg".into(),
-                    content: Content::empty(),
-                    flags: Flags(Flags::COUNTED.0 | Flags::STORED.0),
+                    content: if has_mention { amendments::mentioning("bo", 0) } else { Content::empty() },
+                    flags: Flags(Flags::COUNTED.0 | Flags::STORED.0).with(Flags::MENTIONED, has_mention),
                     push: None,
                     only: only(&unsent.conversation, unsent.cid),
                     marks: Default::default(),

@@ -99,7 +99,8 @@ impl Log {
         found
     }
 
-    fn unread(&self, user: &UserKey, of: &Conversation) -> usize {
+    /// The number of unread messages, and the newest of them that mentions the user.
+    fn unread(&self, user: &UserKey, of: &Conversation) -> (usize, Option<MessageId>) {
         let read = self.reads.get(&(user.clone(), of.clone())).cloned().unwrap_or_default();
         let is_unread = |(_, copies): &(MessageId, Vec<&Arc<Item>>)| {
             copies.iter().all(|item| {
@@ -108,7 +109,11 @@ impl Log {
                     && item.message().is_some_and(|message| message.from != *user)
             })
         };
-        self.shown(user, of).into_iter().filter(is_unread).count()
+        let unread: Vec<_> = self.shown(user, of).into_iter().filter(is_unread).collect();
+        let sees = |at| of.kind == Kind::Private || self.is_member(user, &of.target, at);
+        let mention =
+            unread.iter().rfind(|(_, copies)| amendments::mentions(&self.amendments, copies[0], user, sees));
+        (unread.len(), mention.map(|(id, _)| *id))
     }
 }
 
@@ -150,8 +155,11 @@ pub fn verify(world: &World) -> Result<(), Failure> {
                 if of.last.as_ref().map(|item| item.id) != newest.and_then(|copies| first_complete(&copies)) {
                     return Err(format!("node {}: the list of {user:?} has a wrong message", node.id));
                 }
-                if of.unread != log.unread(user, &of.conversation) {
-                    return Err(format!("node {}: the list of {user:?} has a wrong count", node.id));
+                if (of.unread, of.mention) != log.unread(user, &of.conversation) {
+                    return Err(format!(
+                        "node {}: the list of {user:?} has a wrong count or mention",
+                        node.id
+                    ));
                 }
             }
         }
@@ -240,12 +248,17 @@ fn conversation(
         return Ok(format!("{user:?} {of:?}: {shown:?}"));
     }
     let read = log.reads.get(&(user.clone(), of.clone())).cloned().unwrap_or_default();
-    let count = unread(view, id, reader, &read).map_err(|error| error.to_string())?.count;
+    let unread = unread(view, id, reader, &read).map_err(|error| error.to_string())?;
+    let found = (unread.count, unread.mention);
     let expected = log.unread(user, of);
-    if count != expected {
-        return Err(format!("{count} unread instead of {expected}"));
+    if found != expected {
+        return Err(format!("unread count and mention are {found:?} instead of {expected:?}"));
     }
-    Ok(format!("{user:?} {of:?}: {count} of {shown:?}"))
+    // A recall that is lost with a disk may have erased the content on some nodes only.
+    let has_lost_recall =
+        world.recalled.iter().any(|recall| recall.1 == id && !log.recalled.contains(recall));
+    let mention = unread.mention.filter(|_| !has_lost_recall);
+    Ok(format!("{user:?} {of:?}: {} of {shown:?}, mention {mention:?}", unread.count))
 }
 
 /// All nodes know who is in the chatrooms.

@@ -14,7 +14,6 @@ use hongyan_core::{
     model::{Content, Flags, Kind, Marks, MessageId, Push, PushOptions, UserKey, class_flags},
     replica::{Answer, Outgoing, Refused, Request},
 };
-use serde::{Deserialize, de::IgnoredAny};
 use serde_json::{Value, json};
 use std::sync::Arc;
 
@@ -135,7 +134,7 @@ impl Message {
     fn flags(&self) -> Flags {
         let class = class_flags(&self.class.0);
         let stored = class.stored && self.persisted.unwrap_or(true);
-        let mentioned = self.mentioned.unwrap_or(false) && has_mentions(&self.content.0);
+        let mentioned = self.mentioned.unwrap_or(false) && self.content.0.has_mentions();
         Flags::default()
             .with(Flags::STORED, stored)
             .with(Flags::COUNTED, class.counted && self.counted.unwrap_or(true) && stored)
@@ -153,16 +152,6 @@ fn push(
     let [text, data] = [text, data].map(|text| text.map(|text| text.0.to_string()).unwrap_or_default());
     let push = Push { text, data, options };
     (push != Push::default()).then(|| Box::new(push))
-}
-
-/// Whether a content contains `mentionedInfo`.
-fn has_mentions(content: &Content) -> bool {
-    #[derive(Deserialize)]
-    #[serde(rename_all = "camelCase")]
-    struct Probe {
-        mentioned_info: Option<IgnoredAny>,
-    }
-    serde_json::from_slice::<Probe>(content.json()).is_ok_and(|probe| probe.mentioned_info.is_some())
 }
 
 /// The same message to several users or groups.

@@ -1,0 +1,66 @@
+//! Finds the newest unread message that mentions a user. An edit can add, move or remove a mention.
+//!
+//! Rows tell neither whom a message mentions nor which amendments are edits. Only the sender edits, so a message is loaded if it was
+//! sent with a mention or its sender has amended it.
+
+use super::{
+    View,
+    amendments::{Amendments, apply_stored},
+};
+use crate::{
+    access::Reader,
+    model::{Flags, MessageId},
+    store::{Result, Row, Seq},
+};
+
+/// Messages that are loaded at a time.
+const MESSAGES: usize = crate::small_in_tests(16, 2);
+/// Limits of what is read of the amendments: rows, and bytes of amended messages. Older messages then count as they were sent.
+const MAX_ROWS: usize = 50_000;
+const MAX_BYTES: usize = 16 << 20;
+
+/// A message that may mention somebody.
+struct Candidate {
+    seq: Seq,
+    /// Positions of the amendments that its sender has made.
+    amendments: Vec<Seq>,
+}
+
+/// The newest of the `unread` messages that mentions the reader. They are ordered newest first.
+pub(super) fn newest(
+    view: View<'_>,
+    reader: Reader<'_>,
+    amendments: &mut Amendments,
+    unread: &[Row],
+) -> Result<Option<MessageId>> {
+    let mut bytes = 0;
+    for candidates in candidates(view, amendments, unread)?.chunks(MESSAGES) {
+        let seqs: Vec<_> = candidates.iter().map(|candidate| candidate.seq).collect();
+        for (candidate, item) in candidates.iter().zip(view.store.items(&seqs)?) {
+            let Some(mut item) = item else { continue };
+            if !candidate.amendments.is_empty() && bytes < MAX_BYTES {
+                let (edited, cost) = apply_stored(view, reader, item, &candidate.amendments)?;
+                item = edited;
+                bytes += cost;
+            }
+            if item.message().is_some_and(|message| message.mentions(reader.user().id())) {
+                return Ok(Some(item.concerned().message));
+            }
+        }
+    }
+    Ok(None)
+}
+
+fn candidates(view: View<'_>, amendments: &mut Amendments, unread: &[Row]) -> Result<Vec<Candidate>> {
+    let mut candidates = Vec::new();
+    let mut count = 0;
+    for message in unread {
+        let rows = if count < MAX_ROWS { amendments.rows(view, message.message)? } else { Vec::new() };
+        count += rows.len();
+        let own: Vec<_> = rows.iter().filter(|row| row.sender == message.sender).map(|row| row.seq).collect();
+        if message.flags.has(Flags::MENTIONED) || !own.is_empty() {
+            candidates.push(Candidate { seq: message.seq, amendments: own });
+        }
+    }
+    Ok(candidates)
+}
