@@ -60,6 +60,43 @@ test('events and history agree on edits, reactions and expansions, in both regio
   assert.equal(await code(bo.react(received, '👍').then(() => eventually(() => bo.events('recall')[0])).then(() => bo.react(received, '👍'))), 'not_found');
 });
 
+test('an emoji with and without U+FE0F is one reaction, also for clients that compare strings', async () => {
+  const [ann, bo] = [await users.connect(east, 'ann-emoji'), await users.connect(west, 'bo-emoji')];
+  const sent = await ann.send(text('hi', 'bo-emoji'));
+  const received = await eventually(() => bo.events('message')[0]);
+  await ann.react(sent, '👍');
+  await ann.react(sent, '❤\ufe0f');
+  await eventually(() => bo.events('amended').length === 2);
+  await bo.react(received, '👍\ufe0f');
+  await bo.react(received, '❤');
+  await eventually(() => ann.events('amended').length === 4);
+  await ann.react(sent, '❤', false);
+  for (const [client, other] of [[ann, 'bo-emoji'], [bo, 'ann-emoji']]) {
+    await eventually(() => client.events('amended').length === 5);
+    assert.deepEqual(client.events('amended').map(({ emoji }) => emoji), ['👍', '❤\ufe0f', '👍', '❤\ufe0f', '❤\ufe0f']);
+    assert.deepEqual((await history(client, 1, other))[0].reactions, [{ emoji: '👍', users: ['ann-emoji', 'bo-emoji'] }, { emoji: '❤\ufe0f', users: ['bo-emoji'] }]);
+  }
+});
+
+test('an edit adds, moves and removes an unread mention', async () => {
+  await group('mentions', ['ann-at', 'bo-at', 'cy-at']);
+  const [ann, bo, cy] = [await users.connect(east, 'ann-at'), await users.connect(west, 'bo-at'), await users.connect(east, 'cy-at')];
+  const naming = (user) => ({ content: 'look', mentionedInfo: user && { type: 2, userIdList: [user] } });
+  for (const first of [undefined, 'cy-at']) {
+    const sent = await ann.send({ kind: 3, target: 'mentions', type: 'RC:TxtMsg', content: naming(first), mentioned: first !== undefined });
+    for (const named of ['bo-at', 'cy-at', undefined]) {
+      const known = bo.events('amended').length;
+      await ann.edit(sent, naming(named));
+      await eventually(() => bo.events('amended').length > known);
+      for (const [client, user] of [[bo, 'bo-at'], [cy, 'cy-at']]) {
+        const { mention, last } = await client.conversation(3, 'mentions');
+        assert.equal(mention, named === user ? sent.id : undefined);
+        assert.equal(last.mentioned ?? false, named !== undefined);
+      }
+    }
+  }
+});
+
 test('a client that has not asked gets no amendments, but their result', async () => {
   const ann = await users.connect(east, 'ann2');
   const sent = await ann.send(text('first', 'bo2'));

@@ -3,7 +3,10 @@
 //! Each changes one *slot* of a message: its content, one user's reaction with one emoji, or one key of its expansion. The latest amendment
 //! of a slot applies, regardless of the order of arrival. A recall overrides all amendments. A locking edit overrides all edits that do not lock.
 
-use super::Item;
+use super::{
+    Item,
+    reactions::{self, Reactions},
+};
 use crate::model::{Content, Conversation, ConversationId, Kind, MessageId, Timestamp, UserId, UserKey};
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
@@ -130,9 +133,8 @@ impl Amended {
         let mut all: Vec<_> = items.iter().filter_map(|item| Some((item.amendment()?, item.id))).collect();
         all.sort_by_key(|(amendment, id)| (amendment.at, *id));
         let mut this = Self { at: all.last()?.0.at, locked, ..Self::default() };
-        // For each user and emoji, the position of the amendment that has added the reaction.
-        let mut reactions = BTreeMap::new();
-        for (place, (Amendment { by, at, change, locks, .. }, _)) in all.into_iter().enumerate() {
+        let mut reactions = Reactions::default();
+        for (Amendment { by, at, change, locks, .. }, _) in all {
             match change {
                 // Its node did not know of the lock yet.
                 Amend::Edit(_) if this.locked && !locks => {}
@@ -140,21 +142,22 @@ impl Amended {
                     this.edit = Some((content.clone(), *at));
                     this.locked = *locks;
                 }
-                Amend::Reaction(emoji, true) => drop(reactions.entry((emoji, by.id())).or_insert(place)),
-                Amend::Reaction(emoji, false) => drop(reactions.remove(&(emoji, by.id()))),
+                Amend::Reaction(emoji, true) => reactions.add(emoji, by.id()),
+                Amend::Reaction(emoji, false) => reactions.remove(emoji, by.id()),
                 Amend::Expansion(keys) => this.expand(keys, *at),
                 Amend::Hide | Amend::Clear | Amend::Erased => {}
             }
         }
-        let mut reactions: Vec<_> = reactions.into_iter().collect();
-        reactions.sort_unstable_by_key(|(_, place)| *place);
-        for ((emoji, user), _) in reactions {
-            match this.reactions.iter_mut().find(|(known, _)| known == emoji) {
-                Some((_, users)) => users.push(user.into()),
-                None => this.reactions.push((emoji.clone(), vec![user.into()])),
-            }
-        }
+        this.reactions = reactions.into_list();
         Some(this)
+    }
+
+    /// How a reaction is spelled when a user adds (`on`) or removes it as `emoji`. `None` if no user has it.
+    #[must_use]
+    pub fn spelling(&self, emoji: &Arc<str>, on: bool) -> Option<Arc<str>> {
+        let key = reactions::key(emoji);
+        let (shown, _) = self.reactions.iter().find(|(known, _)| reactions::key(known) == key)?;
+        Some(Arc::clone(if on { reactions::spelling(shown, emoji) } else { shown }))
     }
 
     /// Sets and removes keys of the expansion.

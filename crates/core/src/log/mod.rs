@@ -5,6 +5,7 @@ mod erasure;
 mod fact;
 mod item;
 mod membership;
+mod reactions;
 mod tables;
 mod vector;
 mod weight;

@@ -152,7 +152,6 @@ impl Target {
         if all.bytes >= max_bytes && (!is_sender || own.bytes >= OWN_BYTES) {
             return full("bytes in the changes of a message", max_bytes);
         }
-        let known = &self.amended.reactions;
         match change {
             Amend::Edit(_) if !is_sender => Err(Refused::NotAllowed("only its sender can edit a message")),
             Amend::Edit(_) | Amend::Expansion(_)
@@ -161,7 +160,8 @@ impl Target {
                 Err(LOCKED)
             }
             Amend::Reaction(emoji, true)
-                if known.len() >= MAX_EMOJI && known.iter().all(|(of, _)| of != emoji) =>
+                if self.amended.reactions.len() >= MAX_EMOJI
+                    && self.amended.spelling(emoji, true).is_none() =>
             {
                 full("different reactions to a message", MAX_EMOJI)
             }
@@ -189,6 +189,7 @@ impl Replica {
         state: Option<MessageState>,
     ) -> Result<Attempt, Refused> {
         self.require_level(turn, 2, &[])?;
+        let mut change = change.clone();
         let (template, latest) = if change.is_personal() {
             // Otherwise, messages that are not written yet would be hidden.
             if id.time().since(turn.now) > MAX_ID_AHEAD {
@@ -218,13 +219,18 @@ impl Replica {
                     .map_or(Ok(()), Err)?;
             }
             let mut target = state.target.ok_or(Refused::NoMessage)?;
-            target.allows(caller, change, locks)?;
+            target.allows(caller, &change, locks)?;
+            if let Amend::Reaction(emoji, on) = &mut change
+                && let Some(spelling) = target.amended.spelling(emoji, *on)
+            {
+                *emoji = spelling;
+            }
             target.template.locks = matches!(change, Amend::Edit(_)) && (locks || target.is_locked);
             (target.template, Some(target.amended.at))
         };
         // Later than the amendments that the user has seen, even if their node's clock is wrong.
         let at = self.clock.tick(turn.now).max(latest.unwrap_or_default().plus(1));
-        let amendment = Amendment { at, change: change.clone(), ..template };
+        let amendment = Amendment { at, change, ..template };
         Ok(self.accept(turn, caller, Body::Amendment(Box::new(amendment)), Answer::Done))
     }
 }

@@ -7,7 +7,10 @@ use crate::{
     replica::Request,
     store::Stored,
 };
-use std::{collections::BTreeMap, sync::Arc};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 impl World {
     /// A user amends one of the newest messages, which may be that of other users. Few messages get most changes, so these conflict.
@@ -114,7 +117,7 @@ pub fn check(
             Amend::Edit(content) => {
                 ("content".to_owned(), Some(String::from_utf8_lossy(content.json()).into_owned()))
             }
-            Amend::Reaction(emoji, on) => (format!("{emoji} {}", of.by.id()), on.then(String::new)),
+            Amend::Reaction(emoji, on) => (reaction(emoji, of.by.id()), on.then(String::new)),
             Amend::Expansion(keys) => ("key".to_owned(), keys[0].1.as_deref().map(str::to_owned)),
             _ => continue,
         };
@@ -131,7 +134,11 @@ pub fn check(
         found.extend(amended.edit.is_some().then_some(("content".to_owned(), content)));
         found.extend(amended.expansion.iter().map(|(key, (value, _))| (key.to_string(), value.to_string())));
         for (emoji, users) in &amended.reactions {
-            found.extend(users.iter().map(|user| (format!("{emoji} {user}"), String::new())));
+            found.extend(users.iter().map(|user| (reaction(emoji, user), String::new())));
+        }
+        let different: BTreeSet<_> = amended.reactions.iter().map(|(emoji, _)| reaction(emoji, "")).collect();
+        if different.len() < amended.reactions.len() {
+            return Err(format!("{id} has a reaction twice: {:?}", amended.reactions));
         }
     }
     if found == expected { Ok(()) } else { Err(format!("{id} has {found:?} instead of {expected:?}")) }
