@@ -127,3 +127,15 @@ test('a word applies on all nodes', async (t) => {
   await east.call('sensitiveword/delete', { word: 'casino' });
   await eventually(async () => (await said('casino', di)) === 'casino');
 });
+
+test('api.whole_words spares longer words and links, and sees through separators', async (t) => {
+  const whole = new RealNode(binary, { ...SETTINGS, HONGYAN_API_WHOLE_WORDS: 'true' });
+  const calls = new Backend(whole);
+  t.after(() => calls.close().then(() => whole.remove()));
+  await whole.start();
+  await calls.call('sensitiveword/add', { word: 'ass', replaceWord: '***' });
+  await calls.call('sensitiveword/add', { word: '加微信' });
+  const sender = await calls.connect('ann');
+  assert.equal(await said('password ass https://a.example/ass', sender), 'password *** https://a.example/ass');
+  assert.equal(await said('加 微 信', sender), 'sensitive_word');
+});

@@ -128,6 +128,7 @@ pub static KEYS: &[Key] = &[
     key("api.timestamp_skew", Kind::Duration(0..=86_400, "seconds")),
     key("api.calls_per_second", Kind::Integer(0..=1_000_000, "calls a second")),
     key("api.max_words", Kind::Integer(0..=1_000_000, "words")),
+    key("api.whole_words", Kind::Bool),
     key("search.enabled", Kind::Bool),
     key("push.delay", Kind::Duration(0..=60, "seconds")),
     key("push.preview", Kind::Bool),

@@ -6,6 +6,7 @@ mod api;
 mod content;
 mod finder;
 mod list;
+mod matching;
 
 pub use list::Word;
 
@@ -19,6 +20,7 @@ use hongyan_core::{
 use hongyan_hub::{Changed, Hub, NotRegistered};
 use hongyan_interfaces::words::{Verdict, WordFilter};
 use list::{Index, List};
+use matching::Matching;
 use parking_lot::RwLock;
 use std::{
     collections::{BTreeMap, BTreeSet},
@@ -45,6 +47,7 @@ pub struct Words {
     hub: Hub,
     max_words: usize,
     max_content: usize,
+    matching: Matching,
     lists: RwLock<BTreeMap<Arc<str>, List>>,
     /// Held from a read of the store until `lists` has its result, so that an older result cannot replace a newer one.
     updating: tokio::sync::Mutex<()>,
@@ -56,7 +59,9 @@ impl WordFilter for Words {
     fn check(&self, app: &str, class: &str, content: &Content) -> Verdict {
         let lists = self.lists.read();
         let Some(list) = lists.get(app) else { return Verdict::Pass };
-        content::check(class, content, self.max_content, |text| list.check(text, self.max_content))
+        content::check(class, content, self.max_content, |text| {
+            list.check(text, self.max_content, self.matching)
+        })
     }
 
     fn has(&self, app: &str) -> bool {
@@ -64,7 +69,10 @@ impl WordFilter for Words {
     }
 
     fn check_text(&self, app: &str, text: &str) -> Verdict<String> {
-        self.lists.read().get(app).map_or(Verdict::Pass, |list| list.check(text, self.max_content))
+        self.lists
+            .read()
+            .get(app)
+            .map_or(Verdict::Pass, |list| list.check(text, self.max_content, self.matching))
     }
 }
 
@@ -73,12 +81,14 @@ impl Words {
     ///
     /// * `max_words`: limit per app.
     /// * `max_content`: a message is blocked if replacements make it larger than this, in bytes.
+    /// * `whole_words`: the setting `api.whole_words`.
     #[must_use]
-    pub fn new(hub: &Hub, max_words: usize, max_content: usize) -> Arc<Self> {
+    pub fn new(hub: &Hub, max_words: usize, max_content: usize, whole_words: bool) -> Arc<Self> {
         Arc::new(Self {
             hub: hub.clone(),
             max_words,
             max_content,
+            matching: if whole_words { Matching::Whole } else { Matching::Anywhere },
             lists: RwLock::default(),
             updating: tokio::sync::Mutex::default(),
             changing: tokio::sync::Mutex::default(),

@@ -3,10 +3,14 @@
 //! Indexing many words takes long. New words therefore get a small index of their own first. An index can contain words that were
 //! removed: only the map of words says what a match means.
 
-use super::{Verdict, finder::Finder};
+use super::{
+    Verdict,
+    finder::Finder,
+    matching::{Joined, Links, Matching, splits_word},
+};
 use hongyan_core::text::{normalise, positions};
 use serde::{Deserialize, Serialize};
-use std::{collections::BTreeMap, sync::Arc};
+use std::{collections::BTreeMap, ops::Range, sync::Arc};
 
 /// Largest number of words in the index of recent words.
 const MAX_RECENT: usize = 2_000;
@@ -120,14 +124,30 @@ impl List {
         }
     }
 
+    fn finders(&self) -> impl Iterator<Item = &Finder> {
+        self.main.iter().chain(&self.recent)
+    }
+
+    fn is_match(&self, normal: &str) -> bool {
+        self.finders().any(|finder| finder.is_match(normal))
+    }
+
+    /// All words in a normalised text, and where they are.
+    fn matches<'a>(&'a self, normal: &'a str) -> impl Iterator<Item = (Range<usize>, &'a Word)> {
+        let all = self.finders().flat_map(move |finder| finder.all(normal));
+        all.filter_map(move |found| Some((found.range(), self.words.get(&normal[found.range()])?)))
+    }
+
     /// Checks a text. Any blocking word blocks it, and so does a result of more than `max` bytes. Of words that overlap, the first
     /// is replaced, and of those that begin together, the longest.
-    pub fn check(&self, text: &str, max: usize) -> Verdict<String> {
+    pub fn check(&self, text: &str, max: usize, matching: Matching) -> Verdict<String> {
         let normal = normalise(text);
-        let finders = self.main.iter().chain(&self.recent);
-        if !finders.clone().any(|finder| finder.is_match(&normal)) {
+        let is_whole = matching == Matching::Whole;
+        let joined = if is_whole { Joined::of(&normal) } else { None };
+        if !self.is_match(&normal) && !joined.as_ref().is_some_and(|joined| self.is_match(&joined.text)) {
             return Verdict::Pass;
         }
+        let links = if is_whole { Links::of(text) } else { Links::NONE };
         let characters = positions(text);
         // A word consists of whole characters: it does not match the first letters of a Korean syllable.
         let character = |at: usize| match characters.binary_search_by_key(&at, |(start, ..)| *start) {
@@ -136,14 +156,17 @@ impl List {
         };
         // For each character, the end and the replacement of the longest word that begins there.
         let mut longest: Vec<Option<(usize, &str)>> = vec![None; characters.len()];
-        for found in finders.flat_map(|finder| finder.all(&normal)) {
-            let (Some(start), Some(end)) = (character(found.start()), character(found.end())) else {
+        let separated = joined.iter().flat_map(|joined| {
+            self.matches(&joined.text).map(move |(range, word)| (joined.original(range), word))
+        });
+        for (range, word) in self.matches(&normal).chain(separated) {
+            let (Some(start), Some(end)) = (character(range.start), character(range.end)) else { continue };
+            if is_whole && splits_word(&normal, &range) {
                 continue;
-            };
-            match self.words.get(&normal[found.range()]).map(|word| word.replacement.as_deref()) {
-                None => {}
-                Some(None) => return Verdict::Blocked,
-                Some(Some(replacement)) => longest[start] = longest[start].max(Some((end, replacement))),
+            }
+            let Some(replacement) = word.replacement.as_deref() else { return Verdict::Blocked };
+            if !links.overlap(&(characters[start].1..characters[end - 1].2)) {
+                longest[start] = longest[start].max(Some((end, replacement)));
             }
         }
         let (mut out, mut copied) = (String::new(), 0);

@@ -1,4 +1,7 @@
-use super::*;
+use super::{
+    Matching::{Anywhere, Whole},
+    *,
+};
 
 /// `word=replacement`, or a word that blocks.
 fn change(text: &str) -> Changed {
@@ -24,36 +27,36 @@ fn replaced(text: &str) -> Verdict<String> {
 
 #[test]
 fn a_word_is_replaced_in_any_case_and_width_and_the_rest_is_kept() {
-    assert_eq!(list(&["bad=*"]).check("Ｘ ＢＡＤ Bad 雁", 100), replaced("Ｘ * * 雁"));
+    assert_eq!(list(&["bad=*"]).check("Ｘ ＢＡＤ Bad 雁", 100, Anywhere), replaced("Ｘ * * 雁"));
 }
 
 #[test]
 fn of_overlapping_words_the_first_and_then_the_longest_is_replaced() {
-    assert_eq!(list(&["ab=1", "abc=2", "cd=3"]).check("abcd", 100), replaced("2d"));
+    assert_eq!(list(&["ab=1", "abc=2", "cd=3"]).check("abcd", 100, Anywhere), replaced("2d"));
 }
 
 #[test]
 fn a_blocking_word_counts_even_within_one_that_is_replaced() {
-    assert_eq!(list(&["abc=1", "b"]).check("abc", 100), Verdict::Blocked);
+    assert_eq!(list(&["abc=1", "b"]).check("abc", 100, Anywhere), Verdict::Blocked);
 }
 
 #[test]
 fn a_word_consists_of_whole_characters() {
-    assert_eq!(list(&["하"]).check("한", 100), Verdict::Pass);
+    assert_eq!(list(&["하"]).check("한", 100, Anywhere), Verdict::Pass);
 }
 
 #[test]
 fn replacements_that_exceed_the_limit_block() {
     let list = list(&["a=12345"]);
-    assert_eq!(list.check("aa", 10), replaced("1234512345"));
-    assert_eq!(list.check("aaa", 10), Verdict::Blocked);
+    assert_eq!(list.check("aa", 10, Anywhere), replaced("1234512345"));
+    assert_eq!(list.check("aaa", 10, Anywhere), Verdict::Blocked);
 }
 
 #[test]
 fn words_of_every_length_are_found_at_the_end_of_a_text() {
     for length in 1..10 {
         let word = &"abcdefghi"[..length];
-        assert_eq!(list(&[word]).check(&format!("雁{word}"), 100), Verdict::Blocked, "{word}");
+        assert_eq!(list(&[word]).check(&format!("雁{word}"), 100, Anywhere), Verdict::Blocked, "{word}");
     }
 }
 
@@ -64,11 +67,73 @@ fn changes_have_their_effect_before_and_after_the_indexes_are_merged() {
     assert!(!list.has_recent());
     apply(&mut list, vec![change("new"), ("<1>".into(), None)]);
     let expected = [Verdict::Blocked, Verdict::Pass, Verdict::Blocked];
-    assert_eq!(["<0>", "<1>", "new"].map(|text| list.check(text, 100)), expected);
+    assert_eq!(["<0>", "<1>", "new"].map(|text| list.check(text, 100, Anywhere)), expected);
 
     let merged = list.plan_merge().map(Index::new);
     assert!(merged.is_some());
     list.apply(Vec::new(), merged);
     assert!(!list.has_recent());
-    assert_eq!(["<0>", "<1>", "new"].map(|text| list.check(text, 100)), expected);
+    assert_eq!(["<0>", "<1>", "new"].map(|text| list.check(text, 100, Anywhere)), expected);
+}
+
+#[test]
+fn by_default_a_word_matches_inside_words_and_links_but_not_across_separators() {
+    let list = list(&["ass=*", "加微信=#"]);
+    assert_eq!(
+        list.check("password http://a.cn/ass 加 微 信", 100, Anywhere),
+        replaced("p*word http://a.cn/* 加 微 信")
+    );
+}
+
+/// Checks pairs of a text and its result with whole words.
+fn assert_whole(words: &[&str], cases: &[(&str, &str)]) {
+    let list = list(words);
+    for (text, result) in cases {
+        let expected = if text == result { Verdict::Pass } else { replaced(result) };
+        assert_eq!(list.check(text, 100, Whole), expected, "{text}");
+    }
+}
+
+#[test]
+fn a_whole_latin_word_has_no_latin_letter_next_to_it() {
+    assert_whole(
+        &["ass=*", "qq群=#"],
+        &[
+            ("password, class, assume", "password, class, assume"),
+            ("éass assé øass", "éass assé øass"),
+            ("ASS, ａｓｓ! 你ass吗 ass1 a_ass", "*, *! 你*吗 *1 a_*"),
+            ("a s s", "a s s"),
+            ("加qq群吧 faqq群", "加#吧 faqq群"),
+        ],
+    );
+    assert_eq!(list(&["ass"]).check("password", 100, Whole), Verdict::Pass);
+}
+
+#[test]
+fn separators_do_not_hide_a_whole_chinese_word() {
+    assert_whole(
+        &["加微信=*", "加qq=#"],
+        &[
+            ("请 加 微 信 吧", "请 * 吧"),
+            ("加-微。。信，加😀微\n信", "*，*"),
+            ("加微信，好", "*，好"),
+            ("加 QQ 123, 加 qqa", "# 123, 加 qqa"),
+            ("加了微信", "加了微信"),
+        ],
+    );
+    assert_eq!(list(&["加微信"]).check("加*微*信", 100, Whole), Verdict::Blocked);
+}
+
+#[test]
+fn whole_words_change_no_link_but_block_it() {
+    assert_whole(
+        &["ass=*", "微信=#"],
+        &[
+            ("ass HTTPS://ass.cn/ass?微信 ass", "* HTTPS://ass.cn/ass?微信 *"),
+            ("看www.ass.cn微信", "看www.ass.cn#"),
+            ("http://a.cn/x，微信", "http://a.cn/x，#"),
+            ("http://微信", "http://#"),
+        ],
+    );
+    assert_eq!(list(&["casino.com"]).check("https://casino.com/", 100, Whole), Verdict::Blocked);
 }

@@ -1,0 +1,120 @@
+//! Where a word matches with `api.whole_words`: the bounds of Latin words, separators in Chinese words, and links.
+
+use std::ops::Range;
+
+/// Where words match.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Matching {
+    /// Wherever the text has the characters of the word.
+    Anywhere,
+    /// Latin words only whole, and Chinese words also across separators. Nothing is replaced in links.
+    Whole,
+}
+
+const fn is_accent(c: char) -> bool {
+    matches!(c, '\u{300}'..='\u{36f}')
+}
+
+fn is_latin(c: char) -> bool {
+    matches!(c, 'a'..='z' | '\u{c0}'..='\u{2af}' | '\u{1e00}'..='\u{1eff}') && c.is_alphabetic()
+}
+
+const fn is_chinese(c: char) -> bool {
+    matches!(c, '\u{3400}'..='\u{4dbf}' | '\u{4e00}'..='\u{9fff}' | '\u{20000}'..='\u{3ffff}')
+}
+
+/// Whether a range of a normalised text begins or ends between two Latin letters.
+pub(super) fn splits_word(normal: &str, range: &Range<usize>) -> bool {
+    // A limit, because a text can consist of accents.
+    const ACCENTS: usize = 8;
+    [range.start, range.end].into_iter().any(|at| {
+        let (before, after) = normal.split_at(at);
+        let previous = before.chars().rev().take(ACCENTS).find(|c| !is_accent(*c));
+        previous.is_some_and(is_latin) && after.starts_with(is_latin)
+    })
+}
+
+/// A normalised text without the separators next to Chinese characters. A separator is neither a letter nor a digit.
+pub(super) struct Joined {
+    pub text: String,
+    /// For each omission: its position in `text`, and the number of bytes that are omitted up to there.
+    omitted: Vec<(usize, usize)>,
+}
+
+impl Joined {
+    /// `None` if there are no such separators.
+    pub fn of(normal: &str) -> Option<Self> {
+        let mut joined = Self { text: String::new(), omitted: Vec::new() };
+        let mut copied = 0;
+        let mut previous = None;
+        for (at, c) in
+            normal.char_indices().filter(|(_, c)| is_chinese(*c) || c.is_alphanumeric() || is_accent(*c))
+        {
+            if let Some((end, letter)) = previous
+                && end < at
+                && (is_chinese(letter) || is_chinese(c))
+            {
+                joined.text.push_str(&normal[copied..end]);
+                joined.omitted.push((joined.text.len(), at - joined.text.len()));
+                copied = at;
+            }
+            previous = Some((at + c.len_utf8(), c));
+        }
+        if joined.omitted.is_empty() {
+            return None;
+        }
+        joined.text.push_str(&normal[copied..]);
+        Some(joined)
+    }
+
+    /// The range of the normalised text that a range of this one covers. The range is not empty.
+    pub fn original(&self, range: Range<usize>) -> Range<usize> {
+        let original = |byte: usize| {
+            let count = self.omitted.partition_point(|(at, _)| *at <= byte);
+            byte + self.omitted[..count].last().map_or(0, |(_, bytes)| *bytes)
+        };
+        original(range.start)..original(range.end - 1) + 1
+    }
+}
+
+/// The links of a text, in their order.
+pub(super) struct Links(Vec<Range<usize>>);
+
+impl Links {
+    pub const NONE: Self = Self(Vec::new());
+
+    pub fn of(text: &str) -> Self {
+        let mut links: Vec<Range<usize>> = Vec::new();
+        for (at, _) in text.match_indices(['h', 'H', 'w', 'W']) {
+            let is_start = links.last().is_none_or(|last| last.end <= at)
+                && !text[..at].ends_with(|c: char| c.is_ascii_alphanumeric());
+            if is_start && let Some(length) = link_length(&text[at..]) {
+                links.push(at..at + length);
+            }
+        }
+        Self(links)
+    }
+
+    /// Whether a range of the text has a part of a link.
+    pub fn overlap(&self, range: &Range<usize>) -> bool {
+        let next = self.0.partition_point(|link| link.end <= range.start);
+        self.0.get(next).is_some_and(|link| link.start < range.end)
+    }
+}
+
+/// The length of the link with which a text begins. Its host is ASCII, because Chinese text follows a link without a space.
+fn link_length(text: &str) -> Option<usize> {
+    let begins =
+        |prefix: &&str| text.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix));
+    let prefix = ["https://", "http://", "www."].into_iter().find(begins)?;
+    let host = &text[prefix.len()..];
+    let mut rest = host.trim_start_matches(|c: char| c.is_ascii_alphanumeric() || "-.:@_".contains(c));
+    if rest.len() == host.len() {
+        return None;
+    }
+    if rest.starts_with(['/', '?', '#']) {
+        rest = rest
+            .trim_start_matches(|c: char| c.is_alphanumeric() || c.is_ascii_graphic() && !"<>\"".contains(c));
+    }
+    Some(text.len() - rest.len())
+}
