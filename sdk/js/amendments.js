@@ -29,6 +29,20 @@ import { messageKey } from './message.js';
 /** The amendments of this many messages are remembered. */
 const REMEMBERED = 1000;
 
+/** An emoji is the same with and without its variation selector. @param {string} emoji */
+const plain = (emoji) => emoji.replaceAll('\ufe0f', '');
+
+/** @param {string} a @param {string} b */
+export const sameEmoji = (a, b) => plain(a) === plain(b);
+
+/** After an edit, the new content alone says whether a message mentions somebody. @template {Message} M @param {M} message @param {Amendment} edit @returns {M} */
+function edited(message, { content, at }) {
+  const result = { ...message, content, edited: at };
+  if (content?.mentionedInfo?.type === 1 || content?.mentionedInfo?.type === 2) result.mentioned = true;
+  else delete result.mentioned;
+  return result;
+}
+
 /**
  * The message after an amendment. Applying one twice does no harm.
  *
@@ -44,17 +58,18 @@ export function applyAmendment(message, amendment) {
   if (what === 'clear' && message.id < id && !(message.at > at)) return null; // a later message can have an older id
   if (message.id !== id || message.recalled) return message;
   if (what === 'complete') return message.edited ? message : { ...message, content: amendment.content };
-  if (what === 'edit') return at > (message.edited ?? 0) ? { ...message, content: amendment.content, edited: at } : message;
+  if (what === 'edit') return at > (message.edited ?? 0) ? edited(message, amendment) : message;
   if (what === 'expand') {
     const keys = Object.entries({ ...message.expansion, ...amendment.expansion }).filter(([, value]) => value !== null);
     return { ...message, expansion: Object.fromEntries(keys) };
   }
   if (what !== 'react') return message;
   const reactions = message.reactions ?? [];
-  const users = reactions.find((reaction) => reaction.emoji === emoji)?.users;
+  const known = reactions.find((reaction) => sameEmoji(reaction.emoji, emoji));
+  const users = known?.users;
   if ((users?.includes(by) ?? false) === amendment.on) return message;
-  const changed = { emoji, users: amendment.on ? [...(users ?? []), by] : (users ?? []).filter((user) => user !== by) };
-  const all = users ? reactions.map((reaction) => (reaction.emoji === emoji ? changed : reaction)) : [...reactions, changed];
+  const changed = { emoji: known && !amendment.on ? known.emoji : emoji, users: amendment.on ? [...(users ?? []), by] : (users ?? []).filter((user) => user !== by) };
+  const all = users ? reactions.map((reaction) => (reaction === known ? changed : reaction)) : [...reactions, changed];
   return { ...message, reactions: all.filter((reaction) => reaction.users.length > 0) };
 }
 
@@ -79,7 +94,7 @@ export class Amendments {
     this.#latest.set(id, slots);
     if (this.#latest.size > REMEMBERED) this.#latest.delete(/** @type {string} */ (this.#latest.keys().next().value));
     const isLatest = (/** @type {string} */ slot, /** @type {Amendment} */ part) => amendment.at >= (slots.get(slot)?.at ?? 0) && Boolean(slots.set(slot, part));
-    if (what === 'edit' || what === 'hide' || what === 'react') return isLatest(what === 'react' ? `react ${emoji}\0${by}` : what, amendment) ? amendment : null;
+    if (what === 'edit' || what === 'hide' || what === 'react') return isLatest(what === 'react' ? `react ${plain(emoji ?? '')}\0${by}` : what, amendment) ? amendment : null;
     if (what !== 'expand') return null;
     const keys = Object.entries(amendment.expansion ?? {}).filter(([key, value]) => isLatest(`key ${key}`, { ...amendment, expansion: { [key]: value } }));
     return keys.length > 0 ? { ...amendment, expansion: Object.fromEntries(keys) } : null;

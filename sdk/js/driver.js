@@ -24,7 +24,7 @@ export { toTransportMessages };
  *
  * @typedef {{name: string, transport: import('./transports.js').Transport, out: any[]}} Connection `out`: frames to be sent in the next microtask
  *
- * @typedef {object} DriverOptions see `Options` in hongyan.js
+ * @typedef {object} DriverOptions see `Options` in link.js
  * @property {string} url
  * @property {string[]} transports
  * @property {'nearest' | 'home'} node
@@ -66,6 +66,7 @@ export class Driver {
   #inputs = [];
   #running = false;
   #claimingDevice = false;
+  #claimed = Promise.resolve();
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
 
@@ -141,13 +142,26 @@ export class Driver {
     call.promise.catch(() => {}); // prevents an unhandled rejection: `state` events report the error, too
     this.#newestConnect = call;
     this.#inputs.push({ type: 'connect', token, call });
-    if (!this.#claimingDevice) void this.#claimDevice();
+    if (!this.#claimingDevice) this.#claimed = this.#claimDevice();
     return call.promise;
   }
 
-  disconnect() {
+  disconnect(keepUnsent = false) {
     this.#newestConnect = null;
-    this.#run({ type: 'disconnect' });
+    if (keepUnsent) this.#storeState(); // while the tab has its name
+    this.#run({ type: 'disconnect', keepUnsent });
+  }
+
+  /** The stored sends for which nobody has a promise, each with a new one. */
+  async pending() {
+    await this.#claimed;
+    const user = this.session.user ?? this.#expectedUser;
+    const records = user === null ? [] : this.#tab.store.unsentRecords(user, this.device);
+    return records.filter(({ key, frame }) => frame && !this.#sends.has(key)).map(({ key, frame: { kind, target, type, content } }) => {
+      /** @type {Promise<Message>} */
+      const result = new Promise((resolve, reject) => this.#sends.set(key, { resolve, reject }));
+      return { kind, target, type, content, result };
+    });
   }
 
   /** Ends the attempts to connect, unless one has succeeded. @param {HongyanError} error */

@@ -20,6 +20,7 @@ export const CHATROOM = 4;
  * @property {number} time `at` in milliseconds, for display
  * @property {string} [cid] the id from `send`; only in the user's own messages
  * @property {'client' | 'server'} [origin] `server`: the server API or the node has made it; missing in messages that earlier versions have stored
+ * @property {boolean} [streamed] its text was streamed
  * @property {boolean} [locked] the back end has locked it against edits by clients
  * @property {boolean} [counted]
  * @property {boolean} [stored]

@@ -178,7 +178,7 @@ export class Session {
       case 'measured': return this.#connection.measured(now, input.nodes, input.unlisted === true);
       case 'wake': return this.#connection.wake(now, input.networkChanged === true);
       case 'visibility': return this.#setHidden(now, input.hidden);
-      case 'disconnect': return this.#disconnect(now);
+      case 'disconnect': return this.#disconnect(input.keepUnsent === true);
       case 'fail': return this.#connectSettled ? undefined : this.#ended(input.error);
       case 'tick': return this.#tick(now);
       case 'opened': return; // the connection already carries the session
@@ -287,13 +287,13 @@ export class Session {
     if (connectSettled && FINAL_CODES.has(error.code)) this.#event('kick', error);
   }
 
-  /** @param {number} now */
-  #disconnect(now) {
+  /** @param {boolean} keepUnsent */
+  #disconnect(keepUnsent) {
     if (this.phase === 'idle') return;
     const error = new HongyanError('closed', 'disconnect was called');
     const [connectSettled, wasClosed] = [this.#connectSettled, this.phase === 'closed'];
     this.#close(error, true);
-    for (const send of this.outbox.takeSends()) this.#settleSend(send, undefined, error);
+    for (const send of keepUnsent ? [] : this.outbox.takeSends()) this.#settleSend(send, undefined, error);
     if (!connectSettled) this.#effect({ do: 'rejectConnect', error });
     if (!wasClosed) this.#effect({ do: 'state', state: 'closed' });
   }

@@ -81,7 +81,7 @@ export class StreamWriter {
   /** Sends the whole text as one ordinary message. @returns {Promise<Message>} as `send` */
   finish() {
     clearTimeout(this.#timer);
-    this.#finished ??= this.#send({ ...this.#head, content: { ...this.#head.content, content: this.#text } });
+    this.#finished ??= this.#send({ ...this.#head, streamed: true, content: { ...this.#head.content, content: this.#text } });
     return this.#finished;
   }
 

@@ -3,7 +3,7 @@
 export const CLASSES = [
   'RC:TxtMsg', 'RC:ReferenceMsg', 'RC:ImgMsg', 'RC:GIFMsg', 'RC:VcMsg', 'RC:HQVCMsg', 'RC:ImgTextMsg', 'RC:FileMsg', 'RC:SightMsg', 'RC:LBSMsg',
   'RC:CombineMsg', 'RC:InfoNtf', 'RC:ContactNtf', 'RC:ProfileNtf', 'RC:CmdNtf', 'RC:DizNtf', 'RC:GrpNtf', 'RC:CmdMsg', 'RC:RRReqMsg', 'RC:RRRspMsg',
-  'RC:RcCmd', 'app:card', 'constructor', '__proto__',
+  'RC:RcCmd', 'RC:StreamMsg', 'app:card', 'constructor', '__proto__',
 ];
 
 /** Names that objects inherit, or that the language or the SDKs call. */
@@ -12,7 +12,7 @@ const SPECIAL = ['__proto__', 'constructor', 'toString', 'valueOf', 'toJSON', 't
 const FIELDS = [
   'content', 'extra', 'user', 'interrupted', 'imageUri', 'remoteUrl', 'fileUrl', 'sightUrl', 'url', 'title', 'name', 'size', 'duration', 'poi', 'latitude',
   'longitude', 'summaryList', 'message', 'type', 'extension', 'operation', 'operatorUserId', 'referMsgUserId', 'referMsgUid', 'objName', 'messageUId',
-  'typingContentType',
+  'typingContentType', 'caption', 'format', 'forwardedFrom',
 ];
 
 /** Fields that are objects, and their fields. */
@@ -25,6 +25,7 @@ const INNER = {
 
 const TEXTS = [
   '', ' ', 'ann', 'bo', '@ann @bo', '1', 'Add', 'Rename', 'Bulletin', 'a\0b', '雁'.repeat(30), '😀', 'http://127.0.0.1:1/a', 'http://[', '{', '/9j/', '0'.repeat(26),
+  'markdown', '# **a** [b](javascript:c) `d`\n- e|f\n-|-',
   '{"targetUserIds":["\\ud800"],"bulletin":{"toString":0}}', ...SPECIAL, ...CLASSES.slice(0, 4), 'RC:GrpNtf',
 ];
 const SCALARS = [null, true, false, 0, 1, 2, 3, 4, 5, -1, 0.5, 1e308, -1e308];

@@ -1,0 +1,611 @@
+/**
+ * The methods of the SDK, which docs/sdk.md describes. They make requests over a link (link.js).
+ */
+
+import { check } from './arguments.js';
+import { Files } from './files.js';
+import { Emitter } from './events.js';
+import { DISCUSSION, toConversation, toMessage } from './message.js';
+import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, searchPage, userPage } from './paging.js';
+import { StreamWriter } from './streams.js';
+import { ulid, ulidTime } from './ulid.js';
+import { PushRegistration, pushSupported } from './push.js';
+
+/** @typedef {import('./message.js').Message} Message */
+/** @typedef {import('./message.js').Conversation} Conversation */
+/** @typedef {import('./amendments.js').Amendment} Amendment */
+/** @typedef {{kind: number, target: string, id: string}} MessageRef a `Message`, or these fields of it */
+/** @typedef {import('./driver.js').Welcome} Welcome */
+/** @typedef {import('./events.js').Events} Events */
+/** @typedef {import('./events.js').State} State */
+/** @typedef {{key: string, value: string, by: string, at: number}} Attribute of a chatroom. `by`: the user who has set it; `at`: ms */
+/** @typedef {{name: string, portrait: string, editable: ('name' | 'portrait')[]}} Profile `editable`: what the app lets users change */
+
+/**
+ * The conditions of a search. A message has to meet all of them.
+ *
+ * @typedef {object} MessageQuery
+ * @property {string} [text] it contains each of these words, anywhere
+ * @property {string} [from] its sender
+ * @property {number} [kind] with `target`: its conversation
+ * @property {string} [target]
+ * @property {number} [since] its `at` is this time or later, microseconds
+ * @property {number} [until] its `at` is earlier, microseconds
+ * @property {string[]} [types] it has one of these classes
+ * @property {string} [before] `next` of the previous page
+ * @property {number} [limit] 1 to 100; default: 20
+ */
+
+/** Optional fields of a message in `send`. */
+const SEND_OPTIONS = ['id', 'to', 'counted', 'stored', 'status', 'mentioned', 'push', 'streamed'];
+
+export class Client extends Emitter {
+  #driver;
+  #files;
+  #push;
+  #link;
+
+  /** @param {import('./link.js').Link} link it can already be connected */
+  constructor(link) {
+    super();
+    const { url, options } = link;
+    this.#link = link;
+    this.#driver = link.driver;
+    this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, user: () => this.user, fetch: options.fetch });
+    this.#push = new PushRegistration(this, this.#request, url, options.storage);
+    this.addEventListener('node', () => this.dispatchEvent(new CustomEvent('relay', { detail: this.relay })));
+    link.attach(this, () => this.#push.connected());
+  }
+
+  /** @returns {'idle' | 'connecting' | 'connected' | 'waiting' | 'closed'} */
+  get state() {
+    return this.#driver.state;
+  }
+
+  /** The address with which the client begins: the option `url`, or its default. */
+  get url() {
+    return this.#link.url;
+  }
+
+  /** Id of the connected user; null before the first `welcome`. */
+  get user() {
+    return this.#driver.session.user;
+  }
+
+  /** The device name. */
+  get device() {
+    return this.#driver.device;
+  }
+
+  /** `ws` or `poll`; empty before the first connection. */
+  get transport() {
+    return this.#driver.transportName;
+  }
+
+  /** The node of the current or last session; null before the first `welcome`. @returns {{name: string, region: string, url: string, rtt: number | null} | null} */
+  get node() {
+    return this.#driver.session.node;
+  }
+
+  /** The former name of `node`, with the name of the node in the field `node`. */
+  get relay() {
+    return this.node && { ...this.node, node: this.node.name };
+  }
+
+  /** Server time minus local time, ms. */
+  get clockOffset() {
+    return this.#driver.clockOffset;
+  }
+
+  /**
+   * Connects and reconnects until `disconnect` is called or the server ends the session.
+   *
+   * @param {string} token from the server API
+   * @returns {Promise<Welcome>} rejects if the token is refused, but not after network errors, which are retried
+   */
+  connect(token) {
+    return this.#link.connect(token);
+  }
+
+  /**
+   * Ends the session. Unanswered sends and requests are rejected with `closed`.
+   *
+   * @param {{keepUnsent?: boolean}} [options] `keepUnsent`: unsent messages wait for the user's next session instead, as after a `kick`
+   * @returns {Promise<void>}
+   */
+  async disconnect(options) {
+    this.#driver.disconnect(options?.keepUnsent === true);
+  }
+
+  /** Ends this browser's push notifications, then the session. @returns {Promise<void>} */
+  async logout() {
+    if (this.pushEnabled) await this.#push.disable();
+    this.#driver.disconnect();
+  }
+
+  // ── Push notifications ──────────────────────────────────────────────────────
+
+  /** Whether this browser has Web Push. */
+  static get pushSupported() {
+    return pushSupported();
+  }
+
+  /** Whether this browser gets the notifications of the connected user. */
+  get pushEnabled() {
+    return this.#push.enabled;
+  }
+
+  /**
+   * Asks for the permission, and registers this browser until `disablePush`, `logout`, or another user's `connect`. Call it during a click.
+   *
+   * @param {import('./push.js').PushOptions} [options]
+   * @returns {Promise<boolean>} false: the user has not given the permission
+   */
+  enablePush(options = {}) {
+    return this.#push.enable(options);
+  }
+
+  /** @returns {Promise<void>} */
+  disablePush() {
+    return this.#push.disable();
+  }
+
+  // ── Messages ────────────────────────────────────────────────────────────────
+
+  /**
+   * @param {{kind: number, target: string, type: string, content: any, to?: string[], counted?: boolean, stored?: boolean,
+   *   status?: boolean, mentioned?: boolean, push?: {text?: string, data?: string, title?: string, disabled?: boolean}, id?: string}} message
+   *   `to`: the only members of the group or discussion who receive the message; `id`: the `cid` of an earlier attempt,
+   *   so that the server stores the message only once
+   * @returns {Promise<Message>} resolves when the server has written the message to disk
+   */
+  async send(message) {
+    const { kind, target, type, content, to } = message;
+    check({ kind, target, type, content });
+    if (to !== undefined) check({ to });
+    // Copied, because the page may change the object later.
+    /** @type {any} */
+    const frame = { t: 'send', kind, target, type, content: JSON.parse(JSON.stringify(content)) };
+    for (const name of SEND_OPTIONS) {
+      const value = /** @type {any} */ (message)[name];
+      if (value !== undefined) frame[name] = value;
+    }
+    return this.#driver.send(frame);
+  }
+
+  /**
+   * The messages that an earlier page of this tab has not sent yet, oldest first. Call it after `connect`, which need not have resolved.
+   * `result` settles like `send`, instead of the events `sent` and `unsent`.
+   *
+   * @returns {Promise<{kind: number, target: string, type: string, content: any, result: Promise<Message>}[]>}
+   */
+  pending() {
+    return this.#driver.pending();
+  }
+
+  /**
+   * Marks a conversation as read, up to the last message that this client has received. A client that is still receiving what
+   * it has missed waits for that, unless it has received the message `id`.
+   *
+   * @param {number} kind
+   * @param {string} target
+   * @param {string} [id] the newest message that the user has read (for the receipt); default: the newest one of the conversation
+   * @returns {Promise<void>}
+   */
+  async read(kind, target, id) {
+    this.#push.close(kind, target);
+    const { session } = this.#driver;
+    const live = !id || !session.receivedIds.hasMessage({ kind, target, id });
+    const upto = session.isCovered(live) ? session.cursor : await this.#driver.awaitCursor(live);
+    if (id) return void (await this.#request({ t: 'read', kind, target, id, upto }));
+    // What arrives during the next requests stays unread.
+    const arrived = new Set();
+    const add = (/** @type {any} */ event) => arrived.add(event.detail.id);
+    this.addEventListener('message', add);
+    try {
+      let newest = (await this.conversation(kind, target, { preview: true }))?.last;
+      while (newest && arrived.has(newest.id)) {
+        newest = (await this.history(kind, target, { before: newest.id, limit: 1 })).messages[0];
+      }
+      if (newest) await this.#request({ t: 'read', kind, target, id: newest.id, upto });
+    } finally {
+      this.removeEventListener('message', add);
+    }
+  }
+
+  /**
+   * @param {{kind: number, target: string, cid?: string}} message one of the user's own messages
+   * @param {{extra?: string}} [options]
+   * @returns {Promise<void>}
+   */
+  async recall({ kind, target, cid }, { extra } = {}) {
+    check({ cid });
+    await this.#request({ t: 'recall', kind, target, cid, extra });
+  }
+
+  /**
+   * Replaces the content of one of the user's messages. Like the following methods, it results in the event `amended` on all devices, this one included.
+   *
+   * @param {MessageRef} message
+   * @param {any} content
+   * @returns {Promise<void>}
+   */
+  async edit(message, content) {
+    check({ content });
+    await this.#amend('edit', message, { content: JSON.parse(JSON.stringify(content)) });
+  }
+
+  /** @param {MessageRef} message @param {string} emoji @param {boolean} [on] false removes the reaction @returns {Promise<void>} */
+  async react(message, emoji, on = true) {
+    check({ emoji });
+    await this.#amend('react', message, { emoji, on: Boolean(on) });
+  }
+
+  /** @param {MessageRef} message @param {Record<string, string | null>} expansion the keys that change; null removes one @returns {Promise<void>} */
+  async setExpansion(message, expansion) {
+    await this.#amend('expand', message, { expansion: { ...expansion } });
+  }
+
+  /** Deletes a message on all devices of this user. Others keep it. @param {MessageRef} message @returns {Promise<void>} */
+  async deleteForMe(message) {
+    await this.#amend('hide', message);
+  }
+
+  /**
+   * Deletes the history of a conversation on all devices of this user. Others keep it.
+   *
+   * @param {{kind: number, target: string}} conversation
+   * @param {string | number} [upto] the id of the newest message to delete, or its time in ms; default: all messages
+   * @returns {Promise<void>}
+   */
+  async clearHistory({ kind, target }, upto) {
+    check({ kind, target });
+    const now = this.#driver.newId();
+    const id = typeof upto === 'number' ? ulid(Math.min(upto, ulidTime(now)), () => 0.999) : upto;
+    await this.#request({ t: 'clear', kind, target, id: id ?? now });
+  }
+
+  /**
+   * Begins a message whose text readers see grow, such as the answer of a language model. Call `append` for each part, then `finish`.
+   *
+   * @param {{kind: number, target: string, type?: string, content?: object, to?: string[], mentioned?: boolean, push?: {text?: string, data?: string}}} message
+   *   as in `send`. `type`: default `RC:TxtMsg`; the text becomes the field `content` of `content`
+   * @returns {StreamWriter}
+   */
+  stream({ kind, target, type = 'RC:TxtMsg', content = {}, to, mentioned, push }) {
+    check({ kind, target, type, content });
+    const id = this.#driver.newId();
+    const head = JSON.parse(JSON.stringify({ id, kind, target, type, content, to, mentioned, push }));
+    return new StreamWriter(head, this.#request, (message) => this.send(message));
+  }
+
+  /** @param {string} t @param {MessageRef} message @param {object} [fields] */
+  #amend(t, message, fields) {
+    check({ message });
+    return this.#request({ t, kind: message.kind, target: message.target, id: message.id, ...fields });
+  }
+
+  // ── Files ───────────────────────────────────────────────────────────────────
+
+  /**
+   * Uploads a file. After an error, another call with the same blob continues the upload.
+   *
+   * @param {Blob} blob
+   * @param {import('./files.js').UploadOptions} [options]
+   * @returns {Promise<import('./files.js').UploadedFile>} `url`: for a message; `type`: as the server has detected it
+   */
+  upload(blob, options) {
+    return this.#files.upload(blob, options);
+  }
+
+  /** @param {string} url @returns {string} the link to the same file at the current node. Other URLs do not change */
+  fileUrl(url) {
+    return this.#files.atNode(url);
+  }
+
+  /** @param {string} url one of the user's own files @returns {Promise<void>} */
+  deleteFile(url) {
+    return this.#files.delete(url);
+  }
+
+  /** One page of the user's files. @param {{after?: string, limit?: number}} [options] `after`: `next` of the previous page */
+  files(options = {}) {
+    return this.#files.list(options);
+  }
+
+  /** A token with which a form or RongCloud's upload script can upload files. */
+  uploadToken() {
+    return this.#files.token();
+  }
+
+  /** The file that such an upload has stored. @param {string} key */
+  fileWithKey(key) {
+    return this.#files.withKey(key);
+  }
+
+  // ── History, conversations and users ────────────────────────────────────────
+
+  /**
+   * @param {number} kind
+   * @param {string} target
+   * @param {{before?: string | number, after?: string | number, limit?: number}} [options] exclusive message ids, or times like `at`; `limit`: 1 to 100
+   * @returns {Promise<{messages: Message[], more: boolean}>} oldest first. Not empty if there are more
+   */
+  async history(kind, target, { before, after, limit } = {}) {
+    const { messages, more } = await historyPage(this.#request, { kind, target, before, after, limit });
+    return { messages: messages.map((m) => toMessage(m, this.user ?? '')), more };
+  }
+
+  /**
+   * Searches all messages that the user can see.
+   *
+   * @param {string | MessageQuery} query a text, or conditions
+   * @returns {Promise<{messages: Message[], more: boolean, next?: string, indexing: boolean}>} newest first. Not empty if there are more.
+   *   `indexing`: messages may be missing, because the node has not indexed them yet
+   */
+  async searchMessages(query) {
+    const page = await searchPage(this.#request, typeof query === 'string' ? { text: query } : query ?? {});
+    return { ...page, messages: page.messages.map((m) => toMessage(m, this.user ?? '')) };
+  }
+
+  /**
+   * @param {{limit?: number, before?: string, preview?: boolean}} [options] `before`: `next` of the previous page; `preview`: shorten
+   *   large contents in `last`
+   * @returns {Promise<{conversations: Conversation[], more: boolean, next?: string}>} newest first, but without `before`, pinned ones
+   *   come first. Not empty if there are more
+   */
+  async conversations({ limit, before, preview } = {}) {
+    const page = await conversationPage(this.#request, { limit, before, preview });
+    return { ...page, conversations: page.conversations.map((c) => toConversation(c, this.user ?? '')) };
+  }
+
+  /**
+   * @param {number} kind
+   * @param {string} target
+   * @param {{preview?: boolean}} [options] as in `conversations`
+   * @returns {Promise<Conversation | null>} null: there is no such conversation
+   */
+  async conversation(kind, target, { preview } = {}) {
+    const { conversation } = await this.#request({ t: 'conversation', kind, target, preview });
+    return toConversation(conversation ?? null, this.user ?? '');
+  }
+
+  /** @param {number} kind @param {string} target @returns {Promise<void>} */
+  async removeConversation(kind, target) {
+    const { session } = this.#driver;
+    await this.#request({ t: 'remove', kind, target, upto: session.isCovered(true) ? session.cursor : await this.#driver.awaitCursor(true) });
+  }
+
+  /** @param {{muted?: boolean}} [options] `muted: false` leaves out conversations with `dnd` @returns {Promise<number>} unread messages in all conversations */
+  async unread(options) {
+    return (await this.#request({ t: 'unread', muted: options?.muted })).unread;
+  }
+
+  /**
+   * Changes the settings of a conversation on all devices of the user. Settings that are omitted do not change.
+   *
+   * @param {number} kind
+   * @param {string} target
+   * @param {{dnd?: boolean, pinned?: boolean}} settings `dnd`: do not disturb; `pinned`: first in the conversation list
+   * @returns {Promise<void>}
+   */
+  async setConversation(kind, target, { dnd, pinned }) {
+    check({ kind, target });
+    await this.#request({ t: 'setting', kind, target, dnd, pinned });
+  }
+
+  /** @param {string} user @returns {Promise<void>} */
+  async block(user) {
+    await this.#request({ t: 'block', user });
+  }
+
+  /** @param {string} user @returns {Promise<void>} */
+  async unblock(user) {
+    await this.#request({ t: 'unblock', user });
+  }
+
+  /** @returns {Promise<string[]>} newest first */
+  async blocks() {
+    return (await this.#request({ t: 'blocks' })).users;
+  }
+
+  /** @param {string} user @returns {Promise<boolean>} */
+  async isBlocked(user) {
+    return (await this.#request({ t: 'blocked', user })).blocked;
+  }
+
+  /** @param {string[]} ids @returns {Promise<Map<string, {id: string, name: string, portrait: string}>>} */
+  async users(ids) {
+    return new Map((await allUsers(this.#request, ids)).map((user) => [user.id, user]));
+  }
+
+  /** @returns {Promise<Profile>} the user's own name and picture */
+  async profile() {
+    const { name, portrait, editable } = await this.#request({ t: 'profile' });
+    return { name, portrait, editable };
+  }
+
+  /**
+   * Changes what is given. Rejects with `not_allowed` unless the app's setting `profile` allows it.
+   *
+   * @param {{name?: string, portrait?: string}} changes `portrait`: the `url` of a picture from `upload`; '' removes it
+   * @returns {Promise<Profile>}
+   */
+  async setProfile(changes) {
+    const { name, portrait, editable } = await this.#request({ t: 'profile_set', name: changes.name, portrait: changes.portrait });
+    return { name, portrait, editable };
+  }
+
+  /**
+   * Searches the registered users. Rejects with `not_allowed` if the server's configuration does not allow it.
+   *
+   * @param {string} text part of a name or an id
+   * @param {{limit?: number}} [options]
+   * @returns {Promise<{id: string, name: string, portrait: string}[]>}
+   */
+  async findUsers(text, { limit } = {}) {
+    check({ text });
+    return matchingUsers(this.#request, text, limit);
+  }
+
+  /**
+   * One page of the search. Users whose id or name begins with the text come first.
+   *
+   * @param {string} text
+   * @param {{limit?: number, after?: string}} [options] `after`: `next` of the previous page
+   * @returns {Promise<{users: {id: string, name: string, portrait: string}[], more: boolean, next?: string}>} can be empty although there are more
+   */
+  async searchUsers(text, { limit, after } = {}) {
+    check({ text });
+    return userPage(this.#request, { text, limit, after });
+  }
+
+  /** @param {string[]} users at most 200; replaces those of earlier calls @returns {Promise<Set<string>>} the online users */
+  async watch(users) {
+    return new Set((await this.#request({ t: 'watch', users: [...users] })).online);
+  }
+
+  // ── Groups and discussions ──────────────────────────────────────────────────
+
+  /** @returns {Promise<{kind: number, target: string, name: string}[]>} the groups and discussions of which the user is a member */
+  async groups() {
+    return allGroups(this.#request);
+  }
+
+  /**
+   * Creates a discussion: a group that its members manage.
+   *
+   * @param {string} name
+   * @param {string[]} users the other members
+   * @returns {Promise<{kind: number, target: string}>}
+   */
+  async createGroup(name, users) {
+    check({ name, users });
+    const { target } = await this.#request({ t: 'group_create', name, users });
+    return { kind: DISCUSSION, target };
+  }
+
+  /**
+   * Adds members to a discussion. Users can only add themselves to groups, and only if the server's configuration allows it.
+   *
+   * @param {number} kind
+   * @param {string} target
+   * @param {string[]} users
+   * @param {{name?: string}} [options] `name`: of a group that does not exist yet
+   * @returns {Promise<void>}
+   */
+  async addMembers(kind, target, users, { name } = {}) {
+    check({ kind, target, users });
+    await this.#request({ t: 'group_add', kind, target, users, name });
+  }
+
+  /** @param {number} kind @param {string} target @param {string[]} users @returns {Promise<void>} */
+  async removeMembers(kind, target, users) {
+    check({ kind, target, users });
+    await this.#request({ t: 'group_remove', kind, target, users });
+  }
+
+  /** @param {number} kind @param {string} target @returns {Promise<void>} */
+  async leaveGroup(kind, target) {
+    check({ kind, target });
+    await this.#request({ t: 'group_remove', kind, target, users: null }); // null: this user, whom the session may not know yet
+  }
+
+  /**
+   * @param {number} kind
+   * @param {string} target
+   * @param {{name?: string, open?: boolean}} changes `open`: whether all members can add others
+   * @returns {Promise<void>}
+   */
+  async setGroup(kind, target, { name, open }) {
+    check({ kind, target });
+    await this.#request({ t: 'group_set', kind, target, name, open });
+  }
+
+  /**
+   * @param {number} kind
+   * @param {string} target
+   * @param {{after?: string, limit?: number}} [options] `after`: the last user of the previous page; `limit`: 1 to 1,000, default 100
+   * @returns {Promise<{users: string[], more: boolean, total: number, total_capped?: boolean, name: string, admin?: string, open?: boolean}>}
+   *   `users`: ids of the members, sorted; `total_capped`: there are more than `total`; `admin` and `open`: only for discussions
+   */
+  async members(kind, target, { after, limit } = {}) {
+    const members = { ...(await this.#request({ t: 'members', kind, target, after, limit })) };
+    delete members.t;
+    delete members.r;
+    return members;
+  }
+
+  /**
+   * @param {number} kind
+   * @param {string} target
+   * @param {string} id one of the user's own messages
+   * @returns {Promise<{users: string[], total: number}>} the members who have read it, and the number of members without the sender
+   */
+  async readers(kind, target, id) {
+    check({ kind, target, id });
+    const { users, total } = await this.#request({ t: 'readers', kind, target, id });
+    return { users, total };
+  }
+
+  // ── Chatrooms ───────────────────────────────────────────────────────────────
+
+  /**
+   * Joins a chatroom. After a reconnect, the SDK joins it again until `leaveRoom`, `disconnect` or a `kick`.
+   *
+   * @param {string} target
+   * @param {{count?: number, create?: boolean}} [options] `count`: of the newest messages, 0 to 50, default 10; `create`: create an
+   *   unknown room, default true
+   * @returns {Promise<{messages: Message[], total: number, attributes: Attribute[], more?: boolean}>} `messages`: oldest first; `total`: number of
+   *   members; `more`: large messages have made the list shorter than `count`
+   */
+  async joinRoom(target, { count, create } = {}) {
+    check({ target });
+    // After a reconnect, the session needs to know which messages were the newest at this time.
+    const { messages, total, attributes, more } = await this.#request({ t: 'room_join', target, count: count === 0 ? 1 : count, create });
+    return { messages: count === 0 ? [] : messages.map((/** @type {any} */ m) => toMessage(m, this.user ?? '')), total, attributes, ...(more && { more }) };
+  }
+
+  /** @param {string} target @returns {Promise<void>} */
+  async leaveRoom(target) {
+    check({ target });
+    await this.#request({ t: 'room_leave', target });
+  }
+
+  /**
+   * @param {string} target a room that the page has joined
+   * @param {{limit?: number, newest?: boolean}} [options] `limit`: of members, 0 to 500, default 20; `newest`: begin with those who have
+   *   joined last
+   * @returns {Promise<{total: number, members: {user: string, at: number}[], attributes: Attribute[]}>} `at`: when the member has joined, ms
+   */
+  async roomInfo(target, { limit, newest } = {}) {
+    check({ target });
+    const { total, members, attributes } = await this.#request({ t: 'room_info', target, limit, newest });
+    return { total, members, attributes };
+  }
+
+  /**
+   * @param {string} target
+   * @param {string} key
+   * @param {string} value
+   * @param {{force?: boolean, autoDelete?: boolean}} [options] `force`: also if another user has set the attribute; `autoDelete`: remove it when
+   *   this user leaves the room
+   * @returns {Promise<void>}
+   */
+  async setRoomAttribute(target, key, value, { force, autoDelete } = {}) {
+    check({ target, key, value });
+    await this.#request({ t: 'room_set', target, key, value, force, auto_delete: autoDelete });
+  }
+
+  /** @param {string} target @param {string} key @param {{force?: boolean}} [options] as in `setRoomAttribute` @returns {Promise<void>} */
+  async removeRoomAttribute(target, key, { force } = {}) {
+    check({ target, key });
+    await this.#request({ t: 'room_set', target, key, force });
+  }
+
+  /** @param {any} frame @returns {Promise<any>} the `ok` frame */
+  #request = (frame) => {
+    for (const name of Object.keys(frame)) if (frame[name] === undefined) delete frame[name];
+    return this.#driver.request(frame);
+  };
+}

@@ -1,0 +1,89 @@
+/**
+ * A session without the methods of client.js. The chat connects with it while the rest of its code is being loaded.
+ */
+
+import { Driver } from './driver.js';
+import { HongyanError } from './errors.js';
+import { Emitter } from './events.js';
+import { checkDefaultUrl, defaultUrl } from './home.js';
+
+export const VERSION = '0.3.0';
+
+/**
+ * @typedef {object} Options
+ * @property {string} [url] `http(s)://host[:port][/path]` of a node; default: the node that served this module
+ * @property {'nearest' | 'home'} [node] `nearest` (default): move to the nearest node of the service; `home`: stay at `url`
+ * @property {'nearest' | 'home'} [relay] the former name of `node`
+ * @property {string[]} [transports] `ws` and `poll`, tried in this order
+ * @property {string} [device] device name, 1 to 64 bytes; default: a separate one for each tab
+ * @property {import('./storage.js').StorageLike} [storage] default: `localStorage`, or memory if it is not available
+ * @property {number} [window] unacknowledged entries after which the server pauses, 1 to 1024; default: 256
+ * @property {boolean} [delivered] receive `delivered` receipts; default: true
+ * @property {number} [sendTimeout] ms after which an unanswered send is rejected; 0 (default): never
+ * @property {boolean} [reconnect] default: true; false: one attempt with each transport, then `closed`
+ * @property {any} [WebSocket] default: the global one
+ * @property {typeof fetch} [fetch] default: the global one
+ * @property {any} [times] values that replace those of timing.js; for tests
+ * @property {() => number} [random] 0 to 1; for tests
+ * @property {boolean} [secure] use only https nodes; default: true if the page or `url` uses https
+ */
+
+export class Link extends Emitter {
+  /** @type {{target: EventTarget, welcomed: () => void} | null} */
+  #client = null;
+  /** Messages of earlier pages that have failed before there was a client to report them. @type {unknown[]} */
+  #unsent = [];
+
+  /** @param {Options} [options] */
+  constructor(options = {}) {
+    super();
+    const url = (options.url ?? defaultUrl(import.meta.url)).replace(/\/+$/, '');
+    if (!/^https?:\/\//.test(url)) throw new TypeError(`url is ${JSON.stringify(url)}, but must begin with http:// or https://, such as "https://im.example.com"`);
+    const transports = options.transports ?? ['ws', 'poll'];
+    if (transports.length === 0 || transports.some((name) => name !== 'ws' && name !== 'poll')) {
+      throw new TypeError(`transports is ${JSON.stringify(transports)}, but must be a list of "ws" and "poll"`);
+    }
+    const { node = options.relay ?? 'nearest' } = options;
+    if (node !== 'nearest' && node !== 'home') throw new TypeError(`node is ${JSON.stringify(node)}, but must be "nearest" or "home"`);
+    this.url = url;
+    this.options = options;
+    this.driver = new Driver({ ...options, url, node, transports, sdk: `hongyan-js/${VERSION}` }, (name, detail) => this.#emit(name, detail));
+    if (options.url === undefined || options.url === null) {
+      this.addEventListener('state', async ({ detail }) => {
+        const error = detail.state === 'waiting' && this.driver.session.user === null && (await checkDefaultUrl(url, options.fetch ?? fetch));
+        if (error) this.driver.fail(error);
+      });
+    }
+  }
+
+  /** @param {string} token */
+  connect(token) {
+    if (typeof token !== 'string' || token === '') return Promise.reject(new HongyanError('bad_token', 'the token is empty: request one from the server API'));
+    const welcome = this.driver.connect(token);
+    welcome.then(() => this.#client?.welcomed(), () => {});
+    return welcome;
+  }
+
+  /**
+   * Emits all events at a client, too. If the link has begun without it, the client learns its state after the current task's code.
+   *
+   * @param {EventTarget} target
+   * @param {() => void} welcomed is called after each successful `connect`
+   */
+  attach(target, welcomed) {
+    this.#client = { target, welcomed };
+    if (this.driver.state === 'idle') return;
+    const isWelcomed = this.driver.session.user !== null;
+    queueMicrotask(() => {
+      target.dispatchEvent(new CustomEvent('state', { detail: { state: this.driver.state } }));
+      for (const detail of this.#unsent.splice(0)) target.dispatchEvent(new CustomEvent('unsent', { detail }));
+      if (isWelcomed) welcomed();
+    });
+  }
+
+  /** @param {string} name @param {unknown} detail */
+  #emit(name, detail) {
+    if (name === 'unsent' && !this.#client) this.#unsent.push(detail);
+    for (const target of [this.#client?.target, this]) target?.dispatchEvent(new CustomEvent(name, { detail }));
+  }
+}
