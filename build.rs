@@ -1,8 +1,8 @@
 //! Embeds the files of the chat page (`web/`) and the browser SDK (`sdk/js/`) into the binary.
 //!
-//! Writes `assets.rs` to `OUT_DIR`: the version of the files, and each file with its compressed forms. Three files are joined from
-//! others. `RongIMLib.js` is one script because pages use it as soon as it has loaded, and copy it to their own sites. `app.js` and
-//! `page.css` are the whole chat page, so that it loads with few round trips.
+//! Writes `assets.rs` to `OUT_DIR`: the version of the files, and each file with its compressed forms. Some files are joined from
+//! others. `RongIMLib.js` is one script because pages use it as soon as it has loaded, and copy it to their own sites. The chat is
+//! joined so that it loads with few round trips: see `web/tools/scripts.rs`.
 //!
 //! Each run of this script recompiles the program, so it watches only what it embeds. Cargo watches a directory with all that it
 //! contains. `web/` and `sdk/js/` also contain tests and the files of npm, so their entries are watched one by one. A new entry
@@ -11,6 +11,8 @@
 
 #[path = "sdk/js/tools/join.rs"]
 mod join;
+#[path = "web/tools/scripts.rs"]
+mod scripts;
 
 use sha2::{Digest, Sha256};
 use std::{
@@ -38,16 +40,13 @@ const EXCLUDED: &[&str] = &[
 ];
 /// The code around the joined modules of `RongIMLib.js`, in `sdk/js`.
 const WRAPPER: &str = "tools/wrapper.js";
-/// Files in which `assets/VERSION/` is replaced with the directory of this version.
+/// Files in which `assets/VERSION/` is replaced with the directory of this version, besides the scripts of the chat.
 const VERSIONED: &[&str] = &["/index.html", "/sw.js"];
-/// Precedes the joined modules of the page. They keep the addresses that they have as single files.
-const PAGE_HEAD: &str = "const modules = {};\n\
-    const moduleUrl = (name) => new URL(name.replace(/^web\\//, '').replace(/^sdk\\/js\\//, 'sdk/'), import.meta.url).href;\n";
 /// `RongIMVoice.js` imports its decoder from this address. Pages have copies of that script, so the address cannot change.
 const DECODER_ADDRESS: &str = "/sdk/vendor/decode-amr/decode-amr.js";
 const DECODER: &str = "export { decode as default, decoder } from '../../amr.js';\n";
-/// Build scripts are not optimised. The qualities 10 and 11 would take a minute, and save less than a tenth.
-const BROTLI_QUALITY: u32 = 9;
+/// The highest quality. All files take about 15 s, and are 8 % smaller than with 9, which a first visit on a slow line notices.
+const BROTLI_QUALITY: u32 = 11;
 /// Base-2 logarithm of the window size. The largest file fits into the window.
 const BROTLI_WINDOW: u32 = 20;
 
@@ -65,18 +64,23 @@ fn main() {
         collect(&root.join(directory), prefix, &mut files);
     }
     watch(&root, &root.join("sdk/js").join(WRAPPER));
+    watch(&root, &root.join("web/tools"));
+    let read = |name: &str| read_text(&root, name);
+    let chat = scripts::scripts(&read).unwrap_or_else(|error| panic!("cannot join the chat: {error}"));
+    let is_versioned =
+        |name: &str| VERSIONED.contains(&name) || chat.iter().any(|(script, _)| script == name);
+    files.extend(chat.iter().map(|(name, text)| (name.clone(), text.clone().into_bytes())));
     for (name, text) in [
         ("/sdk/RongIMLib.js", rong_im_lib(&root.join("sdk/js")).map_err(|error| format!("sdk/js/{error}"))),
         (DECODER_ADDRESS, Ok(DECODER.to_owned())),
-        ("/app.js", page_script(&root)),
-        ("/page.css", page_style(&root.join("web"))),
+        ("/page.css", scripts::style("web/page.css", &read)),
     ] {
         let text = text.unwrap_or_else(|error| panic!("cannot create {name}: {error}"));
         files.insert(name.to_owned(), text.into_bytes());
     }
     let all: String = files.iter().flat_map(|(name, body)| [name.clone(), hash(body)]).collect();
     let version = hash(all.as_bytes());
-    for (_, body) in files.iter_mut().filter(|(name, _)| VERSIONED.contains(&name.as_str())) {
+    for (_, body) in files.iter_mut().filter(|(name, _)| is_versioned(name)) {
         *body =
             String::from_utf8_lossy(body).replace("assets/VERSION/", &format!("assets/{version}/")).into();
     }
@@ -131,21 +135,6 @@ fn read_text(directory: &Path, name: &str) -> Result<String, String> {
 fn rong_im_lib(sdk: &Path) -> Result<String, String> {
     let read = |name: &str| read_text(sdk, name);
     Ok(read(WRAPPER)?.replacen("// MODULES\n", &join::join("rongimlib/index.js", &read)?, 1))
-}
-
-/// `web/app.js` with all its imports, as one module.
-fn page_script(root: &Path) -> Result<String, String> {
-    Ok(format!("{PAGE_HEAD}{}", join::join("web/app.js", &|name| read_text(root, name))?))
-}
-
-/// `page.css`, with each `@import` replaced by its file.
-fn page_style(web: &Path) -> Result<String, String> {
-    let expand = |line: &str| match line.strip_prefix("@import \"").and_then(|rest| rest.strip_suffix("\";"))
-    {
-        Some(name) => read_text(web, name),
-        None => Ok(format!("{line}\n")),
-    };
-    read_text(web, "page.css")?.lines().map(expand).collect()
 }
 
 /// 16 hexadecimal digits.

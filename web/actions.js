@@ -3,28 +3,22 @@
  * services.
  */
 
-import { errorText, t } from './language.js';
 import { hasMembers, keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
-import { code } from './service/chat.js';
-import { devUsers } from './service/login.js';
+import { parts } from './parts.js';
 import { confirm } from './view/dialogs.js';
-import { toast } from './view/dom.js';
-import { Gallery } from './view/gallery.js';
-import { GroupInfo } from './view/group-info.js';
 import { canWrite, hasInfo } from './view/header.js';
-import { addMembers, joinRoom, myGroups, newChat, newGroup } from './view/new-chat.js';
-import { showReaders } from './view/readers.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */
 
-/** @param {unknown} e */
-export const explain = (e) => errorText(code(e), e instanceof Error ? e.message : '');
+/** Users whose names are requested for the list of reactions. Further ones are listed with their ids. */
+const NAMED_REACTORS = 1000;
 
 export class Actions {
   /** @param {import('./page.js').Page} page with its services */
   constructor(page) {
     this.page = page;
+    this.ui = page.ui;
     this.store = page.store;
     this.chat = page.chat;
     this.names = page.names;
@@ -33,43 +27,45 @@ export class Actions {
     this.search = page.search;
   }
 
-  /** Reports the error if the action fails. @param {Promise<unknown>} action */
-  attempt(action) {
-    return action.catch((e) => toast(explain(e)));
+  /** Loads the dialogs, and opens one. A second click meanwhile opens nothing. @param {(dialogs: Awaited<ReturnType<typeof parts.dialogs>>) => unknown} open */
+  withDialogs(open) {
+    const depth = this.ui.dialogs.length;
+    return this.ui.attempt(parts.dialogs().then((dialogs) => this.ui.dialogs.length <= depth && open(dialogs)));
   }
 
   // ---- starting conversations ----
 
   /** Where the dialogs find people. @returns {import('./view/people-picker.js').PeopleSource} */
   get #source() {
+    const { everybody } = this.page.host;
     return {
       suggest: async () => {
         const { people } = this.store;
-        if (!this.page.account.dev) {
-          const chats = this.store.list().filter((c) => c.kind === KIND.private);
+        if (!everybody) {
+          const chats = this.store.list().filter((c) => c.kind === KIND.private && !people.isNotes(c));
           return chats.map((c) => ({ ...people.person(c.target), online: people.isOnline(c.target) }));
         }
-        const users = await devUsers();
+        const users = await everybody();
         people.add(users);
         return users.filter((p) => p.id !== people.me.id).sort((a, b) => Number(b.online) - Number(a.online) || a.name.localeCompare(b.name));
       },
       find: (text) => this.search.find(text),
-      hint: () => t(this.page.account.dev ? 'new.nobody' : this.search.idsOnly ? 'new.search.id' : 'new.search'),
+      hint: () => this.ui.t(everybody ? 'new.nobody' : this.search.idsOnly ? 'new.search.id' : 'new.search'),
       idsOnly: () => this.search.idsOnly,
       incomplete: () => this.search.incomplete,
-      explain,
     };
   }
 
   /** The conversations to which the user can forward a message: recent ones, groups, and users that the search finds. */
   get receivers() {
     const { store } = this;
-    const keys = () => [...store.list().filter((c) => canWrite(store, c)), ...store.people.groups()].map((c) => c.key);
+    const notes = { key: keyOf(KIND.private, store.people.me.id) };
+    const keys = () => [...store.list().filter((c) => canWrite(store, c)), ...store.people.groups(), notes].map((c) => c.key);
     return {
       ...this.#source,
       suggest: async () => this.#choices(keys()),
       find: async (/** @type {string} */ text) => {
-        const users = await this.search.find(text).catch(() => []); // the known conversations need no connection
+        const users = this.ui.has('new-chat') ? await this.search.find(text).catch(() => []) : []; // the known conversations need no connection
         return this.#choices([...matching(this.#choices(keys()), text).map((c) => c.id), ...users.map((p) => keyOf(KIND.private, p.id))]);
       },
     };
@@ -86,23 +82,25 @@ export class Actions {
   #myGroups() {
     const loaded = this.names.loadGroups();
     const all = () => loaded.then(() => this.#choices(this.store.people.groups().map((g) => g.key)));
-    const source = { suggest: all, find: async (/** @type {string} */ text) => matching(await all(), text), hint: () => t('new.groups.none') };
-    myGroups({ ...this.#source, ...source, incomplete: () => false }, (key) => this.start(key));
+    const source = { suggest: all, find: async (/** @type {string} */ text) => matching(await all(), text), hint: () => this.ui.t('new.groups.none') };
+    return { ...this.#source, ...source, incomplete: () => false };
   }
 
   create() {
-    newChat(this.#source, {
+    const { ui, page, store: { people } } = this;
+    this.withDialogs((dialogs) => dialogs.newChat(ui, this.#source, {
       write: (user) => this.write(user),
-      group: () => newGroup(this.#source, this.store.people.me.name, async (name, users) => {
+      notes: () => this.write(people.me.id),
+      group: () => dialogs.newGroup(ui, this.#source, people.me.name, async (name, users) => {
         const key = await this.groups.create(name, users);
-        return () => this.page.open(key, true);
+        return () => page.open(key, 'field');
       }),
-      groups: () => this.#myGroups(),
-      room: () => joinRoom(async (name) => {
+      groups: () => dialogs.myGroups(ui, this.#myGroups(), (key) => this.start(key)),
+      room: () => dialogs.joinRoom(ui, async (name) => {
         const key = await this.rooms.join(name);
-        return () => this.page.open(key, true);
-      }, explain),
-    });
+        return () => page.open(key, 'field');
+      }),
+    }));
   }
 
   /** Opens the chat with a user. @param {string} user */
@@ -113,7 +111,7 @@ export class Actions {
   /** Opens a conversation, and adds it to the list. @param {string} key */
   start(key) {
     if (!this.conversation(key).last) this.store.touch(key, Date.now());
-    this.page.open(key, true);
+    this.page.open(key, 'field');
   }
 
   /** Creates the conversation in the store if it is not there. @param {string} key */
@@ -132,7 +130,7 @@ export class Actions {
     const writers = this.store.thread(open).items.map((i) => i.from).reverse();
     const ids = new Set([...writers, ...(people.group(open)?.users ?? [])]);
     ids.delete(people.me.id);
-    return [{ id: EVERYBODY, name: t('mention.all'), portrait: '', symbol: /** @type {const} */ ('people') }, ...[...ids].map((id) => people.person(id))];
+    return [{ id: EVERYBODY, name: this.ui.t('mention.all'), portrait: '', symbol: /** @type {const} */ ('people') }, ...[...ids].map((id) => people.person(id))];
   }
 
   /** Shows who has read a message. @param {import('./model/types.js').Item} item */
@@ -144,73 +142,81 @@ export class Actions {
     const readers = item.readers ?? { users: [], total: 0 };
     await this.names.load(readers.users);
     const others = (people.group(key)?.users ?? []).filter((id) => id !== people.me.id && !readers.users.includes(id));
-    showReaders(people, readers, others);
+    await this.withDialogs(({ showReaders }) => showReaders(this.ui, people, readers, others));
+  }
+
+  /** Shows who has reacted to a message. @param {import('./model/types.js').Item} item */
+  reactors({ reactions = [] }) {
+    const named = this.names.load(reactions.flatMap(({ users }) => users).slice(0, NAMED_REACTORS));
+    this.withDialogs(({ showReactors }) => named.then(() => showReactors(this.ui, this.store.people, reactions)));
   }
 
   /** Shows the members and settings of a group or chatroom. @param {string} key */
   info(key) {
     const c = this.store.conversations.get(key);
     if (!c || !hasInfo(this.store, c)) return;
-    const { groups, rooms } = this;
-    new GroupInfo(this.store, c, {
+    const { ui, groups, rooms } = this;
+    this.withDialogs(({ GroupInfo, addMembers }) => new GroupInfo(ui, this.store, c, {
       load: (options) => (c.kind === KIND.room ? rooms.loadMembers(c.target).then((users) => this.names.load(users)) : groups.loadMembers(key, options)),
       rename: (name) => groups.change(key, { name }),
       setOpen: (open) => groups.change(key, { open }),
       setSettings: (settings) => this.chat.setSettings(key, settings),
-      add: () => addMembers(this.#source, new Set(this.store.people.group(key)?.users), (users) => groups.add(key, users)),
+      add: () => addMembers(ui, this.#source, new Set(this.store.people.group(key)?.users), (users) => groups.add(key, users)),
       remove: (user) => groups.remove(key, user),
       leave: () => this.#leave(c),
-      write: (user) => this.write(user),
-      explain,
-    });
+      write: this.page.only || !ui.has('new-chat') ? null : (user) => this.write(user),
+    }));
   }
 
   // ---- settings ----
 
   /** The menu of a conversation. @param {string} key @returns {import('./view/menu.js').Action[]} */
   options(key) {
-    const { store, chat } = this;
+    const { ui, store, chat, page: { only } } = this;
+    const { t } = ui;
     const c = store.conversations.get(key);
-    if (!c) return [];
+    if (!c || !ui.has('options')) return [];
     /** @type {import('./view/menu.js').Action[]} */
     const actions = [];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
-    if (this.search.hasMessages) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
-    actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
-    if (c.kind === KIND.room) return [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
-    actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
-    actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.attempt(chat.setSettings(key, { dnd: !c.dnd })) });
-    if (c.kind === KIND.private) {
+    if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
+    actions.push({ label: t('gallery.title'), icon: 'image', run: () => ui.attempt(this.#gallery(c)) });
+    if (c.kind === KIND.room) return only ? actions : [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
+    if (!only) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.ui.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
+    actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.ui.attempt(chat.setSettings(key, { dnd: !c.dnd })) });
+    if (c.kind === KIND.private && !store.people.isNotes(c)) {
       const blocked = store.people.blocked.has(c.target);
       const label = blocked ? t('thread.unblock') : t('thread.block', { name: store.people.name(c.target) });
       actions.push({ label, icon: 'block', danger: !blocked, run: () => this.block(c.target, !blocked) });
     }
-    actions.push({ label: t('list.remove'), icon: 'trash', danger: true, run: () => this.hide(key) });
+    if (!only) actions.push({ label: t('list.remove'), icon: 'trash', danger: true, run: () => this.hide(key) });
     if (c.kind === KIND.discussion && !store.people.isFormer(c)) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) });
     return actions;
   }
 
   /** @param {Conversation} c */
-  #gallery(c) {
-    new Gallery(async (types, before) => {
+  async #gallery(c) {
+    const { Gallery } = await parts.pictures();
+    new Gallery(this.ui, async (types, before) => {
       const page = await this.search.ofTypes(c, types, before);
       await this.names.load(page.messages.map((m) => m.from));
       return page;
-    }, this.store.people, explain);
+    }, this.store.people);
   }
 
   /** Leaves a group or chatroom. @param {Conversation} c */
   async #leave(c) {
+    const { t } = this.ui;
     const { name } = this.store.people.peer(c);
     const isRoom = c.kind === KIND.room;
     const { uploads } = this.page;
     const question = [!isRoom && t('group.leave.confirm', { name }), uploads.unsent(c.key).length && t('files.unsent')].filter(Boolean).join(' ');
-    if (question && !(await confirm(question, t(isRoom ? 'room.leave' : 'group.leave')))) return;
+    if (question && !(await confirm(this.ui, question, t(isRoom ? 'room.leave' : 'group.leave')))) return;
     for (const item of uploads.unsent(c.key)) uploads.drop(item);
     const wasOpen = this.store.open === c.key;
     this.page.memory.setDraft(c.key, '');
-    await this.attempt(isRoom ? this.rooms.leave(c.target) : this.groups.leave(c.key));
-    if (wasOpen && !this.store.open) this.page.close();
+    await this.ui.attempt(isRoom ? this.rooms.leave(c.target) : this.groups.leave(c.key));
+    if (wasOpen && !this.store.open && !this.page.close()) this.page.open(this.conversation(c.key).key);
   }
 
   /** @param {string} key */
@@ -220,14 +226,15 @@ export class Actions {
     if (c.kind === KIND.room) return this.#leave(c);
     const wasOpen = this.store.open === key;
     this.page.memory.setDraft(key, '');
-    await this.attempt(this.chat.removeConversation(key).then(() => toast(t('list.removed'))));
+    await this.ui.attempt(this.chat.removeConversation(key).then(() => this.ui.toast(this.ui.t('list.removed'))));
     if (wasOpen && !this.store.open) this.page.close();
   }
 
   /** @param {string} user @param {boolean} blocked */
   async block(user, blocked) {
+    const { t } = this.ui;
     const name = this.store.people.name(user);
-    if (blocked && !(await confirm(t('thread.block.confirm', { name }), t('thread.block', { name })))) return;
-    await this.attempt(this.chat.setBlocked(user, blocked));
+    if (blocked && !(await confirm(this.ui, t('thread.block.confirm', { name }), t('thread.block', { name })))) return;
+    await this.ui.attempt(this.chat.setBlocked(user, blocked));
   }
 }

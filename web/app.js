@@ -1,35 +1,31 @@
 /**
- * Starts the page: language, login, then the chat (page.js).
- *
- * | folder | |
- * | --- | --- |
- * | `model` | what the page knows: conversations, messages, people. Pure |
- * | `service` | between the SDK and the model |
- * | `view` | the elements of the page |
- *
- * build.rs joins this module and its imports into one file, by the rules of sdk/js/tools/join.rs.
+ * Starts the page: language, login, then the chat (page.js). ARCHITECTURE.md in this directory explains the whole.
  */
 
-import { Hongyan } from '../sdk/js/hongyan.js';
-import { explain } from './actions.js';
-import { errorText, t, texts } from './language.js';
-import { Page } from './page.js';
-import { registerWorker } from './service/alerts.js';
-import { code } from './service/chat.js';
+import { Link } from '../sdk/js/link.js';
+import { Back } from './back.js';
+import { isSupported } from './browsers.js';
+import { code, isPassing } from './errors.js';
+import { countText } from './format.js';
+import { chooseLanguage, Texts } from './language.js';
+import { parts } from './parts.js';
 import {
-  devLogin, fetchMode, home, lastName, leaveNotice, outlasts, rememberName, removeLogin, saveLogin, savedLogin, takeNotice, watchLogin,
+  devLogin, devUsers, fetchMode, home, keepingOf, lastName, leaveNotice, outlasts, rememberName, removeLogin, saveLogin, savedLogin, scoped, takeNotice,
+  watchLogin,
 } from './service/login.js';
 import {
-  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, finishSignIn, invitationInAddress, readInvitation, signOut,
+  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, deviceCodeInAddress, finishSignIn, invitationInAddress, joinDevices, readInvitation, signOut,
 } from './service/sign-in.js';
-import { confirm, endedDialog } from './view/dialogs.js';
-import { applyTexts, toast } from './view/dom.js';
+import { forgetStored } from './service/stored.js';
+import { local } from './storage.js';
+import { confirm, endedDialog, replacedDialog } from './view/dialogs.js';
 import { LoginView } from './view/login.js';
+import { Ui } from './view/ui.js';
 
+const LANGUAGE = 'hongyan.language';
+const WORKER = 'sw.js';
 /** Errors with which the server refuses a token. */
 const REFUSED = new Set(['bad_token', 'token_expired', 'banned']);
-/** Errors after which the same request can succeed. */
-const PASSING = new Set(['network', 'busy', 'not_supported']);
 /** How long a logout waits for each of its requests, ms. */
 const PATIENCE = 2500;
 /** First and longest pause before a refused login is tried again, ms. */
@@ -38,7 +34,9 @@ const MAX_PAUSE = 60_000;
 
 /** The login that is in use or being tried. @type {import('./service/login.js').Login | null} */
 let current = null;
-/** The page of that login, and whether it is visible. @type {Page | null} */
+/** @type {Link | null} */
+let link = null;
+/** The chat of that login, and whether it is visible. @type {import('./page.js').Page | null} */
 let page = null;
 let isShown = false;
 /** How users log in on this server; null: not known yet. @type {'name' | 'token' | null} */
@@ -48,11 +46,21 @@ let mode = null;
 let preloaded = fetchMode();
 preloaded.catch(() => (preloaded = null));
 
-const login = new LoginView({
+const texts = new Texts(chooseLanguage(local.getItem(LANGUAGE), navigator.languages));
+const ui = new Ui({ frame: /** @type {HTMLElement} */ (document.getElementById('frame')), texts, preferences: local, signal: new AbortController().signal });
+const { t, errorText, explain, toast } = ui;
+const back = new Back(ui, () => page);
+
+const login = new LoginView(ui, {
   submit: (value) => (mode === 'name' ? logInAs(value) : logInWith(value)),
   retry: () => begin(),
   // An invited person cannot log in again, so the login stays.
-  cancel: () => (current?.via === 'invitation' ? location.reload() : logOut()),
+  cancel() {
+    const isAdding = deviceCodeInAddress() !== '';
+    if (isAdding) clearAddress();
+    if (isAdding || current?.via === 'invitation' || current?.via === 'device') location.reload();
+    else logOut();
+  },
   logout: askToLogOut,
   signIn,
   accept,
@@ -91,16 +99,17 @@ async function showInvitation(invitation) {
     const other = savedLogin()?.user ?? '';
     login.invite(name || userId, other === userId ? '' : other);
   } catch (e) {
-    await (PASSING.has(code(e)) && !savedLogin() ? fail(e) : refused(e));
+    await (isPassing(e) && !savedLogin() ? fail(e) : refused(e));
   }
 }
 
 async function accept() {
   login.busy(() => t('login.busy'));
   try {
-    await admit(await acceptInvitation(invitationInAddress()), 'invitation');
+    if (invitationInAddress()) await admit(await acceptInvitation(invitationInAddress()), 'invitation');
+    else await admit(await joinDevices(deviceCodeInAddress(), ({ name, userId, check }) => login.awaitDevice(name || userId, check)), 'device');
   } catch (e) {
-    await (PASSING.has(code(e)) ? fail(e) : refused(e));
+    await (isPassing(e) ? fail(e) : refused(e));
   }
 }
 
@@ -126,20 +135,20 @@ function refused(e) {
   return logIn(account);
 }
 
-/** Replaces the login of this browser. @param {import('./service/sign-in.js').Admission} admission @param {'invitation' | 'provider'} via */
+/** Replaces the login of this browser. @param {import('./service/sign-in.js').Admission} admission @param {'invitation' | 'provider' | 'device'} via */
 function admit({ userId, token }, via) {
   const [old, account] = [savedLogin(), { token, dev: false, user: userId, via }];
   if (old && old.token !== token) signOut(old);
-  if (old && old.user !== userId) Page.forget(old);
+  if (old && old.user !== userId) forgetStored(keepingOf(old));
   saveLogin(account); // at once, because the token cannot be requested again
   clearAddress();
   login.show('');
   return logIn(account);
 }
 
-/** An installed page has no address bar, so its field also takes the link of an invitation. @param {string} text */
+/** An installed page has no address bar, so its field also takes the link of an invitation or of another device. @param {string} text */
 function logInWith(text) {
-  const invitation = /#invite=[\w-]+/.exec(text)?.[0];
+  const invitation = /#(?:invite|device)=[\w-]+/.exec(text)?.[0];
   if (invitation) location.hash = invitation;
   else logIn({ token: text, dev: false });
 }
@@ -160,30 +169,22 @@ async function logInAs(name) {
 async function logIn(account) {
   current = account;
   login.busy(() => t('login.busy'));
-  const client = new Hongyan({ url: home() });
-  client.addEventListener('state', (e) => {
-    const { state, retryIn = 0 } = /** @type {CustomEvent} */ (e).detail;
+  const own = (link = new Link({ url: home() }));
+  own.addEventListener('state', ({ detail: { state, retryIn = 0 } }) => {
     if (state !== 'waiting' || isShown) return;
     const until = performance.now() + retryIn;
     login.busy(() => t('login.waiting', { n: Math.max(1, Math.ceil((until - performance.now()) / 1000)) }));
   });
+  own.addEventListener('kick', ({ detail }) => isShown && kicked(own, account, detail.code));
   const countdown = setInterval(() => login.render(), 500);
-  page = new Page(client, account, {
-    accepted: (user) => current === account && saveLogin(Object.assign(account, { user })),
-    logout: askToLogOut,
-    ended,
-  });
   try {
-    await page.start(() => {
-      isShown = true;
-      login.hide();
-    });
+    await showChat(own, account);
   } catch (e) {
     if (current !== account) return; // the user has logged out
     if (isShown) return ended(code(e));
     if (outlasts(account, code(e))) return await suspend(account, code(e));
     current = null;
-    await page.stop({ logout: REFUSED.has(code(e)) && account.user !== undefined });
+    await stop({ logout: REFUSED.has(code(e)) && account.user !== undefined });
     if (REFUSED.has(code(e))) forget(account);
     if (!savedLogin()) return await showLogin(notice(account, code(e)));
     login.show('');
@@ -191,6 +192,53 @@ async function logIn(account) {
   } finally {
     clearInterval(countdown);
   }
+}
+
+/** Connects while the code of the chat is being loaded. @param {Link} own @param {import('./service/login.js').Login} account */
+async function showChat(own, account) {
+  const { user } = account;
+  const connected = own.connect(account.token);
+  connected.then((who) => current === account && saveLogin(Object.assign(account, { user: who.user })), () => {});
+  const { Page } = await parts.page();
+  page = new Page(ui, own, {
+    connected,
+    user,
+    keeping: keepingOf(account),
+    notifying: { worker: WORKER, scope: scoped('') },
+    logo: new URL('logo.svg', import.meta.url).href,
+    isVisible: () => true,
+    reveal() {},
+    drawn: drawTitle,
+    everybody: account.dev ? devUsers : undefined,
+    showDevices: account.via && (() => ui.attempt(parts.devices().then(({ showDevices }) => showDevices(ui, account)))),
+  });
+  await page.start(() => {
+    isShown = true;
+    login.hide();
+  });
+}
+
+/** @param {number | null} unread */
+function drawTitle(unread) {
+  const title = unread ? `(${countText(unread)}) ${t('app')}` : t('app');
+  if (document.title === title) return;
+  document.title = title;
+  navigator.setAppBadge?.(unread ?? 0).catch(() => {}); // on the icon of the installed page
+}
+
+/** The server has ended the session. @param {Link} own @param {import('./service/login.js').Login} account @param {string} why */
+function kicked(own, account, why) {
+  if (why !== 'replaced') return ended(why);
+  replacedDialog(ui, () => own.connect(account.token).then(() => page?.rooms.restore(), (e) => kicked(own, account, code(e))));
+}
+
+/** Ends the session. @param {{logout?: boolean}} [options] `logout`: also end the notifications */
+async function stop({ logout = false } = {}) {
+  const own = link;
+  page?.stop();
+  if (logout) navigator.clearAppBadge?.().catch(() => {});
+  if (logout) await page?.client.disablePush(); // also if the page has not been connected
+  own?.driver.disconnect();
 }
 
 /** Shows that the server refuses a login which the browser keeps. @param {import('./service/login.js').Login} account @param {string} error */
@@ -204,12 +252,12 @@ async function suspend(account, error) {
 
 /** Tries a refused login with growing pauses, until the user begins another attempt. @param {import('./service/login.js').Login} account */
 async function reloadWhenAdmitted(account) {
-  const client = new Hongyan({ url: home() });
+  const probe = new Link({ url: home() });
   for (let pause = FIRST_PAUSE; ; pause = Math.min(2 * pause, MAX_PAUSE)) {
     await new Promise((resolve) => setTimeout(resolve, pause * (0.5 + Math.random() / 2)));
     if (current !== account) return;
-    const error = await client.connect(account.token).then(() => '', code);
-    if (current !== account) return client.disconnect();
+    const error = await probe.connect(account.token).then(() => '', code);
+    if (current !== account) return probe.driver.disconnect();
     if (!outlasts(account, error)) return location.reload();
   }
 }
@@ -217,7 +265,7 @@ async function reloadWhenAdmitted(account) {
 /** Removes a login and what was stored with it. @param {import('./service/login.js').Login} account */
 function forget(account) {
   removeLogin(account);
-  if (!savedLogin() || account.dev) Page.forget(account);
+  if (!savedLogin() || account.dev) forgetStored(keepingOf(account));
 }
 
 /** Who has not pasted a token is not told about tokens. @param {import('./service/login.js').Login} account @param {string} error */
@@ -231,12 +279,12 @@ function ended(error) {
     page?.suspend();
     return location.reload(); // without a snapshot, the next page shows the refusal
   }
-  return REFUSED.has(error) ? logOut(error) : endedDialog(errorText(error), () => location.reload());
+  return REFUSED.has(error) ? logOut(error) : endedDialog(ui, errorText(error), () => location.reload());
 }
 
 async function askToLogOut() {
   const warning = [page?.uploads.busy && t('files.unsent'), current?.via === 'invitation' && t('logout.invited')].filter(Boolean).join(' ');
-  if (!warning || (await confirm(warning, t('logout')))) await logOut();
+  if (!warning || (await confirm(ui, warning, t('logout')))) await logOut();
 }
 
 /** Reloads the page, which then shows the login. @param {string} [error] code of an error that the login explains */
@@ -247,37 +295,50 @@ async function logOut(error = '') {
   if (account) forget(account);
   current = null;
   const briefly = (/** @type {unknown} */ work) => Promise.race([work, new Promise((resolve) => setTimeout(resolve, PATIENCE))]);
-  await briefly(page?.stop({ logout: true })); // first, because it needs the session
+  await briefly(stop({ logout: true })); // first, because it needs the session
   if (account) await briefly(signOut(account));
+  await briefly(back.settled); // going back would cancel the reload
   location.reload();
 }
 
 function begin() {
   const [invitation, callback, account] = [invitationInAddress(), callbackInAddress(), savedLogin()];
   if (invitation) return showInvitation(invitation);
+  if (deviceCodeInAddress()) return login.offerDevice(account?.user ?? '');
   if (callback) return returnFromProvider(callback);
   return account ? logIn(account) : showLogin(takeNotice());
 }
 
-texts.start();
-applyTexts();
-document.title = t('app');
-texts.addEventListener('change', () => {
-  applyTexts();
+function drawLanguage() {
+  document.documentElement.lang = texts.lang === 'zh' ? 'zh-CN' : 'en';
+  document.title = t('app');
+  ui.applyTexts();
   login.render();
-  page?.renderAll();
-});
-for (const button of document.querySelectorAll('[data-language]')) button.addEventListener('click', () => texts.toggle());
-if (history.state?.screen) history.replaceState(null, '');
+}
 
-watchLogin(async () => {
-  if (current?.dev || savedLogin()?.token === current?.token) return;
-  if (current) forget(current);
-  await page?.stop();
-  location.reload();
-});
-addEventListener('hashchange', () => invitationInAddress() && location.reload());
-// The user has come back from the provider with the back button.
-addEventListener('pageshow', ({ persisted }) => persisted && !current && location.reload());
-// After the login or the chats, because it competes with them for the line.
-begin().then(registerWorker);
+async function start() {
+  drawLanguage();
+  texts.addEventListener('change', drawLanguage);
+  ui.frame.addEventListener('click', ({ target }) => {
+    if (!(target instanceof Element)) return;
+    if (target.closest('#logout')) askToLogOut();
+    if (!target.closest('[data-language]')) return;
+    texts.use(texts.lang === 'en' ? 'zh' : 'en');
+    local.setItem(LANGUAGE, texts.lang);
+  });
+  watchLogin(async () => {
+    if (current?.dev || savedLogin()?.token === current?.token) return;
+    if (current) forget(current);
+    await stop();
+    location.reload();
+  });
+  addEventListener('hashchange', () => (invitationInAddress() || deviceCodeInAddress()) && location.reload());
+  // The user has come back from the provider with the back button.
+  addEventListener('pageshow', ({ persisted }) => persisted && !current && location.reload());
+  await begin();
+  // After the login or the chats, because these compete with them for the line. Service workers need https or localhost.
+  await parts.page().catch(() => {});
+  await navigator.serviceWorker?.register(WORKER).catch(() => {});
+}
+
+if (isSupported()) start();

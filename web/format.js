@@ -1,5 +1,5 @@
 /**
- * Formats times, sizes, names and links. Pure: language and time are arguments.
+ * Formats times, sizes and names. Pure: language and time are arguments.
  */
 
 /** @type {Map<string, Intl.DateTimeFormat>} */
@@ -116,37 +116,6 @@ export function hue(id) {
   return ((hash ^ (hash >>> 15)) >>> 0) % HUES;
 }
 
-const LINK = /(?:\bhttps?:\/\/|(?<![\w@./-])www\.(?=[\w-]+\.\w))[^\s<>"'\u2018-\u201f\u2026\u3000-\u303f\uff00-\uffef]+/iu;
-/** Chinese, Japanese and Korean sentences continue without a space. After a separator such as `/` or `=`, their characters belong to the link. */
-const SENTENCE = /(?<=[a-z\d)\]]|[a-z\d][.,;:!?])[\p{Script=Han}\p{Script=Hiragana}\p{Script=Katakana}\p{Script=Hangul}]|\p{Extended_Pictographic}/iu;
-/** Punctuation after a link. The lookbehind keeps the search linear. */
-const TRAILING = /(?<![.,;:!?)\]}'"])[.,;:!?)\]}'"]+$/u;
-
-/**
- * Splits a text into links and other parts. Only http and https addresses become links, and those that begin with `www.`.
- *
- * @param {string} text
- * @returns {{text: string, href?: string}[]}
- */
-export function linkParts(text) {
-  const parts = [];
-  let from = 0;
-  const links = new RegExp(LINK, 'giu');
-  for (let match; (match = links.exec(text));) {
-    const [found] = match[0].split(SENTENCE, 1);
-    links.lastIndex = match.index + found.length;
-    let url = found.replace(TRAILING, '');
-    if (found[url.length] === ')' && url.includes('(')) url += ')';
-    const href = webAddress(/^www/iu.test(url) ? `https://${url}` : url);
-    if (!href) continue;
-    if (match.index > from) parts.push({ text: text.slice(from, match.index) });
-    parts.push({ text: url, href });
-    from = match.index + url.length;
-  }
-  if (from < text.length) parts.push({ text: text.slice(from) });
-  return parts;
-}
-
 /** An unread count. The server stops counting at 1,000. @param {number} n */
 export function countText(n) {
   return n >= 1000 ? '999+' : String(n);
@@ -166,6 +135,7 @@ export function webAddress(value) {
 export function isJumbo(text) {
   const clean = text.trim();
   if (!clean || clean.length > 40 || !/^(?:\p{Extended_Pictographic}|\p{Regional_Indicator}|\p{Emoji_Modifier}|\u200d|\ufe0f|\s)+$/u.test(clean)) return false;
+  if (!Intl.Segmenter) return false; // Firefox before 125
   const segments = new Intl.Segmenter('en', { granularity: 'grapheme' }).segment(clean);
   return [...segments].filter((s) => s.segment.trim()).length <= 3;
 }

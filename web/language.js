@@ -3,7 +3,6 @@
  */
 
 import { tables } from './i18n.js';
-import { local } from './storage.js';
 
 /** @typedef {keyof typeof tables} Language */
 
@@ -33,42 +32,30 @@ export function chooseLanguage(stored, wanted) {
   return first?.toLowerCase().startsWith('zh') ? 'zh' : 'en';
 }
 
-const STORED = 'hongyan.language';
-
-/** The current language. Emits `change`. */
-class Texts extends EventTarget {
-  /** @type {Language} */
-  lang = 'en';
-
-  /** Uses the stored language, or the preferred one of the browser. */
-  start() {
-    this.#use(chooseLanguage(local.getItem(STORED), navigator.languages ?? [navigator.language]));
-  }
-
-  toggle() {
-    this.#use(this.lang === 'en' ? 'zh' : 'en');
-    local.setItem(STORED, this.lang);
-    this.dispatchEvent(new Event('change'));
+/** The language of one chat. Emits `change`. */
+export class Texts extends EventTarget {
+  /** @param {Language} lang */
+  constructor(lang) {
+    super();
+    this.lang = lang;
   }
 
   /** @param {Language} lang */
-  #use(lang) {
+  use(lang) {
+    if (lang === this.lang) return;
     this.lang = lang;
-    document.documentElement.lang = lang === 'zh' ? 'zh-CN' : 'en';
+    this.dispatchEvent(new Event('change'));
   }
 
   /** For `Intl`. */
   get locale() {
     return this.lang === 'zh' ? 'zh-CN' : 'en-GB';
   }
-}
 
-export const texts = new Texts();
+  /** A text in the current language. */
+  t = (/** @type {string} */ key, /** @type {Record<string, string | number>} */ params = {}) => translate(this.lang, key, params);
 
-/** A text in the current language. @param {string} key @param {Record<string, string | number>} [params] */
-export const t = (key, params) => translate(texts.lang, key, params);
-
-/** Explains an error. @param {string} code @param {string} [detail] */
-export function errorText(code, detail) {
-  return tables.en[`error.${code}`] ? t(`error.${code}`) : t('error.unknown', { code: detail || code });
+  /** Explains an error. */
+  errorText = (/** @type {string} */ code, detail = '') =>
+    (tables.en[`error.${code}`] ? this.t(`error.${code}`) : this.t('error.unknown', { code: detail || code }));
 }

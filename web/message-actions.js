@@ -2,34 +2,38 @@
  * What users can do with a message. Opens the dialogs and calls the services.
  */
 
-import { explain } from './actions.js';
-import { t } from './language.js';
-import { describe, preview } from './model/content.js';
-import { keyOf } from './model/conversation.js';
-import { copyOf, referenceTo, textOf } from './model/replies.js';
+import { describe } from './model/content.js';
+import { hasMembers, keyOf } from './model/conversation.js';
+import { objectOf } from './model/fields.js';
+import { findMentions, mentionedUsers } from './model/mentions.js';
+import { forwarded, referenceTo, textOf } from './model/replies.js';
+import { parts } from './parts.js';
+import { sameEmoji } from '../sdk/js/amendments.js';
 import { confirm } from './view/dialogs.js';
-import { toast } from './view/dom.js';
+import { mentionable } from './view/formatted.js';
 import { canWrite } from './view/header.js';
 import { pictureSource } from './view/media.js';
-import { forwardTo } from './view/new-chat.js';
 import { player } from './view/player.js';
-import { Viewer } from './view/viewer.js';
+import { previewIn } from './view/preview.js';
 
 /** @typedef {import('./model/types.js').Item} Item */
 
 /** @param {import('./page.js').Page} page @returns {import('./view/message.js').MessageActions} */
 export function messageActions(page) {
-  const { client, store, chat, uploads, actions } = page;
-  const previewOf = (/** @type {Item} */ item) => preview(item, t, store.people);
+  const { ui, client, store, chat, uploads, actions } = page;
+  const { t, toast, explain } = ui;
+  const previewOf = (/** @type {Item} */ item) => previewIn(ui, item, store.people);
   return {
     canWrite() {
       const c = store.conversations.get(store.open);
       return c !== undefined && canWrite(store, c);
     },
-    recall: (item) => actions.attempt(chat.recall(item)),
+    canForward: () => !page.only && ui.has('forward'),
+    reactors: (item) => actions.reactors(item),
+    recall: (item) => ui.attempt(chat.recall(item)),
     retry: (item) => uploads.retry(item),
     drop: (item) => uploads.drop(item),
-    readers: (item) => actions.attempt(actions.readers(item)),
+    readers: (item) => ui.attempt(actions.readers(item)),
     again(text) {
       page.composer?.insert(text);
       page.composer?.focus();
@@ -38,32 +42,37 @@ export function messageActions(page) {
       title: t('reply.title', { name: store.people.name(item.from) }),
       preview: previewOf(item),
       fields: referenceTo(item),
+      alerts: hasMembers(item) && !item.mine ? [item.from] : [],
     }),
     edit(item) {
       const text = textOf(item) ?? '';
+      const mentioned = mentionedUsers(item.content);
+      const mentions = findMentions(text, mentionable(mentioned, store.people));
       page.composer?.about({
         title: t('edit.title'),
         preview: previewOf(item),
-        fields: { ...(typeof item.content === 'object' && item.content), mentionedInfo: undefined },
+        fields: { ...objectOf(item.content), mentionedInfo: undefined },
         text,
-        send: (content) => content.content === text || client.edit(item, content).catch((e) => {
+        mentions,
+        alerts: mentioned.filter((id) => !mentions.some((one) => one.id === id)),
+        send: (content) => (content.content === text && String(mentionedUsers(content).sort()) === String([...mentioned].sort())) || client.edit(item, content).catch((e) => {
           toast(explain(e));
           if (store.open === keyOf(item.kind, item.target)) page.composer?.insert(content.content); // so that the text is not lost
         }),
       });
     },
     react(item, emoji) {
-      const isOn = item.reactions?.some((reaction) => reaction.emoji === emoji && reaction.users.includes(store.people.me.id));
-      actions.attempt(client.react(item, emoji, !isOn));
+      const isOn = item.reactions?.some((reaction) => sameEmoji(reaction.emoji, emoji) && reaction.users.includes(store.people.me.id));
+      ui.attempt(client.react(item, emoji, !isOn));
     },
     async remove(item) {
-      if (await confirm(t('message.delete.confirm'), t('message.delete'))) actions.attempt(client.deleteForMe(item));
+      if (await confirm(ui, t('message.delete.confirm'), t('message.delete'))) ui.attempt(client.deleteForMe(item));
     },
-    forward: (item) => forwardTo(actions.receivers, previewOf(item), (keys) => {
-      const { type, content } = copyOf(item);
+    forward: (item) => actions.withDialogs(({ forwardTo }) => forwardTo(ui, actions.receivers, previewOf(item), (keys) => {
+      const { type, content } = forwarded(item, store.people.me.id);
       for (const key of keys) chat.send(type, content, actions.conversation(key).key);
       toast(t('forward.done'));
-    }),
+    })),
     jump: (id) => page.show(id, t('quote.gone')),
     view(item) {
       const shown = store.thread(keyOf(item.kind, item.target)).items.flatMap((one) => {
@@ -72,8 +81,8 @@ export function messageActions(page) {
         return isShown ? [{ what, isChosen: one.id ? one.id === item.id : one === item }] : [];
       });
       const index = shown.findIndex((one) => one.isChosen);
-      player().stop();
-      if (index >= 0) new Viewer(shown.map((one) => one.what), index);
+      player(ui).stop();
+      if (index >= 0) ui.attempt(parts.pictures().then(({ Viewer }) => ui.dialogs.length || new Viewer(ui, shown.map((one) => one.what), index)));
     },
   };
 }

@@ -1,109 +1,133 @@
 /**
- * The page after the login: connects the services with the views, and renders what has changed.
+ * The chat after the login, in the page and in the element: connects the services with the views, and renders what has changed.
  */
 
-import { Actions, explain } from './actions.js';
-import { countText, distinctId } from './format.js';
-import { t } from './language.js';
+import { Client } from '../sdk/js/client.js';
+import { Actions } from './actions.js';
+import { distinctId } from './format.js';
 import { messageActions } from './message-actions.js';
-import { searchView } from './message-search.js';
-import { preview } from './model/content.js';
-import { keyOf, KIND } from './model/conversation.js';
+import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { Store } from './model/store.js';
+import { parts } from './parts.js';
 import { Alerts } from './service/alerts.js';
 import { Changes } from './service/changes.js';
-import { Chat, code } from './service/chat.js';
+import { Chat } from './service/chat.js';
 import { Connection, ping } from './service/connection.js';
 import { Groups } from './service/groups.js';
-import { home } from './service/login.js';
 import { Memory } from './service/memory.js';
 import { Names } from './service/names.js';
 import { Presence } from './service/presence.js';
 import { Profile } from './service/profile.js';
 import { Refresher } from './service/refresher.js';
-import { Rooms, STORED as ROOMS } from './service/rooms.js';
+import { Rooms } from './service/rooms.js';
 import { Search } from './service/search.js';
 import { Uploads } from './service/uploads.js';
-import { session } from './storage.js';
+import { announceArrivals } from './view/arrivals.js';
 import { Banner } from './view/banner.js';
 import { Composer } from './view/composer.js';
-import { replacedDialog } from './view/dialogs.js';
-import { announce, avatar, byId, fill, setText, toast } from './view/dom.js';
+import { fill, setText } from './view/dom.js';
 import { drawHeader } from './view/header.js';
-import { useClient } from './view/links.js';
+import { layout } from './view/layout.js';
 import { ListView } from './view/list.js';
 import { openMenu } from './view/menu.js';
 import { player } from './view/player.js';
 import { SettingsView } from './view/settings.js';
 import { ThreadView } from './view/thread.js';
 
+/**
+ * What differs between the page and the element. Window title, history and login belong to the host.
+ *
+ * @typedef {object} Host
+ * @property {Promise<{user: string, name: string, portrait: string}>} connected rejects if the server refuses the token
+ * @property {string} [user] whose snapshot is shown until then
+ * @property {import('./service/stored.js').Keeping} keeping
+ * @property {import('./service/alerts.js').Notifying} notifying
+ * @property {string} logo its address, or ''
+ * @property {() => boolean} isVisible whether the chat is on the screen, if its tab is
+ * @property {() => void} reveal the user has clicked a notification
+ * @property {(unread: number | null, open: string) => void} drawn gets the unread messages, if they are known, and the key of the open conversation
+ * @property {(() => Promise<(import('./model/types.js').Person & {online: boolean})[]>) | undefined} [everybody] lists all users
+ * @property {import('./service/names.js').Supply} [supply]
+ * @property {() => Promise<boolean>} [renew] connects with a new token, if there is one
+ * @property {() => void} [showDevices]
+ */
+
 /** Pause after a failed request for the conversations, ms. */
 const RETRY = 3000;
-
-const narrow = matchMedia('(max-width: 719px)');
+/** The names in the list are requested again after this time, ms. */
+const RENEW = 15_000;
 
 export class Page {
   store = new Store();
-  root = byId('chat', HTMLElement);
   #queued = false;
   #stopped = false;
+  /** Running calls of `#load`. */
+  #loads = 0;
   /** The conversation to open as soon as the page has it: that of a notification, or the last one. */
   #wanted = '';
   /** Parts of the store that have changed since the last rendering. @type {Set<string>} */
   #stale = new Set();
+  /** @type {import('./view/search.js').SearchView | undefined} */
+  #searchView;
 
   /**
-   * @param {import('./model/types.js').Client} client
-   * @param {import('./service/login.js').Login} account
-   * @param {object} owner
-   * @param {(user: string) => void} owner.accepted the server has accepted the token
-   * @param {() => void} owner.logout
-   * @param {(code: string) => void} owner.ended the server has ended the session
+   * @param {import('./view/ui.js').Ui} ui
+   * @param {import('../sdk/js/link.js').Link} link
+   * @param {Host} host
    */
-  constructor(client, account, owner) {
+  constructor(ui, link, host) {
     const { store } = this;
+    this.sdk = new Client(link);
+    const client = /** @type {import('./model/types.js').Client} */ (/** @type {unknown} */ (this.sdk));
+    this.ui = ui;
     this.client = client;
-    this.account = account;
-    this.owner = owner;
-    this.chat = new Chat(client, store, () => this.#attention());
+    this.host = host;
+    this.root = layout(ui.isPage, host.logo);
+    this.chat = new Chat(client, store, () => this.attention());
     this.changes = new Changes(client, store);
-    this.names = new Names(client, store);
+    this.names = new Names(client, store, host.supply);
     this.groups = new Groups(client, store, this.names);
-    this.rooms = new Rooms(client, store, session);
-    this.memory = new Memory(store, account);
-    this.connection = new Connection(client, () => ping(client.node?.url ?? ''));
-    this.uploads = new Uploads(client, store, this.chat, this.connection);
-    this.alerts = new Alerts(client);
+    this.rooms = new Rooms(client, store, host.keeping.tab);
+    this.memory = new Memory(store, host.keeping);
+    this.connection = new Connection(client, () => ping(client.node?.url || client.url));
+    this.uploads = new Uploads(client, store, this.chat, this.connection, host.renew);
+    this.alerts = new Alerts(client, ui, host.notifying);
     this.presence = new Presence(client, store);
-    this.profile = new Profile(client, store);
+    this.profile = new Profile(client, store, this.uploads);
     this.search = new Search(client, store);
     this.actions = new Actions(this);
-    this.refresher = new Refresher({ ...this, visible: () => this.#attention() !== 'away' });
+    this.refresher = new Refresher({ ...this, visible: () => this.attention() !== 'away' });
     client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
     client.addEventListener('notificationclick', (e) => {
       const { kind, target } = /** @type {CustomEvent} */ (e).detail;
       if (target) this.#wanted = store.conversation(kind, target).key;
       this.#openWanted();
     });
-    useClient(client, home());
+    ui.links.client = client;
+  }
+
+  /** Key of the only conversation that is shown; '': the list is shown, too. */
+  get only() {
+    return this.chat.only;
   }
 
   /**
-   * Logs in and shows the page. If there is a snapshot, it shows that at once. Rejects if the server refuses the token.
+   * Shows the chat when the client is connected. If there is a snapshot, it shows that at once. Rejects if the server refuses the token.
    *
-   * @param {() => void} shown is called when the page is visible
+   * @param {() => void} shown is called when the chat is visible
    */
   async start(shown) {
-    const connected = this.chat.connect(this.account.token);
-    const early = this.memory.restoreSnapshot();
-    if (early) this.#show(shown);
-    await connected;
-    this.owner.accepted(this.store.people.me.id);
+    if (this.memory.restoreSnapshot(this.host.user)) this.#show(shown);
+    this.chat.welcome(await this.host.connected);
+    const loaded = this.#load();
+    if (this.only && !this.list) this.#show(shown);
     this.names.loadGroups();
     this.profile.load();
-    await this.#load(early);
-    await this.rooms.restore();
-    if (early) this.memory.restoreDrafts(); // those of chatrooms
+    if (this.host.supply) this.names.load([this.store.people.me.id]);
+    await loaded;
+    if (!this.only) await this.rooms.restore();
+    if (this.#stopped) return;
+    if (this.list) this.memory.restoreDrafts(); // those of chatrooms
     else this.#show(shown);
     this.#openWanted();
     this.renderAll();
@@ -111,13 +135,17 @@ export class Page {
     this.settings?.ask();
   }
 
-  /** @param {boolean} patient whether to try again after an error */
-  async #load(patient) {
-    for (;;) {
+  /** After an error, a page that shows nothing yet reports it. Otherwise, it tries again. */
+  async #load() {
+    while (!this.#stopped) {
+      this.#loads++;
       try {
-        return await this.chat.refresh();
+        return await this.chat.refresh().finally(() => {
+          this.#loads--;
+          this.#later({ part: 'list', key: '' });
+        });
       } catch (e) {
-        if (!patient || this.client.state === 'closed') throw e;
+        if (this.ui.isPage && (!this.list || this.client.state === 'closed')) throw e;
         await new Promise((resolve) => setTimeout(resolve, RETRY));
       }
     }
@@ -125,46 +153,49 @@ export class Page {
 
   /** @param {() => void} shown */
   #show(shown) {
+    this.ui.frame.prepend(this.root);
     this.#createViews();
     this.#listen();
     this.refresher.start();
     const last = this.memory.start();
     this.#wanted ||= last;
-    this.root.hidden = false;
     shown();
+    this.ui.measure();
     this.renderAll();
     this.#openWanted();
+    this.client.pending().then((messages) => messages.forEach((message) => this.chat.follow(message)));
   }
 
   #openWanted() {
-    if (this.list && this.store.conversations.has(this.#wanted)) this.open(this.#wanted);
+    if (this.only && parseKey(this.only).kind !== KIND.room) this.#wanted = this.actions.conversation(this.only).key;
+    const isAllowed = !this.only || this.#wanted === this.only;
+    if (this.list && isAllowed && this.#wanted !== this.store.open && this.store.conversations.has(this.#wanted)) this.open(this.#wanted, 'none');
   }
 
-  /** Forgets what the next page would restore. @param {import('./service/login.js').Login} account */
-  static forget(account) {
-    session.removeItem(ROOMS);
-    Memory.forget(account);
+  /** Shows one conversation without the list, or the list again. @param {string} key '': the list */
+  showOnly(key) {
+    if (key === this.only) return;
+    const old = parseKey(this.only);
+    this.chat.only = key;
+    if (!this.list) return;
+    if (old.kind === KIND.room) this.rooms.leave(old.target).catch(() => {});
+    this.#leaveThread();
+    this.#load();
+    this.#openWanted();
+    this.renderAll();
   }
 
   /** The server refuses the user for now. Removes the stored messages. Drafts, unsent messages and notifications stay. */
   suspend() {
-    this.#stopServices();
+    this.stop();
     this.memory.dropSnapshot();
   }
 
-  #stopServices() {
+  /** Ends the timers and uploads. The session belongs to the host. */
+  stop() {
     this.#stopped = true;
-    this.refresher.stop();
-    this.presence.stop();
-    this.changes.stop();
-  }
-
-  /** @param {{logout?: boolean}} [options] `logout`: also end the notifications */
-  async stop({ logout = false } = {}) {
-    this.#stopServices();
-    if (logout) navigator.clearAppBadge?.().catch(() => {});
-    if (logout) await this.client.disablePush(); // also if the page has not been connected
-    await this.chat.stop();
+    for (const service of [this.refresher, this.presence, this.changes, this.uploads, this.chat]) service.stop();
+    this.alerts.withdraw(() => true);
   }
 
   /** Sends a message to the open conversation, and scrolls to it. @param {string} type @param {object} content */
@@ -174,10 +205,11 @@ export class Page {
   }
 
   #createViews() {
-    const { store, chat, actions } = this;
-    this.banner = new Banner(this.connection);
-    this.list = new ListView({ list: byId('list', HTMLElement), search: byId('search', HTMLInputElement) }, store, {
-      open: (key) => this.open(key, true),
+    const { ui, store, chat, actions } = this;
+    const { byId } = ui;
+    this.banner = new Banner(ui, this.connection);
+    this.list = new ListView(ui, { list: byId('list', HTMLElement), search: byId('search', HTMLInputElement) }, store, {
+      open: (key) => this.open(key, 'field'),
       start: (key) => actions.start(key),
       remove: (key) => actions.hide(key),
       options: (key) => actions.options(key),
@@ -185,31 +217,32 @@ export class Page {
       find: (text) => this.search.find(text),
       incomplete: () => this.search.incomplete,
       hasMessages: () => this.search.hasMessages,
-      messages: async (text) => (await searchView(this)).first(text),
+      messages: async (text) => (await this.#loadSearch()).first(text),
       allMessages: (text) => this.searchMessages({ text }),
-      more: () => actions.attempt(chat.loadConversations(store.nextConversations)),
+      more: () => ui.attempt(chat.loadConversations(store.nextConversations)),
       write: (user) => actions.write(user),
     });
-    this.thread = new ThreadView(store, {
+    this.thread = new ThreadView(ui, store, {
       older: () => chat.loadOlder(),
       newer: () => chat.loadNewer(),
       newest: () => chat.leavePast(),
-      atEnd: () => this.#read(),
+      atEnd: () => this.read(),
       ...messageActions(this),
     });
-    this.settings = new SettingsView(this.alerts, explain, this.profile);
-    this.composer = new Composer({
+    this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices);
+    this.composer = new Composer(ui, {
       send: (type, content) => this.send(type, content),
-      attach: (key, files) => {
+      attach: (key, files, fields) => {
         if (this.thread) this.thread.stuck = true;
-        for (const file of files) this.uploads.send(key, file);
+        files.forEach((file, i) => this.uploads.send(key, file, i === 0 ? fields : {}));
       },
-      record: (key, recording) => {
+      record: (key, recording, fields) => {
         if (this.thread) this.thread.stuck = true;
-        this.uploads.sendRecording(key, recording);
+        this.uploads.sendRecording(key, recording, fields);
       },
       typing: (what) => chat.sendTyping(what),
-      draft: (key, draft) => this.memory.setDraft(key, draft),
+      draft: (key, draft, mentions) => this.memory.setDraft(key, draft, mentions),
+      mentions: (key, draft) => this.memory.mentions(key, draft),
       members: () => actions.mentionable(),
       loadMembers: () => this.groups.loadManyMembers(store.open).catch(() => {}),
       leave: () => this.close(),
@@ -220,55 +253,69 @@ export class Page {
   }
 
   #listen() {
-    const { store, client, chat, connection, actions } = this;
+    const { ui, store, chat, connection, actions } = this;
+    const { t, byId, signal } = ui;
     store.addEventListener('change', (e) => this.#later(/** @type {CustomEvent} */ (e).detail));
-    client.addEventListener('kick', (e) => this.#kicked(code(/** @type {CustomEvent} */ (e).detail)));
     connection.addEventListener('change', () => store.people.setAway(connection.lost));
     connection.addEventListener('change', () => this.#later({ part: 'thread', key: store.open })); // links to files name the node
     this.search.watch((id) => this.list?.outdate(id));
     chat.addEventListener('slow', () => connection.check());
-    addEventListener('beforeunload', (e) => this.uploads.busy && !this.#stopped && e.preventDefault());
-    addEventListener('offline', () => connection.check());
-    chat.addEventListener('arrived', (e) => {
-      const { message } = /** @type {CustomEvent} */ (e).detail;
-      // The name of a new sender is being requested.
-      setTimeout(() => this.#announce(message), store.people.knows(message.from) ? 0 : 500);
-    });
+    this.names.addEventListener('erased', () => chat.reload());
+    announceArrivals(this);
     this.rooms.addEventListener('end', (e) => {
       const { target, reason } = /** @type {CustomEvent} */ (e).detail;
-      toast(t(reason === 'closed' || reason === 'banned' ? `room.${reason}` : 'room.ended', { name: target }));
-      if (!store.open && this.root.dataset.screen === 'thread') this.#leaveThread();
+      ui.toast(t(reason === 'closed' || reason === 'banned' ? `room.${reason}` : 'room.ended', { name: target }));
+      if (!store.open) this.close();
     });
     byId('new', HTMLElement).addEventListener('click', () => actions.create());
-    byId('logout', HTMLElement).addEventListener('click', () => this.owner.logout());
     byId('back', HTMLElement).addEventListener('click', () => this.close());
-    byId('options', HTMLElement).addEventListener('click', (e) => openMenu(/** @type {Element} */ (e.currentTarget), actions.options(store.open), t('thread.options')));
-    addEventListener('focus', () => this.#read());
-    addEventListener('focus', () => this.profile.load());
+    byId('options', HTMLElement).addEventListener('click', (e) => openMenu(ui, /** @type {Element} */ (e.currentTarget), actions.options(store.open), t('thread.options')));
+    byId('log', HTMLElement).addEventListener('keydown', (e) => {
+      if (e.key !== 'Escape') return;
+      e.preventDefault();
+      this.composer?.focus();
+    });
     this.profile.addEventListener('change', () => this.renderAll());
-    addEventListener('blur', () => this.#away());
-    document.addEventListener('visibilitychange', () => (document.hidden ? this.#away() : this.#read()));
-    addEventListener('popstate', () => {
-      if (narrow.matches && this.root.dataset.screen === 'thread') this.#leaveThread();
-    });
-    narrow.addEventListener('change', () => this.renderAll());
-    document.addEventListener('keydown', (e) => {
-      if (e.key === 'Escape' && !e.defaultPrevented && !document.querySelector('dialog[open]') && byId('log', HTMLElement).contains(document.activeElement)) this.composer?.focus();
-    });
-    setInterval(() => this.#later({ part: 'people', key: '' }), 60_000); // dates change at midnight
+    ui.addEventListener('layout', () => this.#later({ part: 'list', key: '' }));
+    ui.texts.addEventListener('change', () => this.renderAll());
+    this.#listenToWindow(signal);
+  }
+
+  /** @param {AbortSignal} signal */
+  #listenToWindow(signal) {
+    addEventListener('beforeunload', (e) => this.uploads.busy && !this.#stopped && e.preventDefault(), { signal });
+    addEventListener('offline', () => this.connection.check(), { signal });
+    addEventListener('focus', () => {
+      this.read();
+      this.profile.load();
+      this.#renewNames();
+    }, { signal });
+    addEventListener('blur', () => this.#away(), { signal });
+    document.addEventListener('visibilitychange', () => (document.hidden ? this.#away() : this.read()), { signal });
+    const timers = [
+      setInterval(() => this.#later({ part: 'people', key: '' }), 60_000), // dates change at midnight
+      setInterval(() => this.#renewNames(), RENEW),
+    ];
+    signal.addEventListener('abort', () => timers.forEach(clearInterval));
+  }
+
+  #renewNames() {
+    if (!document.hidden && this.host.isVisible() && this.client.state === 'connected') this.names.renew({ listed: !this.only });
   }
 
   // ---- reading ----
 
   /** @returns {import('./service/chat.js').Attention} */
-  #attention() {
-    if (document.visibilityState !== 'visible' || !this.thread?.stuck || (narrow.matches && this.root.dataset.screen !== 'thread')) return 'away';
+  attention() {
+    const isCovered = this.ui.narrow && this.root.dataset.screen !== 'thread';
+    if (document.hidden || !this.host.isVisible() || !this.thread?.stuck || isCovered) return 'away';
     return document.hasFocus() ? 'reading' : 'visible';
   }
 
-  #read() {
+  /** Marks the open conversation as read, if the user sees its end. */
+  read() {
     const c = this.store.conversations.get(this.store.open);
-    if (!c || this.#attention() !== 'reading') return;
+    if (!c || this.attention() !== 'reading') return;
     // Messages that have arrived in the visible window need no divider, unless the user has to scroll up to them.
     if (c.unread && !this.thread?.shows(c.unread)) this.store.placeDivider(c.key);
     this.chat.markRead();
@@ -280,18 +327,9 @@ export class Page {
     if (c && !c.unread) this.store.clearDivider(c.key);
   }
 
-  /** Announces a message with a sound, and to screen readers. @param {import('./model/types.js').Message} m */
-  #announce(m) {
-    const { people, conversations } = this.store;
-    const c = conversations.get(keyOf(m.kind, m.target));
-    if (!c || (c.dnd && c.mention !== m.id)) return;
-    if (c.key !== this.store.open || this.#attention() !== 'reading') this.alerts.sound();
-    const group = m.kind === KIND.private || m.kind === KIND.system ? '' : people.peer(c).name;
-    announce(t(group ? 'arrived.group' : 'arrived', { name: people.name(m.from), group, text: preview(m, t, people) }));
-  }
-
   /** A message of an earlier page has failed. @param {{kind: number, target: string, error: Error}} message */
   async #unsent({ kind, target, error }) {
+    const { t, toast, explain } = this.ui;
     if (kind === KIND.private) await this.names.load([target]);
     toast(t('unsent', { name: this.store.people.peer({ kind, target }).name, why: explain(error) }));
   }
@@ -313,109 +351,123 @@ export class Page {
 
   /** @param {Set<string>} stale */
   #draw(stale) {
-    const { store, actions } = this;
-    if (stale.has('list') || stale.has('people')) this.list?.render();
+    const { ui, store, actions, only } = this;
+    if (!this.list || !this.root.isConnected) return;
+    if (stale.has('people')) this.#drawMe();
+    if (!only && (stale.has('list') || stale.has('people'))) this.list.render();
     if (stale.has('thread') || stale.has('people')) {
-      this.thread?.render();
-      drawHeader(store, { info: () => actions.info(store.open), unblock: (user) => actions.block(user, false) });
+      drawHeader(ui, store, { info: () => actions.info(store.open), unblock: (user) => actions.block(user, false) });
       const c = store.conversations.get(store.open);
       if (c) this.composer?.open(c.key, store.people.peer(c).name, c.draft);
+      this.thread?.render();
     }
-    this.#drawLandmarks();
-    const n = store.unread;
-    const title = n ? `(${countText(n)}) ${t('app')}` : t('app');
-    if (document.title !== title) {
-      document.title = title;
-      navigator.setAppBadge?.(n).catch(() => {}); // on the icon of the installed page
-    }
-    this.#read();
+    if (ui.isPage) this.#drawLandmarks();
+    this.read();
+    this.alerts.withdraw((key) => !store.conversations.get(key)?.unread);
+    const unread = only ? store.conversations.get(only)?.unread ?? 0 : store.unread;
+    this.host.drawn(this.#loads && !ui.isPage ? null : unread, store.open);
   }
 
   /** A narrow window shows one pane. That one is the main part, and has the top heading. */
   #drawLandmarks() {
-    byId('side', HTMLElement).role = narrow.matches ? 'main' : 'navigation';
-    byId('peer-name', HTMLElement).ariaLevel = narrow.matches ? '1' : null;
+    const { byId, narrow } = this.ui;
+    byId('side', HTMLElement).role = narrow ? 'main' : 'navigation';
+    byId('peer-name', HTMLElement).ariaLevel = narrow ? '1' : null;
   }
 
-  /** Renders everything, in the current language. */
+  #drawMe() {
+    const { byId, avatar } = this.ui;
+    const me = this.store.people.person(this.store.people.me.id);
+    const place = byId('me-avatar', HTMLElement);
+    if (place.dataset.sign === JSON.stringify(me)) return;
+    place.dataset.sign = JSON.stringify(me);
+    fill(place, avatar(me, { size: 'small' }));
+    setText(byId('me-name', HTMLElement), me.name);
+    setText(byId('me-id', HTMLElement), distinctId(me));
+  }
+
+  /** Renders everything, in the current language and with the current functions. */
   renderAll() {
-    if (!this.list) return;
+    const { ui, store: { people } } = this;
+    if (!this.list || !this.root.isConnected) return;
+    people.unnamed = ui.t('group');
+    people.notes = ui.t('notes');
+    ui.applyTexts();
+    this.root.classList.toggle('single', this.only !== '');
+    for (const el of this.root.querySelectorAll('[data-feature]')) el.toggleAttribute('hidden', ui.disabled.has(el.getAttribute('data-feature') ?? ''));
+    setText(ui.byId('nothing-text', HTMLElement), this.only ? '' : ui.t(ui.has('new-chat') ? 'thread.none.text' : 'thread.none.select'));
     this.list.reset();
     this.thread?.reset();
     this.banner?.render();
-    const { me } = this.store.people;
-    this.store.people.unnamed = t('group');
-    fill(byId('me-avatar', HTMLElement), avatar(me, { size: 'small' }));
-    setText(byId('me-name', HTMLElement), me.name);
-    setText(byId('me-id', HTMLElement), distinctId(me));
+    this.composer?.resize();
+    this.#drawMe();
     this.#draw(new Set(['thread']));
   }
 
   // ---- opening and closing ----
 
-  /** @param {string} key @param {boolean} [write] move the focus to the text field @param {boolean} [searching] keep the results in the list */
-  open(key, write = false, searching = false) {
+  /**
+   * @param {string} key
+   * @param {'field' | 'log' | 'none'} [focus] where the focus goes. `log`: only if the list disappears, like `field` in a narrow chat
+   * @param {boolean} [searching] keep the results in the list
+   */
+  open(key, focus = 'log', searching = false) {
+    const { ui } = this;
     const c = this.store.conversations.get(key);
     if (!c) return;
-    player().stop();
+    player(ui).stop();
     if (!searching) this.list?.clearSearch();
     this.chat.openConversation(key);
     this.#wanted = '';
-    this.memory.setOpen(key);
-    if (narrow.matches && this.root.dataset.screen !== 'thread') history.pushState({ screen: 'thread' }, '');
+    if (!this.only) this.memory.setOpen(key);
     this.root.dataset.screen = 'thread';
     this.#draw(new Set(['list', 'thread']));
-    if (write && !narrow.matches && c.kind !== KIND.system) this.composer?.focus();
-    else if (narrow.matches) byId('log', HTMLElement).focus({ preventScroll: true });
+    ui.layoutChanged();
+    if (focus === 'field' && !ui.narrow && c.kind !== KIND.system) this.composer?.focus();
+    else if (ui.narrow && focus !== 'none') ui.byId('log', HTMLElement).focus({ preventScroll: true });
+  }
+
+  async #loadSearch() {
+    const { SearchView } = await parts.search();
+    return (this.#searchView ??= new SearchView(this));
   }
 
   /** Opens the dialog of the search. @param {{text?: string, key?: string}} start */
   searchMessages(start) {
-    this.actions.attempt(searchView(this).then((view) => view.open(start)));
+    this.ui.attempt(this.#loadSearch().then((view) => view.open(start)));
   }
 
   /** Opens the conversation of a message at its place. @param {import('./model/types.js').Message} m */
   openAt(m) {
-    const { key } = this.store.conversation(m.kind, m.target);
-    this.open(key, false, true);
-    this.show(m.id, t('search.gone'));
+    this.open(this.actions.conversation(keyOf(m.kind, m.target)).key, 'log', true);
+    this.show(m.id, this.ui.t('search.gone'));
   }
 
   /** Scrolls to a message of the open conversation. @param {string} id @param {string} gone shown if there is none */
   show(id, gone) {
-    this.actions.attempt(this.chat.reach(id).then((result) => {
+    this.ui.attempt(this.chat.reach(id).then((result) => {
       if (result === 'found') this.thread?.show(id);
-      else if (result === 'gone') toast(gone);
+      else if (result === 'gone') this.ui.toast(gone);
     }));
   }
 
-  /** Returns to the list. */
+  /** Returns to the list. @returns {boolean} false: there is none */
   close() {
-    if (narrow.matches && history.state?.screen === 'thread') history.back();
-    else this.#leaveThread();
+    if (this.only) return false;
+    const key = this.store.open;
+    const hadFocus = this.ui.isPage || this.ui.focused !== null;
+    this.#leaveThread();
+    if (hadFocus) this.list?.focus(key);
+    return true;
   }
 
   #leaveThread() {
-    const key = this.store.open;
     this.composer?.discardRecording();
     this.root.dataset.screen = 'list';
     this.memory.setOpen('');
-    player().stop();
+    player(this.ui).stop();
     this.store.setOpen('');
     this.#draw(new Set(['list', 'thread']));
-    this.list?.focus(key);
-  }
-
-  /** The server has ended the session. @param {string} why */
-  #kicked(why) {
-    if (why !== 'replaced') return this.owner.ended(why);
-    replacedDialog(async () => {
-      try {
-        await this.client.connect(this.account.token);
-        await this.rooms.restore();
-      } catch (e) {
-        this.#kicked(code(e));
-      }
-    });
+    this.ui.layoutChanged();
   }
 }

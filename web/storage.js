@@ -42,6 +42,15 @@ export class SafeStorage {
     }
   }
 
+  /** A part of this storage, whose keys end with a suffix. @param {string} suffix */
+  part(suffix) {
+    return new SafeStorage(() => ({
+      getItem: (key) => this.getItem(key + suffix),
+      setItem: (key, value) => this.setItem(key + suffix, value),
+      removeItem: (key) => this.removeItem(key + suffix),
+    }));
+  }
+
   /** @param {string} key @returns {any} null: missing or invalid */
   getJson(key) {
     try {

@@ -11,6 +11,9 @@ const worker = self;
 
 /** build.rs inserts the version. */
 const ASSETS = 'assets/VERSION/';
+const FILES = ['app.js', 'page.css', 'logo.svg'];
+/** The parts of parts.js that are useful without a network. */
+const PARTS = ['page', 'dialogs', 'pictures', 'attachments', 'emoji', 'recorder'];
 const PAGE = worker.registration.scope;
 const CACHE_PREFIX = `hongyan ${PAGE} `;
 const CACHE = CACHE_PREFIX + ASSETS;
@@ -23,7 +26,7 @@ importScripts(`${ASSETS}sdk/push-worker.js`);
 
 async function install() {
   const cache = await caches.open(CACHE);
-  await cache.addAll([PAGE, ...['app.js', 'page.css', 'logo.svg'].map((name) => ASSETS + name)]);
+  await cache.addAll([PAGE, ...[...FILES, ...PARTS.map((name) => `sdk/chat/${name}.js`)].map((name) => ASSETS + name)]);
 }
 
 async function removeOldCaches() {

@@ -3,7 +3,9 @@
  * Pure. It reads contents only through fields.js.
  */
 
-import { beginning, readContent } from './fields.js';
+import { beginning, readCommon, readContent } from './fields.js';
+import { plainText } from './inline.js';
+import { parseMarkdown } from './markdown.js';
 import { mentionedUsers } from './mentions.js';
 import { discussionNotice, groupNotice, namedIn, noticeText, plainNotice } from './notices.js';
 
@@ -12,7 +14,11 @@ import { discussionNotice, groupNotice, namedIn, noticeText, plainNotice } from 
 /** @typedef {{from: string, id: string, type: string, content: unknown}} Quote the original of a reply */
 
 /**
- * @typedef {{as: 'text', text: string, rest?: string, mentioned: string[], quote?: Quote}
+ * @typedef {{quote?: Quote, caption?: string, forwardedFrom?: string}} Common what a bubble of any class can have
+ *
+ * @typedef {Body & Common} Description
+ *
+ * @typedef {{as: 'text', text: string, rest?: string, mentioned: string[], markdown?: boolean}
  *   | {as: 'image', data: string, url: string}
  *   | {as: 'voice', data: string, url: string, seconds: number}
  *   | {as: 'card', title: string, text: string, image: string, url: string}
@@ -23,35 +29,57 @@ import { discussionNotice, groupNotice, namedIn, noticeText, plainNotice } from 
  *   | import('./notices.js').Notice
  *   | import('./notices.js').Change
  *   | {as: 'recalled'}
- *   | {as: 'unknown', type: string}} Description
+ *   | {as: 'unknown', type: string}} Body
  */
 
 /** The rest of a longer text is shown on request, because it would slow the browser down. */
 const TEXT_LIMIT = 20_000;
 /** Mentions that are highlighted in a text. Each needs the name of its user. */
 const MAX_MENTIONS = 100;
+const WITH_CAPTION = new Set(['image', 'video', 'file']);
+const WITH_COMMON = new Set([...WITH_CAPTION, 'text', 'voice', 'card', 'place', 'bundle']);
 
-/** @param {import('./fields.js').Fields<'RC:TxtMsg'>} fields @returns {Extract<Description, {as: 'text'}>} */
-function words(fields) {
+/** @param {import('./fields.js').Fields<'RC:TxtMsg'>} fields @param {boolean} isStreamed @returns {Body} */
+function words(fields, isStreamed) {
   const text = beginning(fields.content, TEXT_LIMIT);
   const rest = fields.content.slice(text.length);
-  return { as: 'text', text, ...(rest && { rest }), mentioned: mentionedUsers(fields).slice(0, MAX_MENTIONS) };
+  const markdown = fields.format ? fields.format === 'markdown' : isStreamed;
+  return { as: 'text', text, ...(rest && { rest }), mentioned: mentionedUsers(fields).slice(0, MAX_MENTIONS), ...(markdown && { markdown }) };
 }
+
+/** A text without the marks of its formatting. @param {string} text @param {{markdown?: boolean}} what */
+export const wordsOf = (text, { markdown }) => (markdown ? parseMarkdown(text, true).map(plainText).join('') : text);
 
 /**
  * @param {Message} m
  * @returns {Description}
  */
 export function describe(m) {
+  const body = bodyOf(m);
+  if (!WITH_COMMON.has(body.as)) return body;
+  const { caption, forwardedFrom, referMsg, referMsgUserId, referMsgUid, objName } = readCommon(m.content);
+  const type = objName && objName !== 'RC:ReferenceMsg' ? objName : 'RC:TxtMsg';
+  const isReply = m.type === 'RC:ReferenceMsg' || referMsgUid !== '';
+  return {
+    ...body,
+    ...(isReply && { quote: { from: referMsgUserId, id: referMsgUid, type, content: referMsg } }),
+    ...(caption && WITH_CAPTION.has(body.as) && { caption }),
+    ...(forwardedFrom && { forwardedFrom }),
+  };
+}
+
+/** @param {Message} m @returns {Body} */
+function bodyOf(m) {
   if (m.recalled) return { as: 'recalled' };
   const known = readContent(m.type, m.content);
   if (!known) return { as: 'unknown', type: m.type };
   const { type, fields: c } = known;
   switch (type) {
     case 'RC:TxtMsg':
-      return words(c);
     case 'RC:ReferenceMsg':
-      return { ...words(c), quote: quoteOf(c) };
+      return words(c, m.streamed === true || m.unfinished === true);
+    case 'RC:StreamMsg':
+      return words(c, c.type !== 'text');
     case 'RC:ImgMsg':
       return { as: 'image', data: c.content, url: c.imageUri };
     case 'RC:GIFMsg':
@@ -83,12 +111,6 @@ export function describe(m) {
   }
 }
 
-/** @param {import('./fields.js').Fields<'RC:ReferenceMsg'>} fields @returns {Quote} */
-function quoteOf({ referMsg, referMsgUserId, referMsgUid, objName }) {
-  const type = objName && objName !== 'RC:ReferenceMsg' ? objName : 'RC:TxtMsg';
-  return { from: referMsgUserId, id: referMsgUid, type, content: referMsg };
-}
-
 /** @param {number} lat @param {number} lng */
 function mapAddress(lat, lng) {
   if (Math.abs(lat) > 90 || Math.abs(lng) > 180) return '';
@@ -107,8 +129,7 @@ export const isNotice = (m) => ['recalled', 'notice', 'change'].includes(describ
 export function usersIn(m) {
   const d = describe(m);
   if (d.as === 'change') return [m.from, ...namedIn(d)];
-  if (d.as === 'text') return [m.from, ...d.mentioned, ...(d.quote ? [d.quote.from] : [])];
-  return [m.from];
+  return [m.from, ...(d.as === 'text' ? d.mentioned : []), d.quote?.from ?? '', d.forwardedFrom ?? ''].filter(Boolean);
 }
 
 /** Users who are named for each reaction. The others are counted. */
@@ -126,8 +147,14 @@ export const reactors = (m) => m.reactions?.flatMap(({ users }) => users.slice(0
  */
 export function preview(m, t, names) {
   const d = describe(m);
+  const line = lineOf(m, d, t, names);
+  return d.caption ? `${line} ${oneLine(d.caption)}` : line;
+}
+
+/** @param {Message} m @param {Description} d @param {import('./notices.js').Translate} t @param {import('./notices.js').Names} names */
+function lineOf(m, d, t, names) {
   switch (d.as) {
-    case 'text': return oneLine(d.text);
+    case 'text': return oneLine(wordsOf(beginning(d.text, 400), d));
     case 'image': return t('preview.image');
     case 'voice': return t('preview.voice', { n: Math.max(1, Math.round(d.seconds)) });
     case 'card': return t('preview.card', { title: oneLine(d.title || d.text) });
@@ -143,15 +170,14 @@ export function preview(m, t, names) {
 }
 
 /**
- * The line for the original of a reply. The sender of the reply has written the quote, so it is never a notice of the server.
+ * The original of a reply, as a message. The sender of the reply has written the quote, so it is never a notice of the server.
  *
  * @param {Message} reply
  * @param {Quote} quote
- * @param {import('./notices.js').Translate} t
- * @param {import('./notices.js').Names} names
+ * @returns {Message}
  */
-export function quotePreview(reply, { from, type, content }, t, names) {
-  return preview({ ...reply, from: from || reply.from, type, content, origin: 'client' }, t, names);
+export function quoted(reply, { from, type, content }) {
+  return { ...reply, from: from || reply.from, type, content, origin: 'client', streamed: false, unfinished: false };
 }
 
 /** @param {string} text */

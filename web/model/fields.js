@@ -67,6 +67,9 @@ function attempt(read, value) {
   }
 }
 
+/** A label whose malformed value does not spoil the message. @type {Reader<string>} */
+const optional = (value) => attempt(label, value) ?? '';
+
 const mentionedInfo = record({ type: number, userIdList: labels });
 const groupData = record({ operatorNickname: label, targetUserIds: labels, targetUserDisplayNames: labels, targetGroupName: label, bulletin: label });
 
@@ -75,13 +78,13 @@ function embeddedGroupData(value) {
   return attempt((data) => groupData(typeof data === 'string' ? JSON.parse(data) : data), value) ?? groupData({});
 }
 
-const textMessage = record({ content: text, mentionedInfo });
-const notice = record({ message: label, data: (value) => attempt(label, value) ?? '' });
+const textMessage = record({ content: text, mentionedInfo, format: optional });
+const notice = record({ message: label, data: optional });
 
 const CLASSES = {
   'RC:TxtMsg': (/** @type {unknown} */ value) => textMessage(typeof value === 'string' ? { content: value } : value),
-  // `referMsg` is the content of the original, which is read with its own class.
-  'RC:ReferenceMsg': record({ content: text, mentionedInfo, referMsgUserId: label, referMsgUid: label, objName: label, referMsg: (value) => value }),
+  'RC:ReferenceMsg': record({ content: text, mentionedInfo, format: optional, referMsgUserId: label, referMsgUid: label, objName: label }),
+  'RC:StreamMsg': record({ content: text, mentionedInfo, format: optional, type: optional }),
   'RC:ImgMsg': record({ content: text, imageUri: address }),
   'RC:GIFMsg': record({ content: text, remoteUrl: address }),
   'RC:VcMsg': record({ content: text, duration: seconds }),
@@ -115,6 +118,16 @@ export function readContent(type, content) {
   const fields = Object.hasOwn(CLASSES, type) && attempt(/** @type {Reader<object>} */ (CLASSES[/** @type {Class} */ (type)]), content);
   return fields ? /** @type {any} */ ({ type, fields }) : null;
 }
+
+/** The fields that a content of any class can have. `referMsg` is the content of a reply's original, which is read with its own class. */
+export const readCommon = record({
+  caption: (value) => attempt(text, value) ?? '',
+  forwardedFrom: optional,
+  referMsgUserId: optional,
+  referMsgUid: optional,
+  objName: optional,
+  referMsg: (value) => value,
+});
 
 /** The `mentionedInfo` of a content of any class; null if it is malformed. @param {unknown} content */
 export const readMentions = (content) => attempt(mentionedInfo, objectOf(content).mentionedInfo);

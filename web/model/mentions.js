@@ -3,8 +3,10 @@
  */
 
 import { readMentions } from './fields.js';
+import { fold } from './fold.js';
 
 /** @typedef {{id: string, name: string}} Named */
+/** @typedef {{from: number, to: number, id: string}} Mention the place of `@name` in a text, and the user */
 
 /** Stands for all members in lists of users. */
 export const EVERYBODY = '*';
@@ -34,7 +36,7 @@ export function mentions(m, user) {
  * @returns {{from: number, query: string} | null} `from`: position of the `@`
  */
 export function mentionQuery(text, caret) {
-  const match = /(?:^|[^\p{Script=Latin}\p{N}._-])@([^\s@]{0,32})$/u.exec(text.slice(0, caret));
+  const match = /(?:^|[^\p{Script=Latin}\p{N}._-])[@＠]([^\s@＠]{0,32})$/u.exec(text.slice(Math.max(0, caret - 70), caret));
   return match ? { from: caret - match[1].length - 1, query: match[1] } : null;
 }
 
@@ -46,33 +48,38 @@ export function mentionQuery(text, caret) {
  * @param {string} query
  */
 export function matching(people, query) {
-  const wanted = query.trim().toLowerCase();
+  const wanted = fold(query.trim());
   const rank = (/** @type {T} */ { id, name }) => {
-    const lower = name.toLowerCase();
+    const lower = fold(name);
     if (lower.startsWith(wanted)) return 0;
     if (lower.includes(wanted)) return 1;
-    return id.toLowerCase().includes(wanted) ? 2 : 3;
+    return fold(id).includes(wanted) ? 2 : 3;
   };
-  return people.filter((p) => rank(p) < 3).sort((a, b) => rank(a) - rank(b));
+  const ranked = people.map((person) => ({ person, rank: rank(person) }));
+  return ranked.filter((one) => one.rank < 3).sort((a, b) => a.rank - b.rank).map((one) => one.person);
 }
 
 /**
- * Finds `@name` of these people in a text. Of several matching names, the longest counts; of several people with this
- * name, the first.
+ * Finds `@name` of these people in a text. Of several matching names, the longest counts. People with the same name take turns, in their order.
  *
  * @param {string} text
  * @param {Named[]} people
- * @returns {{from: number, to: number, id: string}[]}
+ * @returns {Mention[]}
  */
 export function findMentions(text, people) {
   const found = [];
+  /** How often each user was found. @type {Map<string, number>} */
+  const counts = new Map();
+  const count = (/** @type {Named} */ { id }) => counts.get(id) ?? 0;
   for (let from = text.indexOf('@'); from >= 0; from = text.indexOf('@', from + 1)) {
     /** @type {Named | undefined} */
     let best;
     for (const person of people) {
-      if (person.name.length > (best?.name.length ?? 0) && isNameAt(text, from + 1, person.name)) best = person;
+      const isBetter = person.name.length > (best?.name.length ?? 0) || (person.name === best?.name && count(person) < count(best));
+      if (isBetter && isNameAt(text, from + 1, person.name)) best = person;
     }
     if (!best) continue;
+    counts.set(best.id, count(best) + 1);
     found.push({ from, to: from + 1 + best.name.length, id: best.id });
     from += best.name.length; // a name can contain `@`
   }
@@ -86,14 +93,27 @@ function isNameAt(text, at, name) {
 }
 
 /**
- * The content of a text message, with `mentionedInfo` if it mentions somebody.
+ * The mentions after the user has changed a text. Those that the change has touched are gone.
  *
- * @param {string} text
- * @param {Named[]} people whom the text can mention, including `EVERYBODY`
+ * @param {Mention[]} chosen
+ * @param {string} before
+ * @param {string} after
+ * @param {number} caret the end of the change in `after`. It tells which of two equal names was deleted
  */
-export function textContent(text, people) {
-  const ids = [...new Set(findMentions(text, people).map((m) => m.id))];
-  if (!ids.length) return { content: text };
-  const mentionedInfo = ids.includes(EVERYBODY) ? { type: ALL, userIdList: [] } : { type: SOME, userIdList: ids };
-  return { content: text, mentionedInfo };
+export function afterChange(chosen, before, after, caret) {
+  let same = 0; // at the end
+  while (same < Math.min(before.length, after.length - caret) && before.at(-1 - same) === after.at(-1 - same)) same++;
+  let start = 0;
+  while (start < Math.min(before.length, after.length) - same && before[start] === after[start]) start++;
+  const shift = after.length - before.length;
+  return chosen.flatMap((one) => {
+    if (one.from >= before.length - same) return [{ ...one, from: one.from + shift, to: one.to + shift }];
+    return one.to <= start ? [one] : [];
+  });
+}
+
+/** The field of a content that mentions these users, if there are any. @param {string[]} users can include `EVERYBODY` */
+export function mentionFields(users) {
+  if (!users.length) return {};
+  return { mentionedInfo: users.includes(EVERYBODY) ? { type: ALL, userIdList: [] } : { type: SOME, userIdList: [...new Set(users)] } };
 }

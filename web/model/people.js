@@ -14,6 +14,8 @@ export class People {
   #known = new Map();
   /** From a snapshot, so they are requested again. @type {Map<string, Person>} */
   #remembered = new Map();
+  /** From the application. They take precedence. @type {Map<string, Partial<Person>>} */
+  #supplied = new Map();
   /** @type {Map<string, Group>} by conversation key */
   #groups = new Map();
   /** Whether the list of groups is loaded, so that other groups are former ones. */
@@ -23,6 +25,8 @@ export class People {
   away = false;
   /** Name of discussions that the user has left, which is not known after a reload. */
   unnamed = '';
+  /** Name of the user's conversation with themselves. */
+  notes = '';
   #changed;
 
   /** @param {() => void} changed */
@@ -38,6 +42,19 @@ export class People {
     this.#changed();
   }
 
+  /** @param {{id: string, name?: string, portrait?: string}[]} people */
+  supply(people) {
+    for (const { id, name, portrait } of people) this.#supplied.set(id, { ...(name && { name }), ...(portrait && { portrait }) });
+    this.#changed();
+  }
+
+  /** The server no longer has this user. @param {string} id @returns {boolean} whether the page had the name */
+  remove(id) {
+    const had = [this.#known.delete(id), this.#remembered.delete(id)].includes(true);
+    if (had) this.#changed();
+    return had;
+  }
+
   /** @param {Person[]} people */
   remember(people) {
     this.#remembered = new Map(people.map((p) => [p.id, p]));
@@ -50,8 +67,8 @@ export class People {
 
   /** @param {string} id @returns {Person} */
   person(id) {
-    if (id === this.me.id) return this.me;
-    return this.#known.get(id) ?? this.#remembered.get(id) ?? { id, name: id, portrait: '' };
+    const person = id === this.me.id ? this.me : this.#known.get(id) ?? this.#remembered.get(id) ?? { id, name: id, portrait: '' };
+    return this.#supplied.has(id) ? { ...person, ...this.#supplied.get(id) } : person;
   }
 
   /** @param {string} id */
@@ -61,7 +78,7 @@ export class People {
 
   /** All known users except this one. */
   others() {
-    return [...this.#known.values()].filter((p) => p.id !== this.me.id);
+    return [...new Set([...this.#known.keys(), ...this.#supplied.keys()])].filter((id) => id !== this.me.id).map((id) => this.person(id));
   }
 
   /** @param {string} user @param {boolean} blocked */
@@ -88,7 +105,7 @@ export class People {
 
   /** @param {string} user */
   isOnline(user) {
-    return !this.away && this.#online.has(user);
+    return !this.away && user !== this.me.id && this.#online.has(user);
   }
 
   /** @param {boolean} away */
@@ -142,13 +159,19 @@ export class People {
     return hasMembers({ kind }) && this.#groupsLoaded && !this.#groups.get(key)?.member;
   }
 
+  /** Whether it has the user's notes to themselves. @param {{kind: number, target: string}} conversation */
+  isNotes({ kind, target }) {
+    return kind === KIND.private && target === this.me.id;
+  }
+
   /**
    * Name and picture of a conversation. `symbol` replaces the initials.
    *
    * @param {{kind: number, target: string}} conversation
-   * @returns {Person & {symbol?: 'people' | 'room'}}
+   * @returns {Person & {symbol?: 'people' | 'room' | 'bookmark'}}
    */
   peer({ kind, target }) {
+    if (this.isNotes({ kind, target })) return { id: target, name: this.notes, portrait: '', symbol: 'bookmark' };
     if (kind === KIND.private || kind === KIND.system) return this.person(target);
     const name = this.#groups.get(keyOf(kind, target))?.name || (kind === KIND.discussion && this.unnamed) || target;
     return { id: target, name, portrait: '', symbol: kind === KIND.room ? 'room' : 'people' };

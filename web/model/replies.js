@@ -2,7 +2,7 @@
  * The contents of replies and of forwarded messages. Pure.
  */
 
-import { describe } from './content.js';
+import { describe, wordsOf } from './content.js';
 import { abridged, objectOf } from './fields.js';
 
 /** @typedef {import('./types.js').Message} Message */
@@ -12,7 +12,10 @@ const QUOTED = 200;
 /** Size of the other fields of the original in a reply, characters of JSON. */
 const QUOTED_FIELDS = 8000;
 /** Fields that concern the first sender and conversation. */
-const PERSONAL = ['mentionedInfo', 'user', 'extra'];
+const PERSONAL = ['mentionedInfo', 'user', 'extra', 'forwardedFrom', 'referMsg', 'referMsgUid', 'referMsgUserId', 'objName'];
+
+/** @param {string} text */
+const shortened = (text) => [...text.slice(0, 2 * QUOTED)].slice(0, QUOTED).join('');
 
 /** The whole text of a message; undefined if it is of another class. @param {Message} m */
 export function textOf(m) {
@@ -22,15 +25,24 @@ export function textOf(m) {
 
 /** Class and content with which another conversation gets the message. @param {Message} m @returns {{type: string, content: any}} */
 export function copyOf(m) {
-  const text = textOf(m);
-  if (text !== undefined) return { type: 'RC:TxtMsg', content: { content: text } };
+  const what = describe(m);
+  if (what.as === 'text') return { type: 'RC:TxtMsg', content: { content: textOf(m), ...(what.markdown && { format: 'markdown' }) } };
   return { type: m.type, content: Object.fromEntries(Object.entries(objectOf(m.content)).filter(([name]) => !PERSONAL.includes(name))) };
 }
 
-/** The fields of `RC:ReferenceMsg` that name the original. Its thumbnail or sound is left out. @param {Message} m */
+/** A copy that names the user who has written the message first. @param {Message} m @param {string} me */
+export function forwarded(m, me) {
+  const { type, content } = copyOf(m);
+  const author = describe(m).forwardedFrom ?? m.from;
+  return { type, content: author === me ? content : { ...content, forwardedFrom: author } };
+}
+
+/** The fields of a reply that name the original. Its thumbnail or sound is left out. @param {Message} m */
 export function referenceTo(m) {
   const { type, content } = copyOf(m);
   const what = describe(m);
-  const words = 'text' in what ? [...what.text.slice(0, 2 * QUOTED)].slice(0, QUOTED).join('') : '';
-  return { referMsgUid: m.id, referMsgUserId: m.from, objName: type, referMsg: { ...abridged({ ...content, content: '' }, QUOTED_FIELDS), content: words } };
+  const words = 'text' in what ? shortened(wordsOf(what.text, what.as === 'text' ? what : {}).trimEnd()) : '';
+  const fields = { ...content, content: '', ...(what.caption && { caption: shortened(what.caption) }) };
+  delete fields.format;
+  return { referMsgUid: m.id, referMsgUserId: m.from, objName: type, referMsg: { ...abridged(fields, QUOTED_FIELDS), content: words } };
 }

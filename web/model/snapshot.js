@@ -67,8 +67,8 @@ function named(users, people) {
 function shortened(m) {
   const last = { ...m, ...UNUSED, reactions: undefined };
   if (sizeOf(m.content ?? null) <= LAST_SIZE) return last;
-  const { content, name, title, duration } = typeof m.content === 'string' ? objectOf({ content: m.content }) : objectOf(m.content);
-  return { ...last, content: abridged({ content: typeof content === 'string' ? beginning(content, 200) : '', name, title, duration }, LAST_SIZE) };
+  const { content, name, title, duration, format, caption } = typeof m.content === 'string' ? objectOf({ content: m.content }) : objectOf(m.content);
+  return { ...last, content: abridged({ content: typeof content === 'string' ? beginning(content, 200) : '', name, title, duration, format, caption }, LAST_SIZE) };
 }
 
 /**

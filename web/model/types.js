@@ -26,6 +26,7 @@
  * @property {boolean} [admin] an administrator has recalled it
  * @property {number} [edited] when the content was last edited, microseconds
  * @property {{emoji: string, users: string[]}[]} [reactions]
+ * @property {boolean} [streamed] its text was streamed
  * @property {boolean} [unfinished] its text is still being streamed
  * @property {boolean} [cached] it comes from a snapshot, and may be outdated
  * @property {boolean} [dropped] the chatroom had too many messages, and nobody receives this one
@@ -103,6 +104,7 @@
  * What the page uses of the SDK (`docs/sdk.md`).
  *
  * @typedef {EventTarget & {
+ *   url: string,
  *   state: string,
  *   user: string | null,
  *   node: {url: string} | null,
@@ -114,6 +116,7 @@
  *   connect(token: string): Promise<{user: string, name: string, portrait: string}>,
  *   disconnect(): Promise<void> | void,
  *   send(m: {kind: number, target: string, type: string, content: any, status?: boolean, mentioned?: boolean}): Promise<Message>,
+ *   pending(): Promise<{kind: number, target: string, type: string, content: any, result: Promise<Message>}[]>,
  *   read(kind: number, target: string, id?: string): Promise<unknown>,
  *   edit(message: Message, content: object): Promise<unknown>,
  *   react(message: Message, emoji: string, on: boolean): Promise<unknown>,

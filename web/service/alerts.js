@@ -1,10 +1,6 @@
 /**
- * Tells the user of new messages: with a sound while the page is open, and with push notifications otherwise.
+ * Tells the user of new messages: with a sound, with a notification from a tab in the background, and with Web Push while the page is closed.
  */
-
-import { texts } from '../language.js';
-import { local } from '../storage.js';
-import { scoped } from './login.js';
 
 const MUTED = 'hongyan.muted';
 /** Time of the last sound of any tab. */
@@ -13,40 +9,45 @@ const SOUNDED = 'hongyan.sounded';
 const ANSWER = 'hongyan.notifications';
 /** Shortest time between two sounds, ms. */
 const PAUSE = 1500;
+/** How long the user waits for Web Push, ms. */
+const PUSH_PATIENCE = 5000;
 /** The notes of the sound: Hz, and start in seconds. */
 const NOTES = [[880, 0], [1175, 0.09]];
 
-/** Registers the service worker. Browsers allow that with https and on localhost. @returns {Promise<ServiceWorkerRegistration | null>} */
-export async function registerWorker() {
-  try {
-    return await navigator.serviceWorker.register('sw.js');
-  } catch {
-    return null;
-  }
-}
+/**
+ * @typedef {object} Notifying
+ * @property {string} worker address of the service worker for Web Push; '': there is none
+ * @property {string} scope is part of the key of the user's answer
+ */
 
 export class Alerts {
   /** @type {AudioContext | undefined} */
   #audio;
+  /** By conversation. @type {Map<string, Notification>} */
+  #shown = new Map();
 
-  /** @param {import('../model/types.js').Client} client */
-  constructor(client) {
+  /** @param {import('../model/types.js').Client} client @param {import('../view/ui.js').Ui} ui @param {Notifying} notifying */
+  constructor(client, { texts, preferences, signal }, notifying) {
     this.client = client;
-    texts.addEventListener('change', () => this.renew());
+    this.texts = texts;
+    this.storage = preferences;
+    this.notifying = notifying;
+    texts.addEventListener('change', () => this.renew(), { signal });
+    signal.addEventListener('abort', () => this.#audio?.close());
   }
 
   get muted() {
-    return local.getItem(MUTED) === 'true';
+    return this.storage.getItem(MUTED) === 'true';
   }
 
   set muted(muted) {
-    local.setItem(MUTED, String(muted));
+    this.storage.setItem(MUTED, String(muted));
   }
 
   /** Browsers play nothing before the user has used the page. */
   sound() {
-    if (this.muted || navigator.userActivation?.hasBeenActive === false || Math.abs(Date.now() - Number(local.getItem(SOUNDED))) < PAUSE) return;
-    local.setItem(SOUNDED, String(Date.now()));
+    if (this.muted || navigator.userActivation?.hasBeenActive === false || Math.abs(Date.now() - Number(this.storage.getItem(SOUNDED))) < PAUSE) return;
+    this.storage.setItem(SOUNDED, String(Date.now()));
     const audio = (this.#audio ??= new AudioContext());
     for (const [frequency, delay] of NOTES) {
       const start = audio.currentTime + delay;
@@ -59,37 +60,84 @@ export class Alerts {
   }
 
   get canNotify() {
-    return isSecureContext && ['PushManager', 'Notification'].every((name) => name in window) && 'serviceWorker' in navigator;
+    return isSecureContext && 'Notification' in window;
+  }
+
+  get #canPush() {
+    return this.notifying.worker !== '' && 'PushManager' in window && 'serviceWorker' in navigator;
+  }
+
+  /** Whether the user wants notifications, and the browser allows them. */
+  get enabled() {
+    return this.client.pushEnabled || (this.canNotify && Notification.permission === 'granted' && this.storage.getItem(this.#answerKey) === 'yes');
   }
 
   /** Whether the page should offer notifications. It does so until the user has answered. */
   get shouldAsk() {
-    return this.canNotify && Notification.permission !== 'denied' && !this.client.pushEnabled && local.getItem(this.#answerKey) === null;
+    return this.canNotify && Notification.permission !== 'denied' && !this.enabled && this.storage.getItem(this.#answerKey) === null;
   }
 
   get #answerKey() {
-    return `${scoped(ANSWER)} ${this.client.user}`;
+    return `${ANSWER}${this.notifying.scope} ${this.client.user}`;
   }
 
-  /** Call it after a click, because the browser may ask for permission. @returns {Promise<boolean>} false: the permission was not granted */
+  /**
+   * Call it after a click, because the browser may ask for permission.
+   *
+   * @returns {Promise<'enabled' | 'open' | 'denied'>} `open`: there is no Web Push, so only an open page notifies
+   */
   async enable() {
-    local.setItem(this.#answerKey, 'no');
-    const enabled = await this.#register();
-    if (enabled) local.setItem(this.#answerKey, 'yes');
-    return enabled;
+    this.storage.setItem(this.#answerKey, 'no');
+    if ((await Notification.requestPermission()) !== 'granted') return 'denied';
+    this.storage.setItem(this.#answerKey, 'yes');
+    // Where the browser's push service is blocked, subscribing can take minutes to fail.
+    const gaveUp = new Promise((resolve) => setTimeout(resolve, PUSH_PATIENCE, false));
+    return (await Promise.race([this.#register(), gaveUp])) ? 'enabled' : 'open';
   }
 
   async disable() {
-    local.setItem(this.#answerKey, 'no');
+    this.storage.setItem(this.#answerKey, 'no');
     if (this.client.pushEnabled) await this.client.disablePush();
   }
 
   /** Registers again for a user who has agreed before: after a new login, or for another language. */
   renew() {
-    if (this.canNotify && Notification.permission === 'granted' && local.getItem(this.#answerKey) === 'yes') this.#register().catch(() => {});
+    if (this.enabled) this.#register();
   }
 
-  #register() {
-    return this.client.enablePush({ serviceWorker: 'sw.js', language: texts.locale });
+  async #register() {
+    return this.#canPush && this.client.enablePush({ serviceWorker: this.notifying.worker, language: this.texts.locale }).catch(() => false);
+  }
+
+  /**
+   * Shows a notification. It replaces that of the same conversation, also from another tab or from Web Push.
+   *
+   * @param {{key: string, kind: number, target: string}} conversation
+   * @param {string} title
+   * @param {string} body
+   * @param {() => void} clicked
+   */
+  notify({ key, kind, target }, title, body, clicked) {
+    if (!this.enabled) return;
+    const { worker, scope } = this.notifying;
+    const options = { body, tag: worker ? key : `${key}${scope} ${this.client.user}` };
+    try {
+      const notification = new Notification(title, options);
+      notification.onclick = () => {
+        notification.close();
+        focus();
+        clicked();
+      };
+      this.#shown.set(key, notification);
+    } catch {
+      // Phones allow it only to service workers. push-worker.js handles the click.
+      const data = { hongyan: { user: this.client.user, kind, target } };
+      if (worker) navigator.serviceWorker?.ready.then((registration) => registration.showNotification(title, { ...options, data })).catch(() => {});
+    }
+  }
+
+  /** Removes the notifications of conversations that were read. @param {(key: string) => boolean} isRead */
+  withdraw(isRead) {
+    for (const [key, notification] of this.#shown) if (isRead(key) && this.#shown.delete(key)) notification.close();
   }
 }

@@ -2,7 +2,8 @@
  * Connects the SDK with the store: receives, sends and reads messages, and loads conversations and history.
  */
 
-import { hasMembers, keyOf, KIND } from '../model/conversation.js';
+import { code } from '../errors.js';
+import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
 import { hasAllUnread } from '../model/thread.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
@@ -58,6 +59,8 @@ export class Chat extends EventTarget {
   /** Number of the newest call of `reach`. */
   #reaches = 0;
   #started = false;
+  /** Key of the only conversation that is shown; '': all. */
+  only = '';
   #sent = 0;
 
   /**
@@ -84,9 +87,13 @@ export class Chat extends EventTarget {
       else store.recall(key, r.id, r.admin === true);
       if (r.delete || store.conversations.get(key)?.unread) this.#recount(key); // recalled messages do not count
     });
-    on('amended', (a) => (a.what === 'hide' || a.what === 'clear') && this.#recount(keyOf(a.kind, a.target)));
+    on('amended', (a) => {
+      const key = keyOf(a.kind, a.target);
+      const mayMoveMention = a.what === 'edit' && hasMembers(a) && store.conversations.get(key)?.unread;
+      if (a.what === 'hide' || a.what === 'clear' || mayMoveMention) this.#recount(key);
+    });
     on('room', (r) => r.missed && this.#gap(keyOf(KIND.room, r.target)));
-    on('reset', () => this.#reset());
+    on('reset', () => this.reload());
     on('state', (s) => {
       if (s.state === 'connected') this.#reconnected();
       else for (const key of [...store.typing.keys()]) store.setTyping(key, null);
@@ -95,24 +102,29 @@ export class Chat extends EventTarget {
 
   /** Logs in and loads the conversations. @param {string} token */
   async start(token) {
-    await this.connect(token);
+    this.welcome(await this.client.connect(token));
     await this.refresh();
   }
 
-  /** @param {string} token */
-  async connect(token) {
-    const who = await this.client.connect(token);
+  /** @param {{user: string, name: string, portrait: string}} who is connected */
+  welcome(who) {
     this.store.people.me = { id: who.user, name: who.name || who.user, portrait: who.portrait || '' };
   }
 
-  /** Loads conversations and blocked users. */
+  /** Loads the conversations that are shown, and the blocked users. */
   async refresh() {
     const blocks = this.client.blocks();
     blocks.catch(() => {}); // awaited below, unless the list fails first
-    await this.loadConversations();
+    await (this.only ? this.#loadOnly() : this.loadConversations());
     this.store.dropCached();
     for (const user of await blocks) this.store.people.setBlocked(user, true);
     this.#started = true;
+  }
+
+  async #loadOnly() {
+    const { kind, target } = parseKey(this.only);
+    const found = kind !== KIND.room && (await this.client.conversation(kind, target, { preview: true }));
+    if (found && !this.store.mergeConversation(found)) this.#recount(keyOf(kind, target));
   }
 
   /** Loads the newest conversations, or older ones. @param {string} [before] `nextConversations` of the store */
@@ -154,7 +166,8 @@ export class Chat extends EventTarget {
     if (key === this.store.open) this.#loadNewest(key);
   }
 
-  #reset() {
+  /** Replaces all that the server has sent. */
+  reload() {
     if (!this.store.people.me.id) return; // `start` loads everything
     this.store.forget();
     this.refresh().catch(() => {});
@@ -362,8 +375,19 @@ export class Chat extends EventTarget {
     this.leavePast(key);
     clearTimeout(this.#typingPause);
     this.#typingPause = undefined;
-    const mentioned = content.mentionedInfo ? { mentioned: true } : {};
+    const mentioned = content?.mentionedInfo ? { mentioned: true } : {};
     return this.store.addPending({ kind: c.kind, target: c.target, type, content, ...mentioned, local: String(++this.#sent), time: Date.now() });
+  }
+
+  /**
+   * Shows a message that the SDK is already sending.
+   *
+   * @param {{kind: number, target: string, type: string, content: any, result: Promise<Message>}} message
+   */
+  follow({ kind, target, type, content, result }) {
+    const { key } = this.store.conversation(kind, target);
+    const item = this.addPending(key, type, content);
+    if (item) this.#deliver(key, item, result);
   }
 
   /** @param {Item} item */
@@ -373,13 +397,13 @@ export class Chat extends EventTarget {
     this.#deliver(key, item);
   }
 
-  /** @param {string} key @param {Item} item */
-  async #deliver(key, { kind, target, type, content, mentioned, local = '' }) {
+  /** @param {string} key @param {Item} item @param {Promise<Message>} [result] if it has been sent already */
+  async #deliver(key, { kind, target, type, content, mentioned, local = '' }, result) {
     const size = JSON.stringify(content).length;
     this.#uploading += size;
     const slow = setTimeout(() => this.dispatchEvent(new Event('slow')), SLOW + this.#uploading / SLOW_LINE);
     try {
-      const sent = await this.client.send({ kind, target, type, content, ...(mentioned ? { mentioned } : {}) });
+      const sent = await (result ?? this.client.send({ kind, target, type, content, ...(mentioned ? { mentioned } : {}) }));
       if (sent.dropped) this.store.setSending(key, local, 'failed', 'dropped');
       else {
         this.store.setSent(key, local, sent);
@@ -397,7 +421,7 @@ export class Chat extends EventTarget {
   sendTyping(what = 'RC:TxtMsg') {
     const c = this.store.conversations.get(this.store.open);
     if (c?.kind !== KIND.private || this.client.state !== 'connected' || this.#typingPause) return;
-    if (this.store.people.blocked.has(c.target)) return;
+    if (this.store.people.blocked.has(c.target) || this.store.people.isNotes(c)) return;
     this.#typingPause = setTimeout(() => (this.#typingPause = undefined), TYPING_EVERY);
     this.client.send({ kind: c.kind, target: c.target, type: 'RC:TypSts', content: { typingContentType: what, data: '' }, status: true })
       .catch(() => {}); // not repeated
@@ -440,13 +464,7 @@ export class Chat extends EventTarget {
     this.store.setReaders(keyOf(item.kind, item.target), item.id, readers);
   }
 
-  async stop() {
+  stop() {
     for (const timer of [...this.#typingTimers.values(), ...this.#recounts.values(), this.#typingPause]) clearTimeout(timer);
-    await this.client.disconnect();
   }
-}
-
-/** The error's code, or `unknown`. @param {unknown} e */
-export function code(e) {
-  return e && typeof e === 'object' && 'code' in e && typeof e.code === 'string' ? e.code : 'unknown';
 }

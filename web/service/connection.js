@@ -91,8 +91,8 @@ export class Connection extends EventTarget {
 /**
  * Requests a response from the node of the session.
  *
- * @param {string} url of the node; empty: that of the page
+ * @param {string} url of the node
  */
 export async function ping(url) {
-  await fetch(url ? `${url}/v1/ping` : 'v1/ping', { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(TIMEOUT) });
+  await fetch(`${url}/v1/ping`, { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(TIMEOUT) });
 }

@@ -71,7 +71,7 @@ export async function devUsers() {
  * @property {string} token
  * @property {boolean} dev by name
  * @property {string} [user] the id, once the server has accepted the token
- * @property {'invitation' | 'provider'} [via] where the token is from, unless it was pasted
+ * @property {'invitation' | 'provider' | 'device'} [via] where the token is from, unless it was pasted
  */
 
 /** A key of the storage. Services below different paths of one host have different keys. @param {string} key */
@@ -81,7 +81,10 @@ export function scoped(key) {
 }
 
 /** @param {Login} login */
-export const storageOf = (login) => (login.dev ? session : local);
+const storageOf = (login) => (login.dev ? session : local);
+
+/** Where the chat of a login keeps its state. @param {Login} login @returns {import('./stored.js').Keeping} */
+export const keepingOf = (login) => ({ login: storageOf(login).part(scoped('')), tab: session, isValid: () => savedLogin()?.token === login.token, snapshot: true });
 
 /** @returns {Login | null} */
 export function savedLogin() {

@@ -6,44 +6,34 @@
 
 import { KIND, parseKey } from '../model/conversation.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
-import { session } from '../storage.js';
-import { savedLogin, scoped, storageOf } from './login.js';
+import { DRAFTS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
 
-const OPEN = 'hongyan.open';
-const DRAFTS = 'hongyan.drafts';
-const REPLIES = 'hongyan.replies';
-const SNAPSHOT = 'hongyan.snapshot';
 /** The snapshot is saved this long after a change, and when the page is hidden, ms. */
 const DELAY = 5000;
 
 export class Memory {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
-  #keepsSnapshot = true;
+  #keepsSnapshot;
 
-  /** @param {import('../model/store.js').Store} store @param {import('./login.js').Login} account */
-  constructor(store, account) {
+  /** @param {import('../model/store.js').Store} store @param {import('./stored.js').Keeping} keeping */
+  constructor(store, keeping) {
     this.store = store;
-    this.account = account;
-    this.storage = storageOf(account);
-  }
-
-  /** Removes what was stored with this login. @param {import('./login.js').Login} account */
-  static forget(account) {
-    session.removeItem(OPEN);
-    for (const key of [DRAFTS, REPLIES, SNAPSHOT]) storageOf(account).removeItem(scoped(key));
+    this.keeping = keeping;
+    this.storage = keeping.login;
+    this.#keepsSnapshot = keeping.snapshot;
   }
 
   /** Removes the snapshot, and saves no further one. The drafts stay. */
   dropSnapshot() {
     this.#keepsSnapshot = false;
-    this.storage.removeItem(scoped(SNAPSHOT));
+    this.storage.removeItem(SNAPSHOT);
   }
 
-  /** Fills the store with the last state. @returns {boolean} false: there is none */
-  restoreSnapshot() {
-    const snapshot = this.storage.getJson(scoped(SNAPSHOT));
-    return Boolean(this.account.user) && snapshot?.me?.id === this.account.user && restoreSnapshot(this.store, snapshot);
+  /** Fills the store with the last state of a user. @param {string | undefined} user @returns {boolean} false: there is none */
+  restoreSnapshot(user) {
+    const snapshot = this.storage.getJson(SNAPSHOT);
+    return Boolean(user) && snapshot?.me?.id === user && restoreSnapshot(this.store, snapshot);
   }
 
   restoreDrafts() {
@@ -53,25 +43,32 @@ export class Memory {
   /** Restores the drafts, and saves changes from then on. @returns {string} key of the conversation that was open, or '' */
   start() {
     this.restoreDrafts();
-    this.store.addEventListener('change', () => (this.#timer ??= setTimeout(() => this.#save(), DELAY)));
-    addEventListener('pagehide', () => this.#save());
-    document.addEventListener('visibilitychange', () => document.hidden && this.#save());
-    const open = session.getItem(OPEN) ?? '';
+    if (this.#keepsSnapshot) {
+      this.store.addEventListener('change', () => (this.#timer ??= setTimeout(() => this.#save(), DELAY)));
+      addEventListener('pagehide', () => this.#save());
+      document.addEventListener('visibilitychange', () => document.hidden && this.#save());
+    }
+    const open = this.keeping.tab.getItem(OPEN) ?? '';
     this.#create(open);
     return open;
   }
 
   /** @param {string} key '': none */
   setOpen(key) {
-    session.setItem(OPEN, key);
+    this.keeping.tab.setItem(OPEN, key);
   }
 
-  /** Tabs share the drafts, so only this one is replaced. @param {string} key @param {string} draft */
-  setDraft(key, draft) {
+  /** @param {string} key @param {string} draft @param {import('../model/mentions.js').Mention[]} [mentions] */
+  setDraft(key, draft, mentions = []) {
     this.store.setDraft(key, draft);
-    if (!this.#isLoggedIn()) return;
-    const drafts = { ...this.#drafts(), [key]: draft || undefined };
-    this.storage.setItem(scoped(DRAFTS), JSON.stringify({ user: this.store.people.me.id, drafts }));
+    this.#set(DRAFTS, key, draft || undefined);
+    this.#set(MENTIONS, key, mentions.length ? { draft, mentions } : undefined);
+  }
+
+  /** Whom a draft mentions. @param {string} key @param {string} draft @returns {import('../model/mentions.js').Mention[]} */
+  mentions(key, draft) {
+    const stored = this.#drafts(MENTIONS)[key];
+    return stored?.draft === draft ? stored.mentions : [];
   }
 
   /** The message to which the draft of a conversation replies. @param {string} key @returns {import('../view/composer.js').Subject | null} */
@@ -82,14 +79,18 @@ export class Memory {
 
   /** @param {string} key @param {import('../view/composer.js').Subject | null} reply */
   setReply(key, reply) {
-    if (!this.#isLoggedIn() || !(reply ?? this.reply(key))) return;
-    const drafts = { ...this.#drafts(REPLIES), [key]: reply ?? undefined };
-    this.storage.setItem(scoped(REPLIES), JSON.stringify({ user: this.store.people.me.id, drafts }));
+    this.#set(REPLIES, key, reply ?? undefined);
+  }
+
+  /** Tabs share the drafts, so only that of one conversation is replaced. @param {string} name @param {string} key @param {unknown} value */
+  #set(name, key, value) {
+    const drafts = this.#drafts(name);
+    if (this.keeping.isValid() && drafts[key] !== value) this.storage.setItem(name, JSON.stringify({ user: this.store.people.me.id, drafts: { ...drafts, [key]: value } }));
   }
 
   /** @returns {Record<string, any>} by conversation */
   #drafts(name = DRAFTS) {
-    const stored = this.storage.getJson(scoped(name));
+    const stored = this.storage.getJson(name);
     return (stored?.user === this.store.people.me.id && stored.drafts) || {};
   }
 
@@ -99,14 +100,9 @@ export class Memory {
     return this.store.conversations.get(key) ?? (kind > 0 && kind !== KIND.room && this.store.conversation(kind, target));
   }
 
-  /** False after a logout, also in another tab. */
-  #isLoggedIn() {
-    return savedLogin()?.token === this.account.token;
-  }
-
   #save() {
     clearTimeout(this.#timer);
     this.#timer = undefined;
-    if (this.#keepsSnapshot && this.#isLoggedIn()) this.storage.setItem(scoped(SNAPSHOT), JSON.stringify(takeSnapshot(this.store)));
+    if (this.#keepsSnapshot && this.keeping.isValid()) this.storage.setItem(SNAPSHOT, JSON.stringify(takeSnapshot(this.store)));
   }
 }

@@ -8,16 +8,23 @@ import { hasMembers, KIND } from '../model/conversation.js';
 
 /** Maximum number of users per request. */
 const BATCH = 100;
-/** The names in the open conversation are requested again after this time, because users can change them, ms. */
-const FRESH = 30_000;
+/** The names in view are requested again after this time, because users can change them or be erased, ms. */
+const FRESH = 14_000;
+/** Conversations at the top of the list that count as in view. */
+const LISTED = 30;
 
-export class Names {
+/** @typedef {(ids: string[]) => unknown} Supply returns a list of users, or a promise of one */
+
+/** Emits `erased` when a user has ceased to exist. */
+export class Names extends EventTarget {
   /** @type {Set<string>} ids of the users that were requested */
   #requested = new Set();
   /** @type {Set<string>} keys of the groups that were requested */
   #requestedGroups = new Set();
   /** When each user was last requested. @type {Map<string, number>} */
   #asked = new Map();
+  /** Ids for which the application was asked. @type {Set<string>} */
+  #supplied = new Set();
   #queued = false;
   /** @type {Promise<void> | undefined} */
   #loadingGroups;
@@ -26,8 +33,11 @@ export class Names {
   /**
    * @param {import('../model/types.js').Client} client
    * @param {import('../model/store.js').Store} store
+   * @param {Supply} [supply] asks the application for names and pictures
    */
-  constructor(client, store) {
+  constructor(client, store, supply) {
+    super();
+    this.supply = supply;
     this.client = client;
     this.store = store;
     store.addEventListener('change', () => {
@@ -56,15 +66,17 @@ export class Names {
     for (const item of store.threads.get(store.open)?.items ?? []) for (const user of [...usersIn(item), ...reactors(item)]) users.add(user);
     if (newGroup) this.loadGroups();
     this.load(users);
-    this.#renew();
+    this.renew();
   }
 
-  #renew() {
+  /** Requests the names in the open conversation again, if they are old. @param {{listed?: boolean}} [options] `listed`: also those in the list */
+  renew({ listed = false } = {}) {
     const { conversations, threads, open, people } = this.store;
     const c = conversations.get(open);
-    const senders = threads.get(open)?.items.slice(-BATCH + 1).map((item) => item.from) ?? [];
-    const users = new Set(c?.kind === KIND.private ? [c.target] : senders);
-    const stale = [...users].filter((id) => id !== people.me.id && Date.now() - (this.#asked.get(id) ?? 0) > FRESH);
+    const senders = threads.get(open)?.items.slice(LISTED - BATCH).map((item) => item.from) ?? [];
+    const peers = listed ? this.store.list().slice(0, LISTED).map((one) => (one.kind === KIND.private ? one.target : one.last?.from ?? '')) : [];
+    const users = new Set([...(c?.kind === KIND.private ? [c.target] : senders), ...peers]);
+    const stale = [...users].filter((id) => id !== people.me.id && isId(id) && Date.now() - (this.#asked.get(id) ?? 0) > FRESH);
     if (stale.length) this.#loadBatch(stale);
   }
 
@@ -91,18 +103,44 @@ export class Names {
 
   /** Loads the names and pictures of these users, unless they are known. @param {Iterable<string>} users */
   async load(users) {
-    const unknown = [...users].filter((id) => !this.store.people.knows(id) && !this.#requested.has(id) && isId(id));
+    const unknown = [...users].filter((id) => (this.supply || !this.store.people.knows(id)) && !this.#requested.has(id) && isId(id));
     const batches = [];
     for (let i = 0; i < unknown.length; i += BATCH) batches.push(this.#loadBatch(unknown.slice(i, i + BATCH)));
     await Promise.all(batches);
+  }
+
+  /** Requests all names again. */
+  reload() {
+    const users = [...this.#requested];
+    this.#requested.clear();
+    this.#supplied.clear();
+    this.load(users);
+  }
+
+  /** Asks the application once for each user. Until it answers, the names of the node are shown. @param {string[]} users */
+  async #supply(users) {
+    const ids = users.filter((id) => !this.#supplied.has(id));
+    if (!this.supply || !ids.length) return;
+    for (const id of ids) this.#supplied.add(id);
+    try {
+      const people = [.../** @type {Iterable<any>} */ (await this.supply(ids))];
+      if (people.length) this.store.people.supply(people.map(({ id, name, portrait }) => ({ id: String(id), name: String(name ?? ''), portrait: String(portrait ?? '') })));
+    } catch (error) {
+      console.error(error);
+      setTimeout(() => ids.forEach((id) => this.#supplied.delete(id)), FRESH);
+    }
   }
 
   /** @param {string[]} users */
   async #loadBatch(users) {
     for (const id of users) this.#requested.add(id);
     for (const id of users) this.#asked.set(id, Date.now());
+    this.#supply(users);
     try {
-      this.store.people.add((await this.client.users(users)).values());
+      const found = await this.client.users(users);
+      const { people } = this.store;
+      people.add(found.values());
+      if (users.filter((id) => !found.has(id) && people.remove(id)).length) this.dispatchEvent(new Event('erased'));
     } catch {
       for (const id of users) this.#requested.delete(id); // requested again with the next change
     }

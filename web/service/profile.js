@@ -9,9 +9,11 @@ export class Profile extends EventTarget {
   /**
    * @param {import('../model/types.js').Client} client
    * @param {import('../model/store.js').Store} store
+   * @param {import('./uploads.js').Uploads} uploads
    */
-  constructor(client, store) {
+  constructor(client, store, uploads) {
     super();
+    this.uploads = uploads;
     this.client = client;
     this.store = store;
   }
@@ -29,7 +31,7 @@ export class Profile extends EventTarget {
   /** @param {string | undefined} name @param {Blob | null | undefined} picture null removes it; undefined: unchanged */
   async save(name, picture) {
     if (name === undefined && picture === undefined) return;
-    const portrait = picture ? (await this.client.upload(picture, { name: 'portrait.jpg' })).url : picture === null ? '' : undefined;
+    const portrait = picture ? await this.uploads.put(picture, { name: 'portrait.jpg' }) : picture === null ? '' : undefined;
     this.#take(await this.client.setProfile({ name, portrait }));
   }
 

@@ -3,8 +3,8 @@
  * people in a chatroom. Only for the open conversation, while the user looks at it.
  */
 
+import { code } from '../errors.js';
 import { hasMembers, KIND } from '../model/conversation.js';
-import { code } from './chat.js';
 
 /** ms */
 const INTERVAL = 15_000;

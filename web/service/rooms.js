@@ -3,13 +3,12 @@
  */
 
 import { keyOf, KIND } from '../model/conversation.js';
+import { ROOMS } from './stored.js';
 
 /** Messages that are loaded when the user joins. */
 const COUNT = 30;
 /** Maximum number of members in the list. */
 const MEMBERS = 200;
-/** Key in `sessionStorage`: the joined rooms, so that a reloaded page joins them again. */
-export const STORED = 'hongyan.rooms';
 
 export class Rooms extends EventTarget {
   /**
@@ -37,16 +36,16 @@ export class Rooms extends EventTarget {
 
   /**
    * @param {string} target
-   * @param {{create?: boolean}} [options] `create`: whether to create a room that does not exist
+   * @param {{create?: boolean, remember?: boolean}} [options] whether to create a room that does not exist, and to join it again after a reload
    * @returns {Promise<string>} key of the conversation
    */
-  async join(target, { create = true } = {}) {
+  async join(target, { create = true, remember = true } = {}) {
     const { messages, total, more } = await this.client.joinRoom(target, { count: COUNT, create });
     const { key } = this.store.conversation(KIND.room, target);
     this.store.people.setGroup(key, { total, member: true });
     this.store.addHistory(key, messages, more === true || messages.length === COUNT, true);
     this.store.touch(key, Date.now());
-    this.#store(target, true);
+    if (remember) this.#store(target, true);
     return key;
   }
 
@@ -81,7 +80,7 @@ export class Rooms extends EventTarget {
   /** @returns {string[]} */
   #stored() {
     try {
-      const rooms = JSON.parse(this.storage.getItem(STORED) ?? '[]');
+      const rooms = JSON.parse(this.storage.getItem(ROOMS) ?? '[]');
       return Array.isArray(rooms) ? rooms.filter((room) => typeof room === 'string') : [];
     } catch {
       return [];
@@ -91,6 +90,6 @@ export class Rooms extends EventTarget {
   /** @param {string} target @param {boolean} joined */
   #store(target, joined) {
     const others = this.#stored().filter((room) => room !== target);
-    this.storage.setItem(STORED, JSON.stringify(joined ? [...others, target] : others));
+    this.storage.setItem(ROOMS, JSON.stringify(joined ? [...others, target] : others));
   }
 }

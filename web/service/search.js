@@ -2,9 +2,9 @@
  * Finds messages, and users by name. If the server does not allow that, it finds users by their full id.
  */
 
+import { code } from '../errors.js';
 import { firstBytes, fitsId, ID_BYTES } from '../format.js';
 import { matching } from '../model/mentions.js';
-import { code } from './chat.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 

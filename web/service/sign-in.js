@@ -1,7 +1,8 @@
 /**
- * Invitations and OpenID Connect: what the address of the page carries, and the requests that turn it into a token.
+ * Invitations, codes of other devices and OpenID Connect: what the address of the page carries, and the requests that turn it into a token.
  */
 
+import { isPassing } from '../errors.js';
 import { local } from '../storage.js';
 import { home, post, scoped, ServerError } from './login.js';
 
@@ -10,13 +11,22 @@ const FLOWS = 'hongyan.flows';
 const MAX_FLOWS = 5;
 /** Exists if the provider has to ask who is signing in. */
 const AGAIN = 'hongyan.again';
-/** Lets this browser repeat its request for an invitation. */
+/** Lets this browser repeat its request for an invitation or a device code. */
 const KEY = 'hongyan.key';
+/** Pause between two requests of a new device, ms, and how many of them may fail. */
+const POLL = 1000;
+const MAX_FAILURES = 10;
 
 /** @typedef {{userId: string, token: string}} Admission */
 
+/** Programs that turn an address into a link include the punctuation after it, which no secret has. @param {string} name */
+const secretInAddress = (name) => /^[\w-]*/u.exec(new URLSearchParams(location.hash.slice(1)).get(name) ?? '')?.[0] ?? '';
+
 /** The invitation in the address, or ''. */
-export const invitationInAddress = () => new URLSearchParams(location.hash.slice(1)).get('invite') ?? '';
+export const invitationInAddress = () => secretInAddress('invite');
+
+/** The code with which another device adds this one, or ''. */
+export const deviceCodeInAddress = () => secretInAddress('device');
 
 /** The provider's response in the address. */
 export function callbackInAddress() {
@@ -24,19 +34,42 @@ export function callbackInAddress() {
   return query.has('state') && (query.has('code') || query.has('error')) ? query : null;
 }
 
-/** Removes both from the address and from the history of the tab. */
+/** Removes all of them from the address and from the history of the tab. */
 export const clearAddress = () => history.replaceState(null, '', location.pathname);
 
 /** Changes nothing. @param {string} invitation @returns {Promise<{userId: string, name: string}>} */
 export const readInvitation = (invitation) => post('/v1/sign-in/invitation', { invitation, key: local.getItem(scoped(KEY)) ?? '' });
 
-/** @param {string} invitation @returns {Promise<Admission>} */
-export async function acceptInvitation(invitation) {
+function browserKey() {
   const key = local.getItem(scoped(KEY)) ?? crypto.getRandomValues(new Uint32Array(8)).join('-');
   local.setItem(scoped(KEY), key);
-  const admission = await post('/v1/sign-in/accept', { invitation, key });
+  return key;
+}
+
+/** @param {string} invitation @returns {Promise<Admission>} */
+export async function acceptInvitation(invitation) {
+  const admission = await post('/v1/sign-in/accept', { invitation, key: browserKey() });
   local.removeItem(scoped(KEY));
   return admission;
+}
+
+/**
+ * Asks to be added with the code of another device, and waits until that has confirmed it.
+ *
+ * @param {string} code
+ * @param {(request: {name: string, userId: string, check: string}) => void} waiting `check`: the digits that both devices show
+ * @returns {Promise<Admission>}
+ */
+export async function joinDevices(code, waiting) {
+  const key = browserKey();
+  for (let failures = 0; ; await new Promise((resolve) => setTimeout(resolve, POLL))) {
+    const answer = await post('/v1/devices/request', { code, key }).catch((e) => (isPassing(e) && ++failures < MAX_FAILURES ? null : Promise.reject(e)));
+    if (answer?.token) {
+      local.removeItem(scoped(KEY));
+      return answer;
+    }
+    if (answer) waiting(answer);
+  }
 }
 
 /** @returns {{state: string, flow: string}[]} */
@@ -72,7 +105,7 @@ function askAgain() {
   local.setItem(scoped(AGAIN), '1');
 }
 
-/** Revokes the token of an invitation or a provider. That of a back end may be in use elsewhere. @param {import('./login.js').Login} login */
+/** Revokes a token that the node has issued. That of a back end may be in use elsewhere. @param {import('./login.js').Login} login */
 export async function signOut({ token, via }) {
   if (via === 'provider') askAgain();
   // Without a network, the token is only removed from the browser.

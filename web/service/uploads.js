@@ -2,8 +2,8 @@
  * Uploads files and recordings, and sends their messages. One is uploaded at a time, so the messages keep their order.
  */
 
+import { code, needsNewToken } from '../errors.js';
 import { keyOf } from '../model/conversation.js';
-import { code } from './chat.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
 
@@ -14,7 +14,7 @@ import { code } from './chat.js';
  * @property {string} type message class
  * @property {Record<string, any>} content without the link
  * @property {string} field of the content, for the link
- * @property {() => Promise<object>} [inline] a content that needs no upload
+ * @property {(taken: number) => Promise<object>} [inline] a content that needs no upload, and leaves `taken` bytes for other fields
  * @property {boolean} [mayHavePlace] it is a video, which is sent with its metadata
  * @property {boolean} [needsConsent] it is a photo whose metadata cannot be removed. It is sent only if the user selects it
  */
@@ -22,7 +22,8 @@ import { code } from './chat.js';
 /**
  * @typedef {object} Recording
  * @property {number} duration seconds
- * @property {(signal: AbortSignal) => Promise<object>} convert lets a node make the content of its message. Fails with the code `network` if no node has responded
+ * @property {(signal: AbortSignal, taken: number) => Promise<object>} convert lets a node make the content of its message, in which other fields take
+ *   `taken` bytes. Fails with the code `network` if no node has responded
  */
 
 /**
@@ -38,6 +39,9 @@ import { code } from './chat.js';
 /** The server takes no files. */
 const UNAVAILABLE = new Set(['not_allowed', 'not_supported', 'bad_frame']);
 
+/** Bytes of JSON. @param {object} fields */
+const sizeOf = (fields) => new TextEncoder().encode(JSON.stringify(fields)).length;
+
 export class Uploads {
   /** What is not uploaded yet, by `local` of its message. @type {Map<string, Job>} */
   #jobs = new Map();
@@ -48,8 +52,10 @@ export class Uploads {
    * @param {import('../model/store.js').Store} store
    * @param {import('./chat.js').Chat} chat
    * @param {import('./connection.js').Connection} connection
+   * @param {() => Promise<boolean>} [renew] connects with a new token
    */
-  constructor(client, store, chat, connection) {
+  constructor(client, store, chat, connection, renew) {
+    this.renew = renew;
     this.client = client;
     this.store = store;
     this.chat = chat;
@@ -66,14 +72,33 @@ export class Uploads {
     return [...this.#jobs.values()].map(({ item }) => item).filter(({ kind, target }) => keyOf(kind, target) === key);
   }
 
-  /** @param {string} key of the conversation @param {Attachment} attachment */
-  send(key, attachment) {
-    this.#add(this.chat.addPending(key, attachment.type, attachment.content), attachment.blob.size, (transfer) => this.#upload(attachment, transfer));
+  /** @param {string} key of the conversation @param {Attachment} attachment @param {object} [fields] of its content, such as a caption or a quote */
+  send(key, attachment, fields = {}) {
+    const item = this.chat.addPending(key, attachment.type, { ...fields, ...attachment.content });
+    this.#add(item, attachment.blob.size, async (transfer) => ({ ...fields, ...(await this.#upload(attachment, sizeOf(fields), transfer)) }));
   }
 
-  /** @param {string} key of the conversation @param {Recording} recording */
-  sendRecording(key, { duration, convert }) {
-    this.#add(this.chat.addPending(key, 'RC:VcMsg', { content: '', duration }), 0, ({ signal }) => this.#convert(convert, signal));
+  /** @param {string} key of the conversation @param {Recording} recording @param {object} [fields] of its content */
+  sendRecording(key, { duration, convert }, fields = {}) {
+    const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration });
+    this.#add(item, 0, async ({ signal }) => ({ ...fields, ...(await this.#convert(() => convert(signal, sizeOf(fields)), signal)) }));
+  }
+
+  /**
+   * Uploads a file. A session outlasts its token, but an upload needs a valid one.
+   *
+   * @param {Blob} blob
+   * @param {{name: string} & Partial<Transfer>} options
+   * @returns {Promise<string>} its link
+   */
+  async put(blob, options) {
+    const upload = () => this.client.upload(blob, options);
+    return (await upload().catch(async (e) => (needsNewToken(e) && (await this.renew?.()) ? upload() : Promise.reject(e)))).url;
+  }
+
+  /** Ends all uploads. */
+  stop() {
+    for (const { abort } of this.#jobs.values()) abort.abort();
   }
 
   /** @param {Item | null} item @param {Job['size']} size @param {Job['run']} run */
@@ -120,12 +145,12 @@ export class Uploads {
     });
   }
 
-  /** @param {Attachment} attachment @param {Transfer} transfer @returns {Promise<object>} the content */
-  async #upload({ blob, name, content, field, inline }, transfer) {
+  /** @param {Attachment} attachment @param {number} taken @param {Transfer} transfer @returns {Promise<object>} the content */
+  async #upload({ blob, name, content, field, inline }, taken, transfer) {
     try {
-      return { ...content, [field]: (await this.client.upload(blob, { name, ...transfer })).url };
+      return { ...content, [field]: await this.put(blob, { name, ...transfer }) };
     } catch (e) {
-      if (inline && UNAVAILABLE.has(code(e))) return inline();
+      if (inline && UNAVAILABLE.has(code(e))) return inline(taken);
       throw e;
     }
   }
@@ -133,7 +158,7 @@ export class Uploads {
   /**
    * Converts a recording when there is a connection, and again if that is lost meanwhile. Any other failure is shown, and the user can retry.
    *
-   * @param {Recording['convert']} convert
+   * @param {() => Promise<object>} convert
    * @param {AbortSignal} signal
    */
   async #convert(convert, signal) {
@@ -145,7 +170,7 @@ export class Uploads {
         await this.connection.established(signal);
         wasLost = false;
         try {
-          return await convert(signal);
+          return await convert();
         } catch (e) {
           if (code(e) !== 'network' || !wasLost) throw e;
         }

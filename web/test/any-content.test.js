@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { anyJson, CLASSES } from '../../sdk/js/test/support/any-json.js';
 import { forSeeds } from '../../sdk/js/test/support/random.js';
-import { linkParts } from '../format.js';
 import { translate } from '../language.js';
 import { describe, preview, usersIn } from '../model/content.js';
+import { linkParts } from '../model/link-finder.js';
 import { findMentions } from '../model/mentions.js';
 import { copyOf, referenceTo } from '../model/replies.js';
 import { rowsOf } from '../model/rows.js';
@@ -15,7 +15,7 @@ import { Store } from '../model/store.js';
 import { Changes } from '../service/changes.js';
 import { Names } from '../service/names.js';
 import { signature, stateOf } from '../view/message.js';
-import { annsStore, error, FakeClient, message, settle } from './support/client.js';
+import { annsStore, error, FakeClient, message, settle, ui } from './support/client.js';
 
 const t = (key, params) => translate('en', key, params);
 const depthOf = (value) => (value && typeof value === 'object' ? 1 + Math.max(0, ...Object.values(value).map(depthOf)) : 0);
@@ -33,7 +33,7 @@ function strictClient() {
 function draw(store) {
   const { people } = store;
   for (const row of rowsOf(store.thread('1:bo'), store.conversations.get('1:bo'))) {
-    assert.equal(typeof (signature(row, people) + stateOf(row, people)), 'string');
+    assert.equal(typeof (signature(ui, row, people) + stateOf(row, people)), 'string');
     if (!row.item) continue;
     assert.doesNotMatch(preview(row.item, t, people), /^change\.|\[object |undefined|NaN/);
     assert.ok(usersIn(row.item).length < 110);
@@ -56,7 +56,7 @@ test('any JSON in a message, an edit or a reaction leaves the other chats, the n
   store.addHistory('1:bo', [], false, true);
   for (let n = 1; n <= 30; n++) {
     const origin = any.pick(['client', 'server', undefined]);
-    store.addMessage(message(n, { type: any.pick(CLASSES), content: any.content(), mentioned: true, origin, expansion: any.texts() }), false);
+    store.addMessage(message(n, { type: any.pick(CLASSES), content: any.content(), mentioned: true, streamed: n % 2 === 0, origin, expansion: any.texts() }), false);
   }
   for (const fields of [{ what: 'edit', content: any.content() }, { what: 'react', emoji: any.text(), on: true }, { what: 'expand', expansion: any.texts() }]) {
     client.emit('amended', { kind: 1, target: 'bo', id: 'm030', by: 'bo', at: 99, ...fields });

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { linkParts } from '../format.js';
+import { linkParts } from '../model/link-finder.js';
 import { describe } from '../model/content.js';
 import { copyOf, referenceTo } from '../model/replies.js';
 import { around } from '../model/rows.js';

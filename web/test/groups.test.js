@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { translate } from '../language.js';
 import { preview } from '../model/content.js';
-import { EVERYBODY, findMentions, matching, mentionedUsers, mentionQuery, mentions, textContent } from '../model/mentions.js';
+import { EVERYBODY, findMentions, matching, mentionedUsers, mentionQuery, mentions, mentionFields } from '../model/mentions.js';
 import { joinNames } from '../model/notices.js';
 import { groupMessage } from './support/client.js';
 
@@ -71,10 +71,10 @@ test('mentions are whole names, and the longest one counts', () => {
 });
 
 test('a text with mentions names the users for the server', () => {
-  assert.deepEqual(textContent('@Bo and @Bo', people), { content: '@Bo and @Bo', mentionedInfo: { type: 2, userIdList: ['bo'] } });
-  assert.deepEqual(textContent('@everyone and @Bo', people), { content: '@everyone and @Bo', mentionedInfo: { type: 1, userIdList: [] } });
-  assert.deepEqual(textContent('hi', people), { content: 'hi' });
-  assert.deepEqual(mentionedUsers(textContent('@everyone', people)), [EVERYBODY]);
+  assert.deepEqual(mentionFields(['bo', 'bo']), { mentionedInfo: { type: 2, userIdList: ['bo'] } });
+  assert.deepEqual(mentionFields([EVERYBODY, 'bo']), { mentionedInfo: { type: 1, userIdList: [] } });
+  assert.deepEqual(mentionFields([]), {});
+  assert.deepEqual(mentionedUsers(mentionFields([EVERYBODY])), [EVERYBODY]);
 });
 
 test('a mention concerns the users that it names', () => {

@@ -7,7 +7,7 @@ import * as content from '../model/content.js';
 import { rowsOf } from '../model/rows.js';
 import { Chat } from '../service/chat.js';
 import { actionsOf, signature } from '../view/message.js';
-import { annsStore, FakeClient, groupMessage, message, settle } from './support/client.js';
+import { annsStore, FakeClient, groupMessage, message, settle, ui } from './support/client.js';
 
 const t = (key, params) => translate('en', key, params);
 const names = { me: { id: 'ann' }, name: (id) => ({ bo: 'Bo', boss: 'The Boss' })[id] ?? id };
@@ -50,13 +50,13 @@ test('a notice without an origin is believed about its own sender, or if no clie
 test("neither an edit nor a quote makes a user's text a notice of the server", () => {
   assert.equal(line(bulletin('boss'), { origin: 'server', edited: 5 }), 'Bo sent a notice: Bo changed the announcement: Pay');
   const reply = groupMessage(1, { type: 'RC:ReferenceMsg', kind: 6, content: { content: 'yes', objName: 'RC:GrpNtf', referMsg: bulletin('boss').content } });
-  assert.equal(content.quotePreview(reply, content.describe(reply).quote, t, names), 'Bo sent a notice: Bo changed the announcement: Pay');
+  assert.equal(content.preview(content.quoted(reply, content.describe(reply).quote), t, names), 'Bo sent a notice: Bo changed the announcement: Pay');
 });
 
 test('a locked message has no edit in its menu', () => {
   const labels = (fields) => {
     const [, row] = rowsOf({ items: [{ ...message(1, { mine: true, ...fields }), state: 'sent' }] });
-    return actionsOf(row, { canWrite: () => true }).map(({ label }) => label);
+    return actionsOf(ui, row, { canWrite: () => true, canForward: () => true }).map(({ label }) => label);
   };
   assert.ok(labels({}).includes('Edit'));
   assert.deepEqual(labels({ locked: true }), labels({}).filter((label) => label !== 'Edit'));
@@ -67,7 +67,7 @@ test('a sent message is drawn again if the server has delivered another content,
   const chat = new Chat(client, store, () => 'away');
   const { key } = store.conversation(1, 'bo');
   const { send } = client.answers;
-  const drawn = () => signature(rowsOf(store.thread(key)).at(-1), store.people);
+  const drawn = () => signature(ui, rowsOf(store.thread(key)).at(-1), store.people);
   for (const [type, sent, delivered, shown] of [
     ['RC:TxtMsg', { content: 'darn it' }, { content: '**** it' }, '**** it'],
     ['RC:FileMsg', { name: 'darn.txt' }, { name: '****.txt' }, '[File] ****.txt'],

@@ -2,24 +2,30 @@
  * Turns a chosen file into a message: a photo, an animation, a video, or a file of any other kind.
  */
 
-import { draw, shrinkPicture, toBlob } from './media.js';
+import { FILE_LIMIT } from './media.js';
 import { withoutMetadata } from './metadata.js';
+import { draw, isTransparent, shrinkPicture, toBlob } from './shrink.js';
 import { imageType } from './sniff.js';
 
 /** @typedef {import('../service/uploads.js').Attachment} Attachment */
 
 /** Longest side and maximum size of a thumbnail, in pixels and bytes. */
 const THUMBNAIL = { side: 480, limit: 20_000 };
+/** Longest side of a photo within a message, px. */
+const INLINE_SIDE = 1600;
 /** Larger pictures are sent as files, because they would have to be in memory, bytes. */
 const PICTURE_LIMIT = 100_000_000;
 /** Photos for which a browser may not know a media type. */
 const PHOTO_NAME = /\.(?:hei[cf]|hif|avif|jxl|jpe?g|tiff?|dng|cr[23]|nef|arw|raf|orf|rw2)$/iu;
+/** An icon has several sizes and no metadata, so it is sent as it is. */
+const ICON = /^image\/(?:x-icon|vnd\.microsoft\.icon)$/u;
 /** Time for the first frame of a video, ms. */
 const VIDEO_TIMEOUT = 10_000;
 
 /** @param {File} file @returns {Promise<Attachment>} */
 export async function prepare(file) {
   const type = imageType(new Uint8Array(await file.slice(0, 16).arrayBuffer()));
+  if (ICON.test(file.type) || (!type && /\.(?:ico|cur)$/iu.test(file.name))) return plainFile(file, file.name);
   const isPicture = type !== '' || /^image\/(?!svg)/u.test(file.type) || PHOTO_NAME.test(file.name);
   if (isPicture) {
     const converted = file.size <= PICTURE_LIMIT ? await (type === 'image/gif' ? animation : photo)(file, type).catch(() => null) : null;
@@ -41,19 +47,20 @@ async function photo(file, type) {
   // Firefox recognises the format by the first part of a Blob, so the parts are joined.
   const blob = parts
     ? new Blob([await new Blob(parts).arrayBuffer()], { type })
-    : await redrawn(file, type === 'image/bmp' || type === 'image/png' ? 'image/png' : 'image/jpeg');
+    : await redrawn(file, type === 'image/bmp' || type === 'image/png');
   const name = blob.type === type ? file.name : `${file.name.replace(/\.[^.]*$/u, '')}.${blob.type === 'image/png' ? 'png' : 'jpg'}`;
   const thumbnail = await shrinkPicture(blob, THUMBNAIL).catch(() => null);
   if (!thumbnail) return plainFile(blob, name);
-  const inline = async () => ({ content: (await shrinkPicture(blob)).base64, imageUri: '' });
+  const inline = async (/** @type {number} */ taken) => ({ content: (await shrinkPicture(blob, { side: INLINE_SIDE, limit: FILE_LIMIT - taken })).base64, imageUri: '' });
   return { blob, name, type: 'RC:ImgMsg', content: { content: thumbnail.base64 }, field: 'imageUri', inline };
 }
 
-/** The same picture in a format that all browsers show, without metadata. @param {Blob} file @param {string} type */
-async function redrawn(file, type) {
+/** The same picture in a format that all browsers show, without metadata. @param {Blob} file @param {boolean} isLossless */
+async function redrawn(file, isLossless) {
   const bitmap = await createImageBitmap(file);
   try {
-    return await toBlob(draw(bitmap, bitmap.width, bitmap.height), type, 0.92);
+    const type = isLossless || isTransparent(bitmap) ? 'image/png' : 'image/jpeg';
+    return await toBlob(draw(bitmap, bitmap.width, bitmap.height, 'transparent'), type, 0.92);
   } finally {
     bitmap.close();
   }

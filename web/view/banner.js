@@ -2,21 +2,26 @@
  * The bar that reports a lost connection.
  */
 
-import { t } from '../language.js';
-import { announce, byId, setText } from './dom.js';
+import { setText } from './dom.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 export class Banner {
-  #element = byId('banner', HTMLElement);
+  #element;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #ticker;
 
-  /** @param {import('../service/connection.js').Connection} connection */
-  constructor(connection) {
+  /** @param {Ui} ui @param {import('../service/connection.js').Connection} connection */
+  constructor(ui, connection) {
+    this.ui = ui;
     this.connection = connection;
+    this.#element = ui.byId('banner', HTMLElement);
+    ui.signal.addEventListener('abort', () => clearInterval(this.#ticker));
     connection.addEventListener('change', () => this.render());
   }
 
   render() {
+    const { t, byId, announce } = this.ui;
     const text = this.#text();
     const wasHidden = this.#element.hidden;
     this.#element.hidden = !text;
@@ -29,6 +34,7 @@ export class Banner {
   }
 
   #text() {
+    const { t } = this.ui;
     const { lost, state, retryAt } = this.connection;
     if (!lost) return '';
     if (state === 'closed') return t('error.closed');

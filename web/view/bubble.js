@@ -2,16 +2,17 @@
  * The content of a bubble, by class of message.
  */
 
+import { bytes, duration, isJumbo } from '../format.js';
+import { quoted } from '../model/content.js';
+import { attachment, attachmentParts } from './attachment-card.js';
 import { h, icon } from './dom.js';
-import { bytes, duration, isJumbo, linkParts } from '../format.js';
-import { tables } from '../i18n.js';
-import { t } from '../language.js';
-import { quotePreview } from '../model/content.js';
-import { EVERYBODY, findMentions } from '../model/mentions.js';
-import { downloadUrl, fileUrl, isOwnFile, outLink } from './links.js';
+import { formatted } from './formatted.js';
+import { outLink } from './links.js';
 import { pictureSource } from './media.js';
+import { previewIn } from './preview.js';
 import { voice } from './voice.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/content.js').Description} Description */
 /** @typedef {import('../model/people.js').People} People */
 
@@ -22,135 +23,126 @@ import { voice } from './voice.js';
  */
 
 /**
+ * @param {Ui} ui
  * @param {import('../model/rows.js').Bubble} row
  * @param {People} people
  * @param {BubbleActions} actions
- * @returns {{body: HTMLElement, kind: string}} `kind` becomes a CSS class of the bubble
+ * @returns {{body: import('./dom.js').Simple[], kind: string}} `kind` becomes a CSS class of the bubble
  */
-export function bubbleBody(row, people, actions) {
+export function bubbleBody(ui, row, people, actions) {
+  const { item, what: { quote, caption, forwardedFrom } } = row;
   try {
-    return bodyOf(row, people, actions);
+    const own = ui.renderers?.draw(item);
+    const { kind, body } = own ? { kind: 'own', body: own } : bodyOf(ui, row, people, actions);
+    return {
+      kind: caption ? `${kind} captioned` : kind,
+      body: [
+        forwardedFrom && h('p', { class: 'forwarded' }, icon('forward'), h('span', {}, ui.t('forward.from', { name: people.name(forwardedFrom) }))),
+        quote && quoteOf(ui, quote, people, item, actions),
+        body,
+        caption && formatted(caption, { mentioned: [] }, people),
+      ],
+    };
   } catch (error) {
     console.error(error); // the other messages are still drawn
-    return unsupported(row.item.type);
+    return { kind: 'unknown', body: [unsupported(ui, item.type).body] };
   }
 }
 
-/** @param {string} type message class */
-const unsupported = (type) => ({ kind: 'unknown', body: h('p', { class: 'text', title: type }, t('unsupported')) });
+/** @param {Ui} ui @param {string} type message class */
+const unsupported = (ui, type) => ({ kind: 'unknown', body: h('p', { class: 'text', title: type }, ui.t('unsupported')) });
 
-/** @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
-function bodyOf({ what, key, item }, people, actions) {
+/** @param {Parameters<typeof attachment>} parts */
+const file = (...parts) => ({ kind: 'file', body: attachment(...parts) });
+
+/** @param {Ui} ui @param {import('../model/rows.js').Bubble} row @param {People} people @param {BubbleActions} actions */
+function bodyOf(ui, { what, key, item }, people, actions) {
+  const { t, links } = ui;
   const view = () => actions.view(item);
-  if (item.upload && what.as === 'voice') return attachment('mic', t('voice.title'), [duration(what.seconds)], '');
+  if (item.upload && what.as === 'voice') return file('mic', t('voice.title'), [duration(what.seconds)], '');
   if (item.upload && !('data' in what && what.data)) {
-    return attachment(what.as === 'file' ? 'file' : 'image', what.as === 'file' ? what.name : t('image.alt'), [bytes(item.upload.total)], '');
+    return file(what.as === 'file' ? 'file' : 'image', what.as === 'file' ? what.name : t('image.alt'), [bytes(item.upload.total)], '');
   }
   switch (what.as) {
-    case 'text': return text(what, people, item, actions);
-    case 'image': return image(what, view);
-    case 'voice': return voice(what, key);
-    case 'card': return card(what);
-    case 'file': return attachment('file', what.name || t('file.name'), [what.size ? bytes(what.size) : '', what.url ? t(isOwnFile(what.url) ? 'viewer.save' : 'file.open') : t('file.none')], what.url);
-    case 'video': return video(what, view);
-    case 'place': return place(what);
+    case 'text': return text(ui, what, people, item.unfinished === true);
+    case 'image': return image(ui, what, view);
+    case 'voice': return voice(ui, what, key);
+    case 'card': return card(ui, what);
+    case 'file': {
+      const action = t(!what.url ? 'file.none' : links.isOwnFile(what.url) ? 'viewer.save' : 'file.open');
+      return file('file', what.name || t('file.name'), [what.size ? bytes(what.size) : '', action], links.downloadUrl(what.url, what.name));
+    }
+    case 'video': return video(ui, what, view);
+    case 'place': return place(ui, what);
     case 'bundle': return { kind: 'card', body: h('div', { class: 'card' }, h('strong', { class: 'card-title' }, t('bundle.title')), ...what.lines.map((l) => h('p', { class: 'card-text' }, l))) };
-    default: return unsupported(item.type);
+    default: return unsupported(ui, item.type);
   }
 }
 
-/** @param {Extract<Description, {as: 'text'}>} what @param {People} people @param {import('../model/types.js').Item} item @param {BubbleActions} actions */
-function text({ text: value, rest, quote, mentioned }, people, item, { jump }) {
-  if (!quote && isJumbo(value)) return { kind: 'jumbo', body: h('p', { class: 'text', dir: 'auto' }, value.trim()) };
-  const parts = linkParts(value).flatMap((p) => (p.href ? [outLink(p.href, {}, p.text)] : withMentions(p.text, mentioned, people)));
-  const words = h('p', { class: 'text', dir: 'auto' }, ...parts);
-  if (rest) {
-    const more = h('button', { type: 'button', class: 'link', onclick: () => more.replaceWith(rest) }, `… ${t('more')}`);
-    words.append(more);
-  }
-  if (!quote) return { kind: 'text', body: words };
-  const inner = [quote.from && h('cite', {}, people.name(quote.from)), h('span', {}, quotePreview(item, quote, t, people))];
-  const source = quote.id
-    ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: t('quote.jump'), onclick: () => jump(quote.id) }, inner)
+/** @param {Ui} ui @param {Extract<Description, {as: 'text'}>} what @param {People} people @param {boolean} growing */
+function text(ui, { text: value, rest, quote, forwardedFrom, mentioned, markdown }, people, growing) {
+  if (!quote && !forwardedFrom && isJumbo(value)) return { kind: 'jumbo', body: h('p', { class: 'text', dir: 'auto' }, value.trim()) };
+  const body = formatted(value, { markdown, mentioned, growing: growing || Boolean(rest) }, people);
+  const unfold = () => body.replaceWith(formatted(value + rest, { markdown, mentioned, growing }, people));
+  if (rest) body.append(h('button', { type: 'button', class: 'link', onclick: unfold }, `… ${ui.t('more')}`));
+  return { kind: 'text', body };
+}
+
+/** @param {Ui} ui @param {import('../model/content.js').Quote} quote @param {People} people @param {import('../model/types.js').Item} item @param {BubbleActions} actions */
+function quoteOf(ui, quote, people, item, { jump }) {
+  const inner = [quote.from && h('cite', {}, people.name(quote.from)), h('span', {}, previewIn(ui, quoted(item, quote), people))];
+  return quote.id
+    ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: ui.t('quote.jump'), onclick: () => jump(quote.id) }, inner)
     : h('blockquote', { class: 'quote', dir: 'auto' }, inner);
-  return { kind: 'text', body: h('div', {}, source, words) };
 }
-
-/** Highlights the mentions in a text. @param {string} value @param {string[]} mentioned @param {People} people */
-function withMentions(value, mentioned, people) {
-  const named = mentioned.flatMap((id) => (id === EVERYBODY
-    ? Object.values(tables).map((table) => ({ id, name: table['mention.all'] }))
-    : [{ id, name: people.name(id) }]));
-  /** @type {(Node | string)[]} */
-  const parts = [];
-  let end = 0;
-  for (const { from, to, id } of findMentions(value, named)) {
-    const mine = id === people.me.id || id === EVERYBODY;
-    parts.push(value.slice(end, from), h('span', { class: mine ? 'mention mention-me' : 'mention' }, value.slice(from, to)));
-    end = to;
-  }
-  return [...parts, value.slice(end)];
-}
-
-/** Addresses of pictures that the user has loaded. */
-const loaded = new Set();
 
 /**
  * A picture on another host. It is loaded after a click, because the host then learns the reader's IP address.
  *
+ * @param {Ui} ui
  * @param {string} url
  * @param {() => HTMLElement} show
  */
-function remotePicture(url, show) {
-  if (loaded.has(url) || isOwnFile(url)) return show();
+function remotePicture(ui, url, show) {
+  const { t, links } = ui;
+  if (links.allowed.has(url) || links.isOwnFile(url)) return show();
   const { host } = new URL(url);
   const button = h('button', { type: 'button', class: 'attachment', title: t('image.load.why', { host }), onclick: () => {
-    loaded.add(url);
+    links.allowed.add(url);
     button.replaceWith(show());
   } }, ...attachmentParts('image', t('image.load'), [host]));
   return button;
 }
 
-/** @param {Extract<Description, {as: 'image'}>} what @param {() => void} view */
-function image({ data, url }, view) {
+/** @param {Ui} ui @param {Extract<Description, {as: 'image'}>} what @param {() => void} view */
+function image(ui, { data, url }, view) {
+  const { t, links } = ui;
   const src = pictureSource(data) || url;
   const broken = () => h('span', { class: 'broken' }, icon('image'), t('image.broken'));
   if (!src) return { kind: 'broken', body: h('div', {}, broken()) };
   const photo = () => {
-    const img = h('img', { src: src === url ? fileUrl(url) : src, alt: t('image.alt'), loading: 'lazy', decoding: 'async', referrerpolicy: 'no-referrer', onerror: () => {
+    const img = h('img', { src: src === url ? links.fileUrl(url) : src, alt: t('image.alt'), loading: 'lazy', decoding: 'async', referrerpolicy: 'no-referrer', onerror: () => {
       button.closest('.bubble')?.classList.replace('bubble-image', 'bubble-broken');
       button.replaceWith(broken());
     } });
     const button = h('button', { type: 'button', class: 'photo', 'aria-label': t('image.open'), onclick: view }, img);
     return button;
   };
-  return { kind: 'image', body: h('div', {}, src === url ? remotePicture(url, photo) : photo()) };
+  return { kind: 'image', body: h('div', {}, src === url ? remotePicture(ui, url, photo) : photo()) };
 }
 
-/** @param {keyof typeof import('./icons.js').drawings} name @param {string} title @param {string[]} facts @param {string} url */
-export function attachment(name, title, facts, url) {
-  const inner = attachmentParts(name, title, facts);
-  return { kind: 'file', body: url ? outLink(downloadUrl(url), { class: 'attachment' }, ...inner) : h('div', { class: 'attachment' }, ...inner) };
-}
-
-/** @param {keyof typeof import('./icons.js').drawings} name @param {string} title @param {string[]} facts */
-function attachmentParts(name, title, facts) {
-  return [
-    h('span', { class: 'attachment-icon' }, icon(name)),
-    h('span', { class: 'attachment-text' }, h('span', { class: 'attachment-name' }, title), h('span', { class: 'attachment-facts' }, facts.filter(Boolean).join(' · '))),
-  ];
-}
-
-/** @param {Extract<Description, {as: 'card'}>} what */
-function card({ title, text: words, image: src, url }) {
-  const picture = () => h('img', { src: fileUrl(src), alt: '', loading: 'lazy', referrerpolicy: 'no-referrer', onerror: (/** @type {Event} */ e) => /** @type {Element} */ (e.target).remove() });
+/** @param {Ui} ui @param {Extract<Description, {as: 'card'}>} what */
+function card(ui, { title, text: words, image: src, url }) {
+  const { links } = ui;
+  const picture = () => h('img', { src: links.fileUrl(src), alt: '', loading: 'lazy', referrerpolicy: 'no-referrer', onerror: (/** @type {Event} */ e) => /** @type {Element} */ (e.target).remove() });
   const inner = [h('strong', { class: 'card-title' }, title || url), words && h('p', { class: 'card-text' }, words), url && h('span', { class: 'card-host' }, icon('link'), new URL(url).host)];
   const body = url ? outLink(url, { class: 'card' }, ...inner) : h('div', { class: 'card' }, ...inner);
-  return { kind: 'card', body: src ? h('div', { class: 'card' }, remotePicture(src, picture), body) : body };
+  return { kind: 'card', body: src ? h('div', { class: 'card' }, remotePicture(ui, src, picture), body) : body };
 }
 
-/** @param {Extract<Description, {as: 'video'}>} what @param {() => void} view */
-function video({ data, url, seconds, name }, view) {
+/** @param {Ui} ui @param {Extract<Description, {as: 'video'}>} what @param {() => void} view */
+function video(ui, { data, url, seconds, name }, view) {
+  const { t } = ui;
   const still = pictureSource(data);
   const props = { type: 'button', onclick: view };
   if (!still) {
@@ -161,8 +153,9 @@ function video({ data, url, seconds, name }, view) {
   return { kind: 'image', body: url ? h('button', { ...props, class: 'photo' }, ...inner) : h('div', { class: 'photo' }, ...inner) };
 }
 
-/** @param {Extract<Description, {as: 'place'}>} what */
-function place({ data, name, url }) {
+/** @param {Ui} ui @param {Extract<Description, {as: 'place'}>} what */
+function place(ui, { data, name, url }) {
+  const { t } = ui;
   const still = pictureSource(data);
   const inner = [
     still && h('img', { src: still, alt: '' }),

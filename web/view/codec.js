@@ -3,9 +3,10 @@
  */
 
 import { convert, hasSound } from '../../sdk/js/amr.js';
-import { ownNodes } from './links.js';
 import { FILE_LIMIT } from './media.js';
 import { audioType } from './sniff.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 /** Samples per second, and per frame, of narrow-band AMR. */
 export const AMR_RATE = 8000;
@@ -28,14 +29,16 @@ export async function samplesOf(file) {
 /**
  * The root mean square of equal parts of a sound, from 0 to 1.
  *
+ * @param {Ui} ui
  * @param {Uint8Array<ArrayBuffer>} file AMR, or a format of the browser
  * @param {() => Promise<unknown>} needed resolves when the result is needed. A node is not asked earlier
  * @returns {Promise<number[]>}
  */
-export async function loudness(file, needed) {
+export async function loudness(ui, file, needed) {
+  const { links } = ui;
   if (audioType(file) === 'audio/amr') {
     await needed();
-    const levels = measuring.then(async () => (await convert(ownNodes(), 'levels', file)).json());
+    const levels = measuring.then(async () => (await convert(links.ownNodes(), 'levels', file)).json());
     measuring = levels.catch(() => {});
     return (await levels).map((/** @type {number} */ level) => level / 0x8000);
   }
@@ -49,22 +52,26 @@ export async function loudness(file, needed) {
 /**
  * Converts a recording, with the best quality that fits into a message.
  *
+ * @param {Ui} ui
  * @param {Float32Array} samples at `AMR_RATE`
+ * @param {number} taken bytes of the message's other fields
  * @param {AbortSignal} signal
  */
-export async function toAmr(samples, signal) {
-  const mode = AMR_MODES.find(([, size]) => (samples.length / AMR_FRAME + 1) * size <= FILE_LIMIT);
+export async function toAmr(ui, samples, taken, signal) {
+  const { links } = ui;
+  const mode = AMR_MODES.find(([, size]) => (samples.length / AMR_FRAME + 1) * size <= FILE_LIMIT - taken);
   if (!mode) throw Object.assign(new Error('the recording is too long'), { code: 'too_large' });
   const pcm = Int16Array.from(samples, (sample) => Math.max(-1, Math.min(1, sample)) * 0x7fff);
-  const response = await convert(ownNodes(), `encode?bitrate=${mode[0]}`, pcm, signal);
+  const response = await convert(links.ownNodes(), `encode?bitrate=${mode[0]}`, pcm, signal);
   return new Uint8Array(await response.arrayBuffer());
 }
 
-/** A file that browsers can play. @param {Uint8Array<ArrayBuffer>} file */
-export async function playable(file) {
+/** A file that browsers can play. @param {Ui} ui @param {Uint8Array<ArrayBuffer>} file */
+export async function playable(ui, file) {
+  const { links } = ui;
   const type = audioType(file);
   if (type !== 'audio/amr') return new Blob([file], { type });
-  const wav = await (await convert(ownNodes(), 'decode', file)).arrayBuffer();
+  const wav = await (await convert(links.ownNodes(), 'decode', file)).arrayBuffer();
   if (!hasSound(wav)) throw new Error('the clip contains no sound');
   return new Blob([wav], { type: 'audio/wav' });
 }

@@ -2,15 +2,18 @@
  * The field for new messages: text with mentions, emoji, files and recordings.
  */
 
-import { byId, h, isComposing, setText, toast } from './dom.js';
-import { toggleEmoji } from './emoji.js';
+import { h, isComposing, setText } from './dom.js';
+import { code } from '../errors.js';
 import { bytes, duration } from '../format.js';
-import { t } from '../language.js';
-import { textContent } from '../model/mentions.js';
+import { mentionFields } from '../model/mentions.js';
+import { parts } from '../parts.js';
 import { CONTENT_LIMIT } from './media.js';
 import { MentionList } from './mention-list.js';
-import { Recorder, RecordError } from './recorder.js';
 import { askFiles } from './send-files.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
+
+/** @typedef {import('../model/mentions.js').Mention} Mention */
 
 /**
  * The message that the user replies to or edits.
@@ -19,20 +22,23 @@ import { askFiles } from './send-files.js';
  * @property {string} title
  * @property {string} preview
  * @property {object} fields are added to the content
+ * @property {string[]} [alerts] users whom the message mentions without naming them
  * @property {string} [text] replaces the draft meanwhile
+ * @property {Mention[]} [mentions] those in `text`
  * @property {(content: {content: string}) => void} [send] default: as a reply
  */
 
 /**
  * @typedef {object} ComposerActions
  * @property {(type: string, content: any) => void} send
- * @property {(key: string, files: import('../service/uploads.js').Attachment[]) => void} attach
- * @property {(key: string, recording: import('../service/uploads.js').Recording) => void} record
+ * @property {(key: string, files: import('../service/uploads.js').Attachment[], fields: object) => void} attach `fields` are for the first file
+ * @property {(key: string, recording: import('../service/uploads.js').Recording, fields: object) => void} record
  * @property {(what: string) => void} typing
- * @property {(key: string, draft: string) => void} draft
+ * @property {(key: string, draft: string, mentions: Mention[]) => void} draft
+ * @property {(key: string, draft: string) => Mention[]} mentions those of a stored draft
  * @property {() => import('./mention-list.js').Person[]} members whom the message can mention
  * @property {() => Promise<unknown>} loadMembers loads more of them, in a large group
- * @property {() => void} leave Escape was pressed in the empty field
+ * @property {() => boolean} leave Escape was pressed in the empty field. Returns whether that had an effect
  * @property {() => void} editLast the up arrow was pressed there
  * @property {(key: string) => Subject | null} reply what the draft of a conversation replies to
  * @property {(key: string, reply: Subject | null) => void} keepReply
@@ -42,20 +48,22 @@ import { askFiles } from './send-files.js';
 const DOUBLE_CLICK = 500;
 
 export class Composer {
-  /** @type {Recorder | null} */
+  /** @type {import('./recorder.js').Recorder | null} */
   #recorder = null;
   #key = '';
   /** @type {Subject | null} */
   #subject = null;
-  /** The draft, while the field has the text of a subject. @type {string | null} */
+  /** The draft, while the field has the text of a subject. @type {{text: string, mentions: Mention[]} | null} */
   #aside = null;
   /** When the last recording was sent, by `performance.now()`. */
   #sentAt = -Infinity;
   /** @type {ReturnType<typeof setInterval> | undefined} */
   #ticker;
 
-  /** @param {ComposerActions} actions */
-  constructor(actions) {
+  /** @param {Ui} ui @param {ComposerActions} actions */
+  constructor(ui, actions) {
+    const { byId } = ui;
+    this.ui = ui;
     this.actions = actions;
     this.form = byId('composer', HTMLFormElement);
     this.input = byId('input', HTMLTextAreaElement);
@@ -64,16 +72,16 @@ export class Composer {
     this.record = byId('record', HTMLButtonElement);
     this.send = byId('send', HTMLButtonElement);
     this.recording = byId('recording', HTMLElement);
-    this.mentions = new MentionList(this.input, byId('emoji-place', HTMLElement), actions.members, actions.loadMembers);
+    this.mentions = new MentionList(ui, this.input, byId('emoji-place', HTMLElement), actions.members, actions.loadMembers);
     this.form.addEventListener('submit', (e) => {
       e.preventDefault();
       this.#submit();
     });
     this.input.addEventListener('keydown', (e) => this.#keydown(e));
     this.input.addEventListener('input', () => {
-      this.#resize();
+      this.resize();
       if (this.#aside !== null) return;
-      this.actions.draft(this.#key, this.input.value);
+      this.actions.draft(this.#key, this.input.value, this.mentions.chosen);
       if (this.input.value.trim()) this.actions.typing('RC:TxtMsg');
     });
     this.input.addEventListener('paste', (e) => this.#files(e, e.clipboardData));
@@ -86,51 +94,57 @@ export class Composer {
       if (files.length) this.#attach(files);
     });
     byId('subject-close', HTMLButtonElement).addEventListener('click', () => this.about(null));
-    this.emoji.addEventListener('click', () => toggleEmoji(byId('emoji-place', HTMLElement), this.emoji, (e) => this.insert(e)));
+    this.emoji.addEventListener('click', () => ui.attempt(parts.emoji().then(({ toggleEmoji }) => {
+      toggleEmoji(ui, byId('emoji-place', HTMLElement), this.emoji, (e) => this.insert(e));
+    })));
     this.record.addEventListener('click', () => this.#startRecording());
     byId('record-discard', HTMLButtonElement).addEventListener('click', () => this.#endRecording());
     byId('record-send', HTMLButtonElement).addEventListener('click', () => this.#sendRecording());
     this.recording.addEventListener('keydown', (e) => {
       if (e.key !== 'Escape') return;
-      e.stopPropagation();
+      e.preventDefault();
       this.#endRecording();
     });
+    ui.signal.addEventListener('abort', () => this.discardRecording());
     this.#dropping();
-    this.#resize();
+    this.resize();
   }
 
   /** Shows the draft of another conversation. @param {string} key @param {string} name @param {string} draft */
   open(key, name, draft) {
+    const { t } = this.ui;
     this.input.setAttribute('aria-label', t('compose.label', { name }));
     if (key === this.#key) return;
     this.discardRecording();
     this.#key = key;
     this.#setSubject(this.actions.reply(key));
-    this.input.value = draft;
-    this.#resize();
+    this.mentions.setText(draft, this.actions.mentions(key, draft));
+    this.resize();
   }
 
   /** Makes the next text a reply or an edit. @param {Subject | null} subject null: an ordinary message */
   about(subject) {
     this.#setSubject(subject);
     this.actions.keepReply(this.#key, subject?.send ? null : subject);
-    this.#resize();
+    this.resize();
     this.focus();
   }
 
   /** @param {Subject | null} subject */
   #setSubject(subject) {
-    const draft = this.#aside ?? this.input.value;
+    const { byId } = this.ui;
+    const draft = this.#aside ?? { text: this.input.value, mentions: this.mentions.chosen };
     this.#subject = subject;
     this.#aside = subject?.text === undefined ? null : draft;
-    this.input.value = subject?.text ?? draft;
+    if (subject?.text === undefined) this.mentions.setText(draft.text, draft.mentions);
+    else this.mentions.setText(subject.text, subject.mentions);
     byId('subject', HTMLElement).hidden = !subject;
     setText(byId('subject-title', HTMLElement), subject?.title ?? '');
     setText(byId('subject-text', HTMLElement), subject?.preview ?? '');
   }
 
   focus() {
-    this.input.focus();
+    this.input.focus({ preventScroll: true });
   }
 
   /** Inserts text at the cursor. @param {string} text */
@@ -140,14 +154,15 @@ export class Composer {
     this.input.dispatchEvent(new Event('input'));
   }
 
-  #resize() {
+  /** Fits the field to its text, and shows the button that belongs to it. */
+  resize() {
     const el = this.input;
     el.style.height = 'auto';
-    el.style.height = `${Math.min(el.scrollHeight, 160)}px`;
+    if (el.scrollHeight) el.style.height = `${Math.min(el.scrollHeight, 160)}px`;
     el.style.overflowY = el.scrollHeight > 160 ? 'auto' : 'hidden';
     const empty = !el.value.trim();
-    this.send.hidden = empty;
-    this.record.hidden = !empty;
+    this.record.hidden = !empty || !this.ui.has('voice');
+    this.send.hidden = !this.record.hidden;
   }
 
   /** @param {KeyboardEvent} e */
@@ -158,9 +173,10 @@ export class Composer {
       e.preventDefault();
       this.#submit();
     } else if (e.key === 'Escape' && this.#subject) {
+      e.preventDefault();
       this.about(null);
     } else if (e.key === 'Escape' && !this.input.value) {
-      this.actions.leave();
+      if (this.actions.leave()) e.preventDefault();
     } else if (e.key === 'ArrowUp' && !this.input.value && !this.#subject) {
       e.preventDefault();
       this.actions.editLast();
@@ -168,9 +184,10 @@ export class Composer {
   }
 
   #submit() {
+    const { t, toast } = this.ui;
     const text = this.input.value.trim();
     if (!text) return;
-    const content = { ...this.#subject?.fields, ...textContent(text, this.actions.members()) };
+    const content = { ...this.#subject?.fields, content: text, ...mentionFields([...this.mentions.users, ...(this.#subject?.alerts ?? [])]) };
     const size = new TextEncoder().encode(JSON.stringify(content)).length;
     if (size > CONTENT_LIMIT) {
       toast(t('compose.long', { size: bytes(size), limit: bytes(CONTENT_LIMIT) }));
@@ -178,9 +195,17 @@ export class Composer {
     }
     if (this.#subject?.send) this.#subject.send(content);
     else this.actions.send(this.#subject ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content);
-    this.input.value = '';
+    this.mentions.setText('');
     this.about(null);
-    this.actions.draft(this.#key, this.input.value);
+    this.actions.draft(this.#key, this.input.value, this.mentions.chosen);
+  }
+
+  /** Ends the reply in a conversation, because a file or a recording is sent as that. @param {string} key @returns {object} its fields */
+  #takeReply(key) {
+    const reply = this.actions.reply(key);
+    if (reply && key === this.#key) this.about(null);
+    else this.actions.keepReply(key, null);
+    return { ...reply?.fields, ...mentionFields(reply?.alerts ?? []) };
   }
 
   // ---- files ----
@@ -188,24 +213,26 @@ export class Composer {
   /** @param {File[]} files */
   async #attach(files) {
     const key = this.#key;
-    const chosen = await askFiles(files);
-    if (chosen.length) this.actions.attach(key, chosen);
+    const { files: chosen, caption } = await askFiles(this.ui, files);
+    if (chosen.length) this.actions.attach(key, chosen, { ...this.#takeReply(key), ...(caption && { caption }) });
     this.focus();
   }
 
   /** Sends pasted or dropped files. @param {Event} e @param {DataTransfer | null} data */
   #files(e, data) {
     // Office programs add a picture of the text that was copied.
-    if (!data?.files.length || (e.type === 'paste' && data.types.includes('text/html') && data.getData('text/plain').trim())) return;
+    if (!data?.files.length || !this.ui.has('files') || (e.type === 'paste' && data.types.includes('text/html') && data.getData('text/plain').trim())) return;
     e.preventDefault();
+    e.stopPropagation(); // the page around the chat may take files, too
     this.#attach([...data.files]);
   }
 
   #dropping() {
+    const { t, byId } = this.ui;
     const zone = byId('thread', HTMLElement);
     const over = h('div', { class: 'drop', 'aria-hidden': 'true' });
     let depth = 0;
-    const carries = (/** @type {DragEvent} */ e) => Boolean(this.#key && !this.form.hidden && e.dataTransfer?.types.includes('Files'));
+    const carries = (/** @type {DragEvent} */ e) => Boolean(this.#key && !this.form.hidden && this.ui.has('files') && e.dataTransfer?.types.includes('Files'));
     const leave = () => {
       depth = 0;
       over.remove();
@@ -233,14 +260,17 @@ export class Composer {
   // ---- recordings ----
 
   async #startRecording() {
-    if (this.#recorder || performance.now() < this.#sentAt + DOUBLE_CLICK) return;
-    const recorder = new Recorder();
+    const { t, byId, toast } = this.ui;
+    const key = this.#key;
+    const part = performance.now() > this.#sentAt + DOUBLE_CLICK && (await this.ui.attempt(parts.recorder()));
+    if (!part || this.#recorder || key !== this.#key) return;
+    const recorder = new part.Recorder(this.ui);
     this.#recorder = recorder;
     try {
       await recorder.start();
     } catch (e) {
       this.#recorder = null;
-      toast(t(`record.${e instanceof RecordError ? e.code : 'failed'}`));
+      toast(t(`record.${code(e) === 'unknown' ? 'failed' : code(e)}`));
       return;
     }
     if (this.#recorder !== recorder) return recorder.cancel(); // the conversation changed meanwhile
@@ -268,15 +298,16 @@ export class Composer {
   }
 
   async #sendRecording() {
+    const { t, toast } = this.ui;
     const recorder = this.#recorder;
     if (!recorder) return;
     const [key, finished] = [this.#key, recorder.finish()];
     this.#sentAt = performance.now();
     this.#endRecording();
     try {
-      this.actions.record(key, await finished);
+      this.actions.record(key, await finished, this.#takeReply(key));
     } catch (e) {
-      toast(t(`record.${e instanceof RecordError ? e.code : 'failed'}`));
+      toast(t(`record.${code(e) === 'unknown' ? 'failed' : code(e)}`));
     }
   }
 

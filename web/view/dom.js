@@ -3,8 +3,6 @@
  */
 
 import { drawings } from './icons.js';
-import { hue, initials, webAddress } from '../format.js';
-import { t } from '../language.js';
 
 /**
  * @typedef {Node | string | null | undefined | false | ''} Simple
@@ -47,20 +45,6 @@ export function setText(el, text) {
   if (el.textContent !== text) el.textContent = text;
 }
 
-/**
- * Returns an element of index.html. Throws if it is missing or of another type.
- *
- * @template {HTMLElement} T
- * @param {string} id
- * @param {new () => T} type
- * @returns {T}
- */
-export function byId(id, type) {
-  const el = document.getElementById(id);
-  if (!(el instanceof type)) throw new Error(`#${id} is missing in index.html`);
-  return el;
-}
-
 const SVG = 'http://www.w3.org/2000/svg';
 
 /** An element of a drawing. @param {string} tag @param {Record<string, string>} attributes @param {...Element} children */
@@ -91,64 +75,22 @@ export function iconButton(name, label, onclick, props = {}) {
   return h('button', { type: 'button', class: 'icon-button', 'aria-label': label, title: label, onclick, ...props }, icon(name));
 }
 
-/** @type {(url: string) => string} */
-let pictureUrl = (url) => url;
-
-/** @param {typeof pictureUrl} locate returns the address from which a picture is loaded */
-export function locatePictures(locate) {
-  pictureUrl = locate;
-}
-
 /**
- * The picture of a user or a group, or its initials or symbol.
+ * Moves the focus to an element, and scrolls a list so that it is visible. The browser would also scroll the page around the chat.
  *
- * @param {{id: string, name: string, portrait: string, symbol?: keyof typeof drawings}} person
- * @param {{online?: boolean, size?: 'small' | 'large'}} [options]
+ * @param {HTMLElement | null | undefined} el
+ * @param {Element} list
  */
-export function avatar(person, { online = false, size } = {}) {
-  const face = person.symbol ? icon(person.symbol) : initials(person.name);
-  const el = h('span', { class: `avatar hue-${hue(person.id)}${size ? ` avatar-${size}` : ''}`, 'aria-hidden': 'true' },
-    h('span', { class: 'avatar-letters' }, face), online && h('span', { class: 'dot' }));
-  const src = webAddress(person.portrait);
-  if (src) {
-    const img = h('img', { src: pictureUrl(src), alt: '', referrerpolicy: 'no-referrer', onerror: () => img.remove() });
-    el.prepend(img);
-  }
-  return el;
+export function focusIn(el, list) {
+  el?.focus({ preventScroll: true });
+  reveal(el, list);
 }
 
-/** Inserts the texts and icons that index.html names in `data-…` attributes. @param {ParentNode} [root] */
-export function applyTexts(root = document) {
-  for (const el of root.querySelectorAll('[data-t]')) setText(el, t(el.getAttribute('data-t') ?? ''));
-  for (const el of root.querySelectorAll('[data-t-label]')) {
-    const text = t(el.getAttribute('data-t-label') ?? '');
-    el.setAttribute('aria-label', text);
-    if (el.matches('button')) el.setAttribute('title', text);
-  }
-  for (const el of root.querySelectorAll('[data-t-placeholder]')) el.setAttribute('placeholder', t(el.getAttribute('data-t-placeholder') ?? ''));
-  for (const el of root.querySelectorAll('[data-icon]')) {
-    if (!el.querySelector('.icon')) el.prepend(icon(/** @type {any} */ (el.getAttribute('data-icon'))));
-  }
-}
-
-/** Announces a text to screen readers. @param {string} text */
-export function announce(text) {
-  const region = byId('announce', HTMLElement);
-  region.append(h('p', {}, text));
-  while (region.childElementCount > 5) region.firstElementChild?.remove();
-}
-
-/** @type {ReturnType<typeof setTimeout> | undefined} */
-let toastTimer;
-
-/** Shows a notice for a few seconds. Screen readers read it. @param {string} text */
-export function toast(text) {
-  const el = byId('toast', HTMLElement);
-  setText(el, text);
-  el.classList.add('shown');
-  clearTimeout(toastTimer);
-  toastTimer = setTimeout(() => {
-    el.classList.remove('shown');
-    el.textContent = '';
-  }, 2500 + text.length * 60);
+/** Scrolls a list, and nothing else, so that an element is visible. @param {Element | null | undefined} el @param {Element} list */
+export function reveal(el, list) {
+  if (!el) return;
+  const inner = el.getBoundingClientRect();
+  const outer = list.getBoundingClientRect();
+  if (inner.top < outer.top) list.scrollTop -= outer.top - inner.top;
+  else if (inner.bottom > outer.bottom) list.scrollTop += Math.min(inner.bottom - outer.bottom, inner.top - outer.top);
 }

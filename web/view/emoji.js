@@ -3,8 +3,8 @@
  */
 
 import { h } from './dom.js';
-import { t } from '../language.js';
-import { local } from '../storage.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 const GROUPS = /** @type {const} */ ({
   faces: '😀 😃 😄 😁 😆 😅 🤣 😂 🙂 🙃 😉 😊 😇 🥰 😍 🤩 😘 😗 😚 😋 😛 😜 🤪 😝 🤑 🤗 🤭 🤫 🤔 🤐 🤨 😐 😑 😶 😏 😒 🙄 😬 😌 😔 😪 😴 😷 🤒 🤕 🤢 🥵 🥶 🥴 😵 🤯 🤠 🥳 😎 🤓 🧐 😕 😟 🙁 😮 😲 😳 🥺 😨 😰 😥 😢 😭 😱 😖 😞 😓 😩 😫 🥱 😤 😡 😠 🤬 😈 💀 💩 🤡 👻 👽 🤖 😺 😹 😻 🙈 🙉 🙊',
@@ -18,10 +18,10 @@ const GROUPS = /** @type {const} */ ({
 const RECENT = 'hongyan.emoji';
 const RECENT_MOST = 16;
 
-/** @returns {string[]} */
-function recent() {
+/** @param {Ui} ui @returns {string[]} */
+function recent(ui) {
   try {
-    const list = JSON.parse(local.getItem(RECENT) ?? '[]');
+    const list = JSON.parse(ui.preferences.getItem(RECENT) ?? '[]');
     return Array.isArray(list) ? list.filter((e) => typeof e === 'string').slice(0, RECENT_MOST) : [];
   } catch {
     return [];
@@ -31,18 +31,20 @@ function recent() {
 /**
  * Opens or closes the picker. The arrow keys select an emoji, Escape closes the picker.
  *
+ * @param {Ui} ui
  * @param {HTMLElement} place
  * @param {HTMLElement} button gets the focus when the picker closes
  * @param {(emoji: string) => void} choose
  */
-export function toggleEmoji(place, button, choose) {
+export function toggleEmoji(ui, place, button, choose) {
+  const { t } = ui;
   const open = place.querySelector('.emoji');
   if (open) {
     open.dispatchEvent(new Event('leave'));
     return;
   }
   const groups = Object.entries(GROUPS).map(([name, list]) => ({ name, list: list.split(' ') }));
-  const used = recent();
+  const used = recent(ui);
   if (used.length) groups.unshift({ name: 'recent', list: used });
   const panel = h('div', { class: 'emoji', role: 'dialog', 'aria-label': t('emoji.title') },
     ...groups.map(({ name, list }) => h('section', {},
@@ -59,18 +61,18 @@ export function toggleEmoji(place, button, choose) {
   };
   /** @param {Event} e */
   const outside = (e) => {
-    const target = /** @type {Node} */ (e.target);
-    if (!panel.contains(target) && !button.contains(target)) close(false);
+    const path = e.composedPath();
+    if (!path.includes(panel) && !path.includes(button)) close(false);
   };
   panel.addEventListener('leave', () => close(true));
   panel.addEventListener('click', (e) => {
     const emoji = e.target instanceof HTMLButtonElement ? e.target.textContent ?? '' : '';
     if (!emoji) return;
-    local.setItem(RECENT, JSON.stringify([emoji, ...recent().filter((r) => r !== emoji)].slice(0, RECENT_MOST)));
+    ui.preferences.setItem(RECENT, JSON.stringify([emoji, ...recent(ui).filter((r) => r !== emoji)].slice(0, RECENT_MOST)));
     choose(emoji);
   });
   panel.addEventListener('keydown', (e) => {
-    const at = buttons.indexOf(/** @type {any} */ (document.activeElement));
+    const at = buttons.indexOf(/** @type {any} */ (ui.focused));
     if (e.key === 'Escape') close(true);
     else if (e.key === 'ArrowRight') buttons[Math.min(at + 1, buttons.length - 1)].focus();
     else if (e.key === 'ArrowLeft') buttons[Math.max(at - 1, 0)].focus();
@@ -80,10 +82,10 @@ export function toggleEmoji(place, button, choose) {
     e.stopPropagation();
   });
   place.append(panel);
-  addEventListener('pointerdown', outside, true);
+  addEventListener('pointerdown', outside, { capture: true, signal: ui.signal });
   button.setAttribute('aria-expanded', 'true');
   buttons[0].tabIndex = 0;
-  if (matchMedia('(hover: hover)').matches) buttons[0].focus();
+  if (matchMedia('(hover: hover)').matches) buttons[0].focus({ preventScroll: true });
 }
 
 /** The nearest button of the row below or above. @param {HTMLButtonElement[]} buttons @param {number} at @param {boolean} down */

@@ -3,15 +3,16 @@
  */
 
 import { bytes, listTime } from '../format.js';
-import { t, texts } from '../language.js';
 import { describe } from '../model/content.js';
-import { attachment } from './bubble.js';
+import { attachment } from './attachment-card.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon } from './dom.js';
-import { fileUrl, isOwnFile } from './links.js';
 import { pictureSource } from './media.js';
 import { Viewer } from './viewer.js';
 
+export { Viewer };
+
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Message} Message */
 
 /**
@@ -28,27 +29,32 @@ export class Gallery {
   /** @type {import('./viewer.js').Shown[]} */
   #pictures = [];
   /** @type {Tab[]} */
-  #tabs = [
-    { title: t('gallery.pictures'), types: ['RC:ImgMsg', 'RC:GIFMsg', 'RC:SightMsg'], list: h('ul', { class: 'gallery' }), state: 'new' },
-    { title: t('gallery.files'), types: ['RC:FileMsg'], list: h('ul', { class: 'gallery-files' }), state: 'new' },
-  ];
-  #tab = this.#tabs[0];
-  #buttons = this.#tabs.map((tab) => h('button', { type: 'button', onclick: () => this.#choose(tab) }, tab.title));
+  #tabs;
+  #tab;
+  #buttons;
   #status = h('p', { class: 'people-status', role: 'status' });
-  #more = h('button', { type: 'button', class: 'link', onclick: () => this.#load(this.#tab) }, t('gallery.more'));
+  #more;
 
   /**
    * Opens the dialog.
    *
+   * @param {Ui} ui
    * @param {(types: string[], before?: string) => Promise<{messages: Message[], next?: string}>} find newest first
    * @param {import('../model/people.js').People} people
-   * @param {(e: unknown) => string} explain
    */
-  constructor(find, people, explain) {
+  constructor(ui, find, people) {
+    const { t } = ui;
+    this.ui = ui;
     this.find = find;
     this.people = people;
-    this.explain = explain;
-    this.dialog = dialog('info-dialog gallery-dialog', t('gallery.title'), h('div', { class: 'tabs' }, this.#buttons),
+    this.#tabs = [
+      { title: t('gallery.pictures'), types: ['RC:ImgMsg', 'RC:GIFMsg', 'RC:SightMsg'], list: h('ul', { class: 'gallery' }), state: 'new' },
+      { title: t('gallery.files'), types: ['RC:FileMsg'], list: h('ul', { class: 'gallery-files' }), state: 'new' },
+    ];
+    this.#tab = this.#tabs[0];
+    this.#buttons = this.#tabs.map((tab) => h('button', { type: 'button', onclick: () => this.#choose(tab) }, tab.title));
+    this.#more = h('button', { type: 'button', class: 'link', onclick: () => this.#load(this.#tab) }, t('gallery.more'));
+    this.dialog = dialog(ui, 'info-dialog gallery-dialog', t('gallery.title'), h('div', { class: 'tabs' }, this.#buttons),
       this.#tabs.map((tab) => tab.list), this.#status, this.#more);
     this.#choose(this.#tab);
   }
@@ -74,14 +80,15 @@ export class Gallery {
       for (const message of messages) tab.list.append(this.#item(message) ?? '');
       Object.assign(tab, { next, state: next ? 'more' : 'complete' });
     } catch (e) {
-      Object.assign(tab, { state: 'more', error: this.explain(e) });
+      Object.assign(tab, { state: 'more', error: this.ui.explain(e) });
     }
     this.#drawStatus();
   }
 
   #drawStatus() {
+    const { t } = this.ui;
     const { list, state, error } = this.#tab;
-    if (state === 'complete' && document.activeElement === this.#more) this.#buttons[this.#tabs.indexOf(this.#tab)].focus({ preventScroll: true });
+    if (state === 'complete' && this.ui.focused === this.#more) this.#buttons[this.#tabs.indexOf(this.#tab)].focus({ preventScroll: true });
     this.#more.hidden = state === 'complete' || (state === 'loading' && !this.#tab.next);
     const empty = !list.childElementCount && t(state === 'complete' ? 'gallery.none' : 'gallery.none.yet');
     fill(this.#status, state === 'loading' ? t('thread.loading') : error || empty);
@@ -89,14 +96,15 @@ export class Gallery {
 
   /** @param {Message} m @returns {HTMLElement | null} null if it has neither a picture nor a file */
   #item(m) {
+    const { t, texts, links } = this.ui;
     const what = describe(m);
     const origin = `${this.people.name(m.from)} · ${listTime(m.time, Date.now(), texts.locale, { yesterday: t('yesterday') })}`;
-    if (what.as === 'file') return h('li', {}, attachment('file', what.name || t('file.name'), [bytes(what.size), origin], what.url).body);
+    if (what.as === 'file') return h('li', {}, attachment('file', what.name || t('file.name'), [bytes(what.size), origin], links.downloadUrl(what.url, what.name)));
     if ((what.as !== 'image' && what.as !== 'video') || !(what.url || pictureSource(what.data))) return null;
     const index = this.#pictures.push(what) - 1;
-    const src = pictureSource(what.data) || (what.as === 'image' && isOwnFile(what.url) ? fileUrl(what.url) : '');
+    const src = pictureSource(what.data) || (what.as === 'image' && links.isOwnFile(what.url) ? links.fileUrl(what.url) : '');
     const label = `${t(what.as === 'video' ? 'video.open' : 'image.open')}: ${origin}`;
-    return h('li', {}, h('button', { type: 'button', 'aria-label': label, title: origin, onclick: () => new Viewer(this.#pictures, index) },
+    return h('li', {}, h('button', { type: 'button', 'aria-label': label, title: origin, onclick: () => new Viewer(this.ui, this.#pictures, index) },
       src ? h('img', { src, alt: '', loading: 'lazy' }) : icon('image'), what.as === 'video' && h('span', { class: 'photo-play' }, icon('play'))));
   }
 }

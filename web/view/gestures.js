@@ -22,7 +22,7 @@ export function replyGestures(rows, reply) {
   rows.addEventListener('pointerdown', (e) => {
     end();
     const row = rowOf(e);
-    if (row && e.pointerType === 'touch' && e.isPrimary) swipe = { row, x: e.clientX, y: e.clientY, distance: 0 };
+    if (row && e.pointerType === 'touch' && e.isPrimary && !(/** @type {Element} */ (e.target).closest('pre, .table'))) swipe = { row, x: e.clientX, y: e.clientY, distance: 0 };
   });
   rows.addEventListener('pointermove', (e) => {
     if (!swipe) return;

@@ -3,12 +3,12 @@
  */
 
 import { distinctId } from '../format.js';
-import { t } from '../language.js';
 import { KIND } from '../model/conversation.js';
 import { confirm, dialog } from './dialogs.js';
-import { avatar, fill, h, icon, iconButton, isComposing } from './dom.js';
+import { fill, h, icon, iconButton, isComposing } from './dom.js';
 import { totalText } from './header.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Group} Group */
 
 /**
@@ -20,8 +20,7 @@ import { totalText } from './header.js';
  * @property {() => void} add opens the dialog that adds members
  * @property {(user: string) => Promise<unknown>} remove
  * @property {() => void} leave
- * @property {(user: string) => void} write opens the chat with a member
- * @property {(e: unknown) => string} explain
+ * @property {((user: string) => void) | null} write opens the chat with a member
  */
 
 export class GroupInfo {
@@ -33,17 +32,20 @@ export class GroupInfo {
   /**
    * Opens the dialog. It closes when the user leaves the conversation.
    *
+   * @param {Ui} ui
    * @param {import('../model/store.js').Store} store
    * @param {import('../model/types.js').Conversation} conversation
    * @param {GroupActions} actions
    */
-  constructor(store, conversation, actions) {
+  constructor(ui, store, conversation, actions) {
+    const { t } = ui;
+    this.ui = ui;
     this.store = store;
     this.conversation = conversation;
     this.actions = actions;
     this.isRoom = conversation.kind === KIND.room;
     this.isDiscussion = conversation.kind === KIND.discussion;
-    this.dialog = dialog('info-dialog', t(this.isRoom ? 'room.info' : 'group.info'), this.#error, this.#body);
+    this.dialog = dialog(ui, 'info-dialog', t(this.isRoom ? 'room.info' : 'group.info'), this.#error, this.#body);
     const update = () => (store.conversations.has(conversation.key) ? this.#update() : this.dialog.close());
     store.addEventListener('change', update);
     this.dialog.addEventListener('close', () => store.removeEventListener('change', update));
@@ -57,7 +59,7 @@ export class GroupInfo {
     try {
       await action;
     } catch (e) {
-      fill(this.#error, this.actions.explain(e));
+      fill(this.#error, this.ui.explain(e));
       this.#update(true); // a switch returns to its previous position
     }
   }
@@ -70,14 +72,15 @@ export class GroupInfo {
 
   /** @param {boolean} [always] also if nothing has changed */
   #update(always = false) {
+    const { t } = this.ui;
     const { store, conversation: { key, dnd, pinned } } = this;
     const group = store.people.group(key);
     if (!group || this.#body.querySelector('.rename')) return; // the user is changing the name
     const shown = JSON.stringify([group, dnd, pinned, group.users.map((id) => store.people.person(id))]);
     if (shown === this.#shown && !always) return;
     this.#shown = shown;
-    const focus = document.activeElement?.getAttribute('data-focus');
-    fill(this.#body, this.#head(group), this.#settings(group), this.#members(group), this.isDiscussion && h('button', {
+    const focus = this.ui.focused?.getAttribute('data-focus');
+    fill(this.#body, this.#head(group), this.#settings(group), this.#members(group), this.isDiscussion && this.ui.has('options') && h('button', {
       type: 'button', class: 'leave', 'data-focus': 'leave', onclick: () => this.#closeAnd(this.actions.leave),
     }, icon('logout'), t('group.leave')));
     const next = focus && this.#body.querySelector(`[data-focus="${CSS.escape(focus)}"]`);
@@ -86,15 +89,17 @@ export class GroupInfo {
 
   /** @param {Group} group */
   #head(group) {
+    const { t, avatar } = this.ui;
     const peer = this.store.people.peer(this.conversation);
     const title = h('div', { class: 'info-name' }, h('h3', {}, peer.name),
       this.isDiscussion && iconButton('compose', t('group.rename'), () => this.#rename(title, peer.name), { 'data-focus': 'rename' }));
     return h('div', { class: 'info-head' }, avatar(peer, { size: 'large' }), title,
-      h('p', { class: 'hint' }, group.total ? totalText(this.conversation.kind, group) : ''));
+      h('p', { class: 'hint' }, group.total ? totalText(this.ui, this.conversation.kind, group) : ''));
   }
 
   /** Replaces the name with a form. @param {HTMLElement} title @param {string} name */
   #rename(title, name) {
+    const { t } = this.ui;
     const input = h('input', { type: 'text', value: name, maxlength: 60, 'aria-label': t('group.name') });
     const end = () => {
       fill(title);
@@ -120,7 +125,8 @@ export class GroupInfo {
 
   /** @param {Group} group */
   #settings({ admin, open }) {
-    if (this.isRoom) return null;
+    const { t } = this.ui;
+    if (this.isRoom || !this.ui.has('options')) return null;
     /** @param {string} name @param {string} label @param {boolean} on @param {(on: boolean) => Promise<unknown>} set */
     const toggle = (name, label, on, set) => h('label', { class: 'switch' }, h('span', {}, label), h('input', {
       type: 'checkbox', role: 'switch', checked: on, 'data-focus': name,
@@ -135,6 +141,7 @@ export class GroupInfo {
 
   /** @param {Group} group */
   #members({ users, total, more, admin, open }) {
+    const { t } = this.ui;
     const isAdmin = admin === this.store.people.me.id;
     const sorted = [...users].sort((a, b) => Number(b === admin) - Number(a === admin));
     return h('section', {},
@@ -147,6 +154,7 @@ export class GroupInfo {
 
   /** @param {string} id @param {string} admin */
   #member(id, admin) {
+    const { t, avatar } = this.ui;
     const { people } = this.store;
     const person = people.person(id);
     const isMe = id === people.me.id;
@@ -157,11 +165,13 @@ export class GroupInfo {
         h('span', { class: 'person-id' }, distinctId(person))),
       id === admin && h('span', { class: 'tag' }, t('group.admin')),
     ];
+    const { write } = this.actions;
     if (isMe) return h('li', { class: 'member' }, h('span', { class: 'person' }, content));
     return h('li', { class: 'member' },
-      h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick: () => this.#closeAnd(() => this.actions.write(id)) }, content),
+      write ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick: () => this.#closeAnd(() => write(id)) }, content)
+        : h('span', { class: 'person' }, content),
       admin === people.me.id && iconButton('close', t('group.remove', { name: person.name }), async () => {
-        if (await confirm(t('group.remove.confirm', { name: person.name }), t('group.remove.yes'))) this.#attempt(this.actions.remove(id));
+        if (await confirm(this.ui, t('group.remove.confirm', { name: person.name }), t('group.remove.yes'))) this.#attempt(this.actions.remove(id));
       }));
   }
 }

@@ -2,10 +2,10 @@
  * The header of the open conversation, and the notice above the text field.
  */
 
-import { t, texts } from '../language.js';
 import { hasMembers, KIND } from '../model/conversation.js';
-import { avatar, byId, fill, h, setText } from './dom.js';
+import { fill, h, setText } from './dom.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/store.js').Store} Store */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
 
@@ -15,8 +15,9 @@ import { avatar, byId, fill, h, setText } from './dom.js';
  * @property {(user: string) => void} unblock
  */
 
-/** @param {Store} store @param {HeaderActions} actions */
-export function drawHeader(store, actions) {
+/** @param {Ui} ui @param {Store} store @param {HeaderActions} actions */
+export function drawHeader(ui, store, actions) {
+  const { t, texts, avatar, byId } = ui;
   const c = store.conversations.get(store.open);
   byId('nothing', HTMLElement).hidden = Boolean(c);
   byId('conversation', HTMLElement).hidden = !c;
@@ -35,10 +36,10 @@ export function drawHeader(store, actions) {
   const status = byId('peer-status', HTMLElement);
   status.classList.toggle('typing', store.typing.has(c.key));
   status.classList.toggle('on', online);
-  setText(status, statusText(store, c));
+  setText(status, statusText(ui, store, c));
   byId('log', HTMLElement).setAttribute('aria-label', t('thread.label', { name: peer.name }));
   byId('composer', HTMLElement).hidden = !canWrite(store, c);
-  drawNotice(store, c, actions);
+  drawNotice(ui, store, c, actions);
 }
 
 /** @param {Store} store @param {Conversation} c */
@@ -47,23 +48,27 @@ export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.is
 /** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
 export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c));
 
-/** @param {Store} store @param {Conversation} c */
-function statusText({ people, typing }, c) {
+/** @param {Ui} ui @param {Store} store @param {Conversation} c */
+function statusText(ui, { people, typing }, c) {
+  const { t } = ui;
   const what = typing.get(c.key);
+  if (people.isNotes(c)) return t('notes.status');
   if (what) return t(what === 'voice' ? 'typing.voice' : 'typing');
   if (c.kind === KIND.private) return people.away ? '' : t(people.isOnline(c.target) ? 'online' : 'offline');
   if (c.kind === KIND.system) return t('system');
   const group = people.isFormer(c) ? undefined : people.group(c.key);
-  return group?.total ? totalText(c.kind, group) : t('group');
+  return group?.total ? totalText(ui, c.kind, group) : t('group');
 }
 
-/** The number of members. @param {number} kind @param {import('../model/types.js').Group} group */
-export function totalText(kind, { total, capped }) {
+/** The number of members. @param {Ui} ui @param {number} kind @param {import('../model/types.js').Group} group */
+export function totalText(ui, kind, { total, capped }) {
+  const { t } = ui;
   return t(kind === KIND.room ? 'room.total' : capped ? 'group.total.capped' : 'group.total', { n: total });
 }
 
-/** Explains why the user cannot write, or that he has blocked the other user. @param {Store} store @param {Conversation} c @param {HeaderActions} actions */
-function drawNotice({ people }, c, actions) {
+/** Explains why the user cannot write, or that he has blocked the other user. @param {Ui} ui @param {Store} store @param {Conversation} c @param {HeaderActions} actions */
+function drawNotice(ui, { people }, c, actions) {
+  const { t, texts, byId } = ui;
   const notice = byId('notice', HTMLElement);
   const { name } = people.peer(c);
   const blocked = c.kind === KIND.private && people.blocked.has(c.target);

@@ -3,15 +3,17 @@
  */
 
 import { countText, distinctId, fullTime, listTime } from '../format.js';
-import { t, texts } from '../language.js';
-import { isNotice, preview } from '../model/content.js';
+import { isNotice } from '../model/content.js';
 import { hasMembers, KIND, progress } from '../model/conversation.js';
+import { fold } from '../model/fold.js';
 import { matching } from '../model/mentions.js';
 import { MAX_UNREAD } from '../model/store.js';
-import { avatar, fill, h, icon, iconButton, isComposing } from './dom.js';
+import { fill, focusIn, h, icon, iconButton, isComposing } from './dom.js';
 import { openMenu, pressed } from './menu.js';
 import { progressIcon } from './message.js';
+import { previewIn } from './preview.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Conversation} Conversation */
 /** @typedef {import('../model/types.js').Person} Person */
 
@@ -69,11 +71,13 @@ export class ListView {
   #timer;
 
   /**
+   * @param {Ui} ui
    * @param {{list: HTMLElement, search: HTMLInputElement}} elements
    * @param {import('../model/store.js').Store} store
    * @param {ListActions} actions
    */
-  constructor({ list, search }, store, actions) {
+  constructor(ui, { list, search }, store, actions) {
+    this.ui = ui;
     this.list = list;
     this.store = store;
     this.actions = actions;
@@ -85,7 +89,7 @@ export class ListView {
       if (isComposing(e)) return;
       if (e.key === 'Escape' && search.value) {
         this.clearSearch();
-        e.stopPropagation();
+        e.preventDefault();
       } else if (e.key === 'ArrowDown') {
         this.focus();
         e.preventDefault();
@@ -146,19 +150,20 @@ export class ListView {
 
   /** Whether the query is in the name or in what the list shows. @param {Conversation} c */
   #matches(c) {
-    const query = this.#query.toLowerCase();
+    const query = fold(this.#query);
     const { message } = this.store.latest(c.key);
-    const shown = [this.#name(c), c.target, c.draft, message ? preview(message, t, this.store.people) : ''];
-    return shown.some((text) => text.toLowerCase().includes(query));
+    const shown = [this.#name(c), c.target, c.draft, message ? previewIn(this.ui, message, this.store.people) : ''];
+    return shown.some((text) => fold(text).includes(query));
   }
 
   // ---- rendering ----
 
   render() {
+    const { t } = this.ui;
     const all = this.store.list();
     const shown = this.#query ? all.filter((c) => this.#matches(c)) : all;
     const found = this.#found.filter((p) => !shown.some((c) => c.kind === KIND.private && c.target === p.id));
-    const focused = document.activeElement?.closest('[data-key]')?.getAttribute('data-key');
+    const focused = this.ui.focused?.closest('[data-key]')?.getAttribute('data-key');
     const now = Date.now();
     const rows = shown.map((c) => this.#row(c, now));
     if (this.store.nextConversations) rows.push(this.#moreRow());
@@ -178,7 +183,7 @@ export class ListView {
       else this.list.insertBefore(li, at);
     }
     this.#rove();
-    if (focused && !this.list.contains(document.activeElement)) this.focus(focused);
+    if (focused && !this.list.contains(this.ui.focused)) this.focus(focused);
   }
 
   /** @param {Conversation} c */
@@ -187,24 +192,27 @@ export class ListView {
   }
 
   #moreRow() {
+    const { t } = this.ui;
     return (this.#more ??= h('li', { class: 'list-more' }, h('button', { type: 'button', class: 'link', onclick: () => this.actions.more() }, t('more'))));
   }
 
   #allMessages() {
+    const { t } = this.ui;
     return h('li', { class: 'hit search-all', 'data-key': 'search' },
       h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick: () => this.actions.allMessages(this.#query) }, icon('search'), t('search.all')));
   }
 
   #empty() {
+    const { t } = this.ui;
     if (this.#query) return h('li', { class: 'list-empty' }, h('p', {}, t('list.nothing')));
     return h('li', { class: 'list-empty' },
       h('p', { class: 'list-empty-title' }, t('list.empty.title')),
-      h('p', {}, t('list.empty.text')),
-      h('button', { type: 'button', class: 'button', onclick: () => this.actions.create() }, t('list.new')));
+      this.ui.has('new-chat') && [h('p', {}, t('list.empty.text')), h('button', { type: 'button', class: 'button', onclick: () => this.actions.create() }, t('list.new'))]);
   }
 
   /** A user or a group that the search has found. @param {string} key @param {Person} person @param {string} line @param {() => void} onclick */
   #result(key, person, line, onclick) {
+    const { avatar } = this.ui;
     return h('li', { class: 'chat-item', 'data-key': key },
       h('button', { type: 'button', class: 'chat-open', tabindex: -1, onclick },
         avatar(person),
@@ -219,18 +227,19 @@ export class ListView {
     const old = this.#rows.get(c.key);
     if (old?.sign === sign) return old.li;
     const li = old?.li ?? this.#item(c.key);
-    const hadFocus = li.contains(document.activeElement);
+    const hadFocus = li.contains(this.ui.focused);
     fill(li, ...this.#content(c.key, model));
-    if (hadFocus) li.querySelector('button')?.focus();
+    if (hadFocus) li.querySelector('button')?.focus({ preventScroll: true });
     this.#rows.set(c.key, { li, sign });
     return li;
   }
 
   /** @param {Conversation} c @param {number} now @returns {RowModel} */
   #model(c, now) {
+    const { t, texts } = this.ui;
     const { people } = this.store;
     const { message, failed } = this.store.latest(c.key);
-    const text = message ? preview(message, t, people) : '';
+    const text = message ? previewIn(this.ui, message, people) : '';
     const notice = !message || isNotice(message);
     const withSender = !notice && !message.mine && (hasMembers(c) || c.kind === KIND.room);
     const time = message?.time ?? c.touched;
@@ -257,6 +266,7 @@ export class ListView {
 
   /** @param {string} key @param {RowModel} m */
   #content(key, m) {
+    const { t, avatar } = this.ui;
     const { name } = m.person;
     const sign = (/** @type {keyof typeof import('./icons.js').drawings} */ symbol, /** @type {string} */ text) =>
       h('span', { class: 'chat-sign', title: text }, icon(symbol), h('span', { class: 'sr-only' }, `, ${text}`));
@@ -281,20 +291,22 @@ export class ListView {
           h('span', { class: 'sr-only' }, `, ${t('unread', { n: countText(m.unread) })}`)))));
     const options = iconButton('more', t('list.options', { name }), (e) => this.#menu(key, /** @type {Element} */ (e.currentTarget)),
       { tabindex: -1, class: 'icon-button chat-more', 'aria-haspopup': 'menu' });
-    return [button, options];
+    return [button, this.ui.has('options') && options];
   }
 
   /** The second line of a row. @param {RowModel} m */
   #line(m) {
+    const { t } = this.ui;
     if (m.typing) return h('span', { class: 'chat-line typing' }, t(m.typing === 'voice' ? 'typing.voice' : 'typing'));
     if (m.draft) return h('span', { class: 'chat-line' }, h('span', { class: 'draft' }, t('list.draft')), ' ', m.draft);
-    return h('span', { class: 'chat-line' }, m.mark && progressIcon(m.mark), m.text);
+    return h('span', { class: 'chat-line' }, m.mark && progressIcon(this.ui, m.mark), m.text);
   }
 
   /** @param {string} key @param {Element | {x: number, y: number}} anchor */
   #menu(key, anchor) {
+    const { t } = this.ui;
     const c = this.store.conversations.get(key);
-    if (c) openMenu(anchor, this.actions.options(key), t('list.options', { name: this.#name(c) }));
+    if (c) openMenu(this.ui, anchor, this.actions.options(key), t('list.options', { name: this.#name(c) }));
   }
 
   // ---- keyboard ----
@@ -307,7 +319,7 @@ export class ListView {
   /** The Tab key stops at one row: the focused one, otherwise the open conversation or the first. */
   #rove() {
     const buttons = this.#buttons();
-    const stop = buttons.find((b) => b === document.activeElement) ?? buttons.find((b) => b.hasAttribute('aria-current')) ?? buttons[0];
+    const stop = buttons.find((b) => b === this.ui.focused) ?? buttons.find((b) => b.hasAttribute('aria-current')) ?? buttons[0];
     for (const b of buttons) b.tabIndex = b === stop ? 0 : -1;
   }
 
@@ -315,18 +327,18 @@ export class ListView {
   focus(key) {
     const buttons = this.#buttons();
     const wanted = key && buttons.find((b) => b.parentElement?.getAttribute('data-key') === key);
-    (wanted || buttons.find((b) => b.tabIndex === 0) || buttons[0])?.focus();
+    focusIn(wanted || buttons.find((b) => b.tabIndex === 0) || buttons[0], this.list);
   }
 
   /** @param {KeyboardEvent} e */
   #key(e) {
     const buttons = this.#buttons();
-    const at = buttons.indexOf(/** @type {any} */ (document.activeElement));
+    const at = buttons.indexOf(/** @type {any} */ (this.ui.focused));
     if (at < 0) return;
     const key = buttons[at].parentElement?.getAttribute('data-key') ?? '';
     const next = { ArrowDown: Math.min(at + 1, buttons.length - 1), ArrowUp: Math.max(at - 1, 0), Home: 0, End: buttons.length - 1 }[e.key];
-    if (next !== undefined) buttons[next].focus();
-    else if (e.key === 'Delete') this.actions.remove(key);
+    if (next !== undefined) focusIn(buttons[next], this.list);
+    else if (e.key === 'Delete' && this.ui.has('options')) this.actions.remove(key);
     else if (e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey)) this.#menu(key, buttons[at]);
     else return;
     e.preventDefault();

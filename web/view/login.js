@@ -1,9 +1,10 @@
 /**
- * The login: a form, the buttons of providers, or an invitation.
+ * The login: a form, the buttons of providers, an invitation, or the code of another device.
  */
 
-import { byId, fill, h, setText } from './dom.js';
-import { t } from '../language.js';
+import { fill, h, setText } from './dom.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 export class LoginView {
   /** @type {'name' | 'token' | ''} */
@@ -14,14 +15,17 @@ export class LoginView {
   #isFolded = false;
   /** Whether the browser has a login that the server refuses at the moment. */
   #isSuspended = false;
-  /** Who is invited, and whose login that would end. @type {{name: string, current: string} | null} */
+  /** Who is invited, and whose login that would end. Without a name, it is the code of another device. @type {{name: string, current: string} | null} */
   #invitation = null;
+  /** The digits that the other device has to confirm. */
+  #check = '';
   /** Functions, because the language can change. @type {() => string} */
   #error = () => '';
   /** @type {() => string} */
   #status = () => '';
 
   /**
+   * @param {Ui} ui
    * @param {object} actions
    * @param {(value: string) => void} actions.submit
    * @param {() => void} actions.retry the server was unreachable
@@ -31,7 +35,9 @@ export class LoginView {
    * @param {() => void} actions.accept the invitation
    * @param {() => void} actions.decline
    */
-  constructor(actions) {
+  constructor(ui, actions) {
+    const { t, byId } = ui;
+    this.ui = ui;
     this.actions = actions;
     this.accept = byId('login-accept', HTMLButtonElement);
     this.other = byId('login-other', HTMLButtonElement);
@@ -70,7 +76,9 @@ export class LoginView {
    * @param {import('../service/login.js').Provider[]} [providers]
    */
   show(mode, value = '', providers = []) {
+    const { byId } = this.ui;
     this.#invitation = null;
+    this.#check = '';
     this.#isSuspended = false;
     this.#isFolded = mode === 'token' && providers.length > 0;
     this.#providers = providers.map((provider) => ({
@@ -96,6 +104,17 @@ export class LoginView {
     this.#invitation = { name, current };
     this.render();
     this.#focus();
+  }
+
+  /** Asks whether to log in with the code of another device. @param {string} current the user who is logged in, or '' */
+  offerDevice(current) {
+    this.invite('', current);
+  }
+
+  /** @param {string} name of the user @param {string} check */
+  awaitDevice(name, check) {
+    this.#check = check;
+    this.busy(() => this.ui.t('device.confirm', { name }));
   }
 
   /** Explains why the server refuses the stored login. The other ways to log in stay available. @param {() => string} text */
@@ -135,10 +154,12 @@ export class LoginView {
   }
 
   render() {
+    const { t, byId } = this.ui;
     const mode = this.#mode;
     const busy = this.root.classList.contains('busy');
     const error = this.#error();
     this.#renderChoices(busy);
+    Object.assign(byId('login-check', HTMLElement), { hidden: !busy || !this.#check, textContent: this.#check });
     this.form.hidden = !mode || this.#isFolded || (busy && this.#status() !== t('login.busy'));
     const suspended = this.#isSuspended && !busy;
     this.retry.hidden = !suspended && (Boolean(mode || this.#invitation) || busy || !error);
@@ -158,6 +179,7 @@ export class LoginView {
 
   /** @param {boolean} busy */
   #renderChoices(busy) {
+    const { t, byId } = this.ui;
     const invitation = this.#invitation;
     byId('login-invitation', HTMLElement).hidden = !invitation || busy;
     byId('login-providers', HTMLElement).hidden = !this.#providers.length || busy;
@@ -167,8 +189,9 @@ export class LoginView {
       const name = provider.label || (this.#providers.length > 1 ? provider.app : '');
       setText(button, t(name ? 'login.provider' : 'login.provider.unnamed', { name }));
     }
+    setText(this.accept, t(invitation?.name === '' ? 'device.accept' : 'invitation.accept'));
     if (!invitation) return;
-    const lines = [t('invitation.text', invitation), invitation.current && t('invitation.replaces', invitation)];
+    const lines = [t(invitation.name ? 'invitation.text' : 'device.text', invitation), invitation.current && t('invitation.replaces', invitation)];
     setText(byId('login-invited', HTMLElement), lines.filter(Boolean).join('\n'));
   }
 }

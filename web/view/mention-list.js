@@ -5,10 +5,10 @@
  */
 
 import { distinctId } from '../format.js';
-import { t } from '../language.js';
-import { EVERYBODY, matching, mentionQuery } from '../model/mentions.js';
-import { announce, avatar, fill, h } from './dom.js';
+import { afterChange, EVERYBODY, matching, mentionQuery } from '../model/mentions.js';
+import { fill, h, reveal } from './dom.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/types.js').Person & {symbol?: 'people'}} Person */
 
 /** Maximum number of members in the list. */
@@ -18,28 +18,58 @@ export class MentionList {
   /** @type {Person[]} */
   #people = [];
   #selected = 0;
+  /** The members whom the user has chosen, and the text in which they have these places. @type {import('../model/mentions.js').Mention[]} */
+  chosen = [];
+  #text = '';
 
   /**
+   * @param {Ui} ui
    * @param {HTMLTextAreaElement} input
    * @param {HTMLElement} place
    * @param {() => Person[]} members whom the user can mention
    * @param {() => Promise<unknown>} loadMembers loads those that are missing
    */
-  constructor(input, place, members, loadMembers) {
+  constructor(ui, input, place, members, loadMembers) {
+    const { t } = ui;
+    this.ui = ui;
     this.input = input;
     this.members = members;
     this.list = h('ul', { id: 'mentions', class: 'mentions', role: 'listbox', 'aria-label': t('mention.title'), hidden: true });
     place.append(this.list);
     input.setAttribute('aria-autocomplete', 'list');
     input.setAttribute('aria-controls', 'mentions');
+    input.addEventListener('input', (e) => this.#changed(/** @type {InputEvent} */ (e).data));
     for (const name of ['input', 'click']) input.addEventListener(name, () => this.update());
     input.addEventListener('input', async () => {
       if (!this.#query()) return;
       const known = members().length;
       await loadMembers();
-      if (members().length !== known && document.activeElement === input) this.update();
+      if (members().length !== known && ui.focused === input) this.update();
     });
     input.addEventListener('blur', () => this.#show([]));
+  }
+
+  /** The ids of the chosen members, in the order of the text. */
+  get users() {
+    return this.chosen.toSorted((a, b) => a.from - b.from).map(({ id }) => id);
+  }
+
+  /** Replaces the text of the field. @param {string} text @param {import('../model/mentions.js').Mention[]} [chosen] */
+  setText(text, chosen = []) {
+    this.input.value = this.#text = text;
+    this.chosen = chosen;
+    this.#show([]);
+  }
+
+  /** A space after a whole name that only one member has chooses that member. @param {string | null} typed */
+  #changed(typed) {
+    const { value, selectionStart: caret } = this.input;
+    this.chosen = afterChange(this.chosen, this.#text, value, caret);
+    this.#text = value;
+    const query = typed === ' ' && mentionQuery(value, caret - 1);
+    if (!query || this.chosen.some(({ from }) => from === query.from)) return;
+    const [person, other] = this.members().filter(({ name }) => name === query.query);
+    if (person && !other) this.#choose(person, query.from);
   }
 
   /** Shows the members that match the text before the cursor. */
@@ -57,6 +87,7 @@ export class MentionList {
 
   /** @param {Person[]} people */
   #show(people) {
+    const { t, announce } = this.ui;
     if (people.length && this.list.hidden) announce(t('mention.count', { n: people.length }));
     this.#people = people;
     this.#selected = 0;
@@ -65,6 +96,7 @@ export class MentionList {
   }
 
   #render() {
+    const { t, avatar } = this.ui;
     this.list.setAttribute('aria-label', t('mention.title'));
     fill(this.list, ...this.#people.map((p, i) => h('li', {
       id: `mention-${i}`, class: 'person', role: 'option', 'aria-selected': String(i === this.#selected),
@@ -74,15 +106,19 @@ export class MentionList {
     h('span', { class: 'person-id' }, p.id === EVERYBODY ? t('mention.all.hint') : distinctId(p)))));
     if (this.#people.length) this.input.setAttribute('aria-activedescendant', `mention-${this.#selected}`);
     else this.input.removeAttribute('aria-activedescendant');
-    this.list.querySelector('[aria-selected="true"]')?.scrollIntoView({ block: 'nearest' });
+    reveal(this.list.querySelector('[aria-selected="true"]'), this.list);
   }
 
-  /** @param {Person} person */
-  #choose(person) {
-    const query = this.#query();
-    if (!query) return;
-    this.input.setRangeText(`@${person.name} `, query.from, this.input.selectionStart, 'end');
-    this.input.dispatchEvent(new Event('input'));
+  /** @param {Person} person @param {number} [from] position of the `@` */
+  #choose(person, from = this.#query()?.from) {
+    if (from === undefined) return;
+    const { input } = this;
+    const mention = `@${person.name}`;
+    input.setRangeText(`${mention} `, from, input.selectionStart, 'end');
+    const others = afterChange(this.chosen, this.#text, input.value, input.selectionStart).filter((one) => one.from !== from);
+    this.chosen = [...others, { from, to: from + mention.length, id: person.id }];
+    this.#text = input.value;
+    input.dispatchEvent(new Event('input'));
   }
 
   /** @param {KeyboardEvent} e @returns {boolean} whether the key was for the list */

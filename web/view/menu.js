@@ -1,8 +1,10 @@
 /**
- * Context menus. Only one is open at a time.
+ * Context menus. A chat has one open at a time.
  */
 
-import { h, icon } from './dom.js';
+import { focusIn, h, icon } from './dom.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 /**
  * @typedef {object} Action
@@ -12,21 +14,20 @@ import { h, icon } from './dom.js';
  * @property {() => void} run
  */
 
-/** @type {(() => void) | null} */
-let closeOpen = null;
-
 /**
  * Opens a menu. The arrow keys select an action, Enter runs it. Escape, Tab and a click elsewhere close the menu.
  *
+ * @param {Ui} ui
  * @param {Element | {x: number, y: number}} anchor
  * @param {Action[]} actions
  * @param {string} label
  * @param {Element} [subject] is highlighted meanwhile
  */
-export function openMenu(anchor, actions, label, subject) {
-  closeOpen?.();
+export function openMenu(ui, anchor, actions, label, subject) {
+  ui.closeMenu?.();
   if (!actions.length) return;
-  const before = document.activeElement;
+  const before = ui.focused;
+  const closed = new AbortController();
   const items = actions.map((a) => h('button', {
     type: 'button', role: 'menuitem', tabindex: -1, class: a.danger ? 'danger' : '',
     onclick: () => { close(true); a.run(); },
@@ -39,21 +40,20 @@ export function openMenu(anchor, actions, label, subject) {
   function close(giveBack = false) {
     menu.remove();
     subject?.classList.remove('has-menu');
-    removeEventListener('pointerdown', outside, true);
-    removeEventListener('resize', leave);
-    removeEventListener('wheel', leave);
+    closed.abort();
+    ui.signal.removeEventListener('abort', leave);
     if (anchor instanceof Element) anchor.setAttribute('aria-expanded', 'false');
-    if (closeOpen === leave) closeOpen = null;
-    if (giveBack && before instanceof HTMLElement && before.isConnected) before.focus();
+    if (ui.closeMenu === leave) ui.closeMenu = null;
+    if (giveBack && before instanceof HTMLElement && before.isConnected) before.focus({ preventScroll: true });
   }
   const leave = () => close();
   /** @param {Event} e */
-  const outside = (e) => { if (!menu.contains(/** @type {Node} */ (e.target))) close(); };
+  const outside = (e) => { if (!e.composedPath().includes(menu)) close(); };
 
   menu.addEventListener('keydown', (e) => {
-    const at = items.indexOf(/** @type {any} */ (document.activeElement));
+    const at = items.indexOf(/** @type {any} */ (ui.focused));
     const step = { ArrowDown: at + 1, ArrowUp: at - 1, ArrowRight: at + 1, ArrowLeft: at - 1, Home: 0, End: -1 }[e.key];
-    if (step !== undefined) items.at(step % items.length)?.focus();
+    if (step !== undefined) focusIn(items.at(step % items.length), menu);
     else if (e.key === 'Escape' || e.key === 'Tab') close(true);
     else return;
     e.preventDefault();
@@ -62,25 +62,35 @@ export function openMenu(anchor, actions, label, subject) {
   menu.addEventListener('contextmenu', (e) => e.preventDefault());
 
   // Screen readers reach only what is within a landmark.
-  [...document.querySelectorAll('#side, #thread')].findLast((pane) => pane.clientWidth > 0)?.append(menu);
-  place(menu, anchor instanceof Element ? anchor.getBoundingClientRect() : new DOMRect(anchor.x, anchor.y, 0, 0));
+  [...ui.frame.querySelectorAll('#side, #thread')].findLast((pane) => pane.clientWidth > 0)?.append(menu);
+  place(menu, ui.frame.getBoundingClientRect(), anchor instanceof Element ? anchor.getBoundingClientRect() : new DOMRect(anchor.x, anchor.y, 0, 0));
   if (anchor instanceof Element) anchor.setAttribute('aria-expanded', 'true');
   subject?.classList.add('has-menu');
-  closeOpen = leave;
-  addEventListener('pointerdown', outside, true);
-  addEventListener('resize', leave);
+  ui.closeMenu = leave;
+  const { signal } = closed;
+  ui.signal.addEventListener('abort', leave);
+  addEventListener('pointerdown', outside, { capture: true, signal });
+  addEventListener('resize', leave, { signal });
   items[0].focus({ preventScroll: true });
   // Not `scroll`, which a new message causes, too.
-  addEventListener('wheel', leave, { passive: true });
+  addEventListener('wheel', outside, { passive: true, signal });
 }
 
-/** Places the menu below the anchor, or above it if there is no space. @param {HTMLElement} menu @param {DOMRect} at */
-function place(menu, at) {
-  const { width, height } = menu.getBoundingClientRect();
-  const below = at.bottom + 4 + height <= innerHeight - 8;
-  const left = at.left + width <= innerWidth - 8 ? at.left : at.right - width;
-  menu.style.left = `${Math.max(8, Math.min(left, innerWidth - width - 8))}px`;
-  menu.style.top = `${Math.max(8, below ? at.bottom + 4 : at.top - height - 4)}px`;
+/**
+ * Places the menu below the anchor, or above it if there is no space.
+ *
+ * @param {HTMLElement} menu
+ * @param {DOMRect} box of the chat
+ * @param {DOMRect} at
+ */
+function place(menu, box, at) {
+  // The menu is at the origin of its containing block now.
+  const { left: x, top: y, width, height } = menu.getBoundingClientRect();
+  const below = at.bottom + 4 + height <= Math.min(box.bottom, innerHeight) - 8;
+  const left = at.left + width <= box.right - 8 ? at.left : at.right - width;
+  const top = below ? at.bottom + 4 : at.top - height - 4;
+  menu.style.left = `${Math.max(box.left + 8, Math.min(left, box.right - width - 8)) - x}px`;
+  menu.style.top = `${Math.min(Math.max(Math.max(box.top, 0) + 8, top), box.bottom - height - 8) - y}px`;
 }
 
 /** Duration of a long press, ms. */

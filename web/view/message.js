@@ -3,16 +3,17 @@
  */
 
 import { bytes, clock, dayLabel, fullTime, hue } from '../format.js';
-import { errorText, t, texts } from '../language.js';
-import { preview, quotePreview, reactors, usersIn } from '../model/content.js';
+import { preview, quoted, reactors, usersIn } from '../model/content.js';
 import { hasMembers, KIND } from '../model/conversation.js';
 import { textOf } from '../model/replies.js';
 import { bubbleBody } from './bubble.js';
 import { copyText } from './clipboard.js';
-import { avatar, fill, h, icon, setText } from './dom.js';
-import { fileUrl } from './links.js';
+import { fill, h, icon, setText } from './dom.js';
+import { pressed } from './menu.js';
+import { previewIn } from './preview.js';
 import { drawReactions, OFFERED } from './reactions.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/rows.js').Row} Row */
 /** @typedef {import('../model/rows.js').Bubble} Bubble */
 /** @typedef {import('../model/types.js').Item} Item */
@@ -33,35 +34,41 @@ import { drawReactions, OFFERED } from './reactions.js';
  * @property {(item: Item) => void} drop deletes a message that was not sent
  * @property {(text: string) => void} again edits the text of a recalled message
  * @property {(item: Item) => void} readers shows who has read a message
+ * @property {(item: Item) => void} reactors shows who has reacted to it
+ * @property {() => boolean} canForward
  */
 
 /**
  * Identifies what `createRow` draws. If it changes, the row has to be created again.
  *
+ * @param {Ui} ui
  * @param {Row} row
  * @param {People} people
  */
-export function signature(row, people) {
-  if (row.as === 'day') return dayText(row.time);
+export function signature(ui, row, people) {
+  const { t, links } = ui;
+  if (row.as === 'day') return dayText(ui, row.time);
   if (row.as === 'divider') return 'divider';
   if (row.as === 'line') return `${row.what.as} ${preview(row.item, t, people)} ${Boolean(row.item.again)}`;
   // The server can deliver another content than the page has sent. Base64 is compared by its length.
   const { what, item } = row;
-  const quote = what.as === 'text' && what.quote && quotePreview(item, what.quote, t, people);
+  const quote = 'quote' in what && what.quote && previewIn(ui, quoted(item, what.quote), people);
   const content = JSON.stringify({ ...what, quote, data: 'data' in what && what.data.length });
-  const version = `${item.edited} ${content} ${Boolean(item.upload)}`;
-  const link = 'url' in what && fileUrl(what.url); // changes with the node
+  const version = `${item.edited} ${content} ${Boolean(item.upload)} ${item.unfinished} ${ui.renderers?.version(item)}`;
+  const link = 'url' in what && links.fileUrl(what.url); // changes with the node
   return `${version} ${link} ${people.person(item.from).portrait} ${usersIn(item).map((id) => people.name(id)).join()}`;
 }
 
 /**
+ * @param {Ui} ui
  * @param {Row} row
  * @param {People} people
  * @param {MessageActions} actions
  * @returns {HTMLLIElement}
  */
-export function createRow(row, people, actions) {
-  if (row.as === 'day') return h('li', { class: 'day' }, h('span', {}, dayText(row.time)));
+export function createRow(ui, row, people, actions) {
+  const { t, avatar } = ui;
+  if (row.as === 'day') return h('li', { class: 'day' }, h('span', {}, dayText(ui, row.time)));
   if (row.as === 'divider') return h('li', { class: 'divider' }, h('span', {}, t('thread.new')));
   if (row.as === 'line') {
     const text = row.item.again?.content;
@@ -70,7 +77,7 @@ export function createRow(row, people, actions) {
   }
   const { item } = row;
   const person = people.person(item.from);
-  const { body, kind } = bubbleBody(row, people, actions);
+  const { body, kind } = bubbleBody(ui, row, people, actions);
   const manyPeople = hasMembers(item) || item.kind === KIND.room;
   const withName = manyPeople && !item.mine;
   const li = h('li', { class: `message ${item.mine ? 'mine' : 'theirs'}`, tabindex: -1 },
@@ -85,7 +92,7 @@ export function createRow(row, people, actions) {
         'aria-label': t('message.actions'), title: t('message.actions'), 'aria-haspopup': 'menu',
       }, icon('more')),
       h('div', { class: 'message-note' })));
-  updateBubble(li, row, people, actions);
+  updateBubble(ui, li, row, people, actions);
   return li;
 }
 
@@ -96,34 +103,40 @@ export function stateOf(row, people) {
   return JSON.stringify([first, last, newest, progress, item.error, item.time, item.readers, item.upload, item.unfinished, item.reactions, reactors(item).map((id) => people.name(id))]);
 }
 
-/** Updates what can change in a bubble: its place in the block, time, progress, reactions and readers. @param {HTMLLIElement} li @param {Bubble} row @param {People} people @param {MessageActions} actions */
-export function updateBubble(li, row, people, actions) {
+/** Updates what can change in a bubble: its place in the block, time, progress, reactions and readers. @param {Ui} ui @param {HTMLLIElement} li @param {Bubble} row @param {People} people @param {MessageActions} actions */
+export function updateBubble(ui, li, row, people, actions) {
+  const { t, texts, errorText } = ui;
   const { item, progress } = row;
   li.classList.toggle('first', row.first);
   li.classList.toggle('last', row.last);
   li.classList.toggle('failed', progress === 'failed');
   li.classList.toggle('unfinished', item.unfinished === true);
-  li.classList.toggle('no-actions', !actionsOf(row, actions).length);
+  li.classList.toggle('no-actions', !actionsOf(ui, row, actions).length);
   fill(/** @type {Element} */ (li.querySelector('.meta')),
     item.edited ? t('message.edited') : item.content?.interrupted === true && t('message.interrupted'),
     h('time', { datetime: new Date(item.time).toISOString(), title: fullTime(item.time, texts.locale) }, clock(item.time, texts.locale)),
-    progress && progressIcon(progress));
+    progress && progressIcon(ui, progress));
   const note = /** @type {Element} */ (li.querySelector('.message-note'));
   let reactions = li.querySelector('.reactions');
-  if (item.reactions?.length && !reactions) note.before((reactions = h('div', { class: 'reactions' })));
-  if (reactions) drawReactions(reactions, item, people, (emoji) => actions.react(item, emoji));
+  if (item.reactions?.length && !reactions && ui.has('reactions')) {
+    const place = h('div', { class: 'reactions' });
+    pressed(place, () => actions.reactors(item));
+    note.before((reactions = place));
+  }
+  if (reactions) drawReactions(ui, reactions, item, people, (emoji) => actions.react(item, emoji));
   if (progress === 'failed') {
     fill(note, h('span', { role: 'alert' }, errorText(item.error ?? 'unknown')), ' ',
       h('button', { type: 'button', class: 'link', onclick: () => actions.retry(item) }, t('retry')));
   } else if (item.upload) {
-    drawUpload(note, item.upload, () => actions.drop(item));
+    drawUpload(ui, note, item.upload, () => actions.drop(item));
   } else if (row.newest && item.readers?.total) {
-    fill(note, h('button', { type: 'button', class: 'readers', tabindex: -1, onclick: () => actions.readers(item) }, readersText(item.readers)));
+    fill(note, h('button', { type: 'button', class: 'readers', tabindex: -1, onclick: () => actions.readers(item) }, readersText(ui, item.readers)));
   } else fill(note);
 }
 
-/** Keeps the button, so that a click on it is not lost. @param {Element} note @param {{loaded: number, total: number}} upload @param {() => void} cancel */
-function drawUpload(note, { loaded, total }, cancel) {
+/** Keeps the button, so that a click on it is not lost. @param {Ui} ui @param {Element} note @param {{loaded: number, total: number}} upload @param {() => void} cancel */
+function drawUpload(ui, note, { loaded, total }, cancel) {
+  const { t } = ui;
   if (!note.querySelector('.upload')) {
     fill(note, h('div', { class: 'upload' }, h('progress', { 'aria-label': t('files.progress') }), h('span'),
       h('button', { type: 'button', class: 'link', onclick: cancel }, t('cancel'))));
@@ -132,14 +145,16 @@ function drawUpload(note, { loaded, total }, cancel) {
   setText(/** @type {Element} */ (note.querySelector('span')), total ? `${bytes(loaded)} / ${bytes(total)}` : t('progress.sending'));
 }
 
-/** @param {import('../model/types.js').Readers} readers */
-function readersText({ users, total }) {
+/** @param {Ui} ui @param {import('../model/types.js').Readers} readers */
+function readersText(ui, { users, total }) {
+  const { t } = ui;
   if (!users.length) return t('readers.none');
   return users.length >= total ? t('readers.all') : t('readers.some', { n: users.length, total });
 }
 
-/** @param {Row} row @param {MessageActions} actions @returns {import('./menu.js').Action[]} */
-export function actionsOf(row, actions) {
+/** @param {Ui} ui @param {Row} row @param {MessageActions} actions @returns {import('./menu.js').Action[]} */
+export function actionsOf(ui, row, actions) {
+  const { t } = ui;
   if (row.as !== 'bubble') return [];
   const { item, what } = row;
   /** @type {import('./menu.js').Action[]} */
@@ -147,28 +162,31 @@ export function actionsOf(row, actions) {
   const add = (/** @type {string} */ key, /** @type {import('./menu.js').Action['icon']} */ symbol, /** @type {(item: Item) => void} */ run, danger = false) =>
     list.push({ label: t(key), icon: symbol, danger, run: () => run(item) });
   const isComplete = item.state === 'sent' && !item.unfinished;
-  if (isComplete && what.as !== 'unknown' && actions.canWrite()) add('message.reply', 'reply', actions.reply);
-  if (what.as === 'text') add('message.copy', 'copy', () => copyText(textOf(item) ?? ''));
+  const isKnown = what.as !== 'unknown' || ui.renderers?.draws(item);
+  if (isComplete && isKnown && actions.canWrite() && ui.has('reply')) add('message.reply', 'reply', actions.reply);
+  if (what.as === 'text') add('message.copy', 'copy', () => copyText(ui, textOf(item) ?? ''));
   if (row.progress === 'failed') {
     add('retry', 'retry', actions.retry);
     add('message.delete', 'trash', actions.drop, true);
   } else if (item.upload) add('cancel', 'close', actions.drop);
   if (!isComplete) return list;
   const canAmend = item.kind !== KIND.room && actions.canWrite();
-  if (what.as !== 'unknown') add('message.forward', 'forward', actions.forward);
-  if (item.mine && what.as === 'text' && canAmend && !item.locked) add('message.edit', 'compose', actions.edit);
+  if (what.as !== 'unknown' && actions.canForward()) add('message.forward', 'forward', actions.forward);
+  if (item.mine && what.as === 'text' && canAmend && !item.locked && ui.has('edit')) add('message.edit', 'compose', actions.edit);
   if (item.mine && hasMembers(item)) add('readers.show', 'eye', actions.readers);
-  if (item.mine) add('message.recall', 'undo', actions.recall, true);
-  if (item.kind !== KIND.room) add('message.remove', 'trash', actions.remove, true);
-  if (canAmend) list.push(...OFFERED.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) })));
+  if (item.reactions?.length && ui.has('reactions')) add('reactions.show', 'smile', actions.reactors);
+  if (item.mine && ui.has('recall')) add('message.recall', 'undo', actions.recall, true);
+  if (item.kind !== KIND.room && ui.has('delete')) add('message.remove', 'trash', actions.remove, true);
+  if (canAmend && ui.has('reactions')) list.push(...OFFERED.map((emoji) => ({ label: emoji, run: () => actions.react(item, emoji) })));
   return list;
 }
 
-/** @param {number} time */
-const dayText = (time) => dayLabel(time, Date.now(), texts.locale, { today: t('today'), yesterday: t('yesterday') });
+/** @param {Ui} ui @param {number} time */
+const dayText = (ui, time) => dayLabel(time, Date.now(), ui.texts.locale, { today: ui.t('today'), yesterday: ui.t('yesterday') });
 
-/** The mark that shows how far a message of the user has got. @param {import('../model/conversation.js').Progress} value */
-export function progressIcon(value) {
+/** The mark that shows how far a message of the user has got. @param {Ui} ui @param {import('../model/conversation.js').Progress} value */
+export function progressIcon(ui, value) {
+  const { t } = ui;
   const name = /** @type {const} */ ({ sending: 'clock', failed: 'alert', sent: 'check', delivered: 'checks', read: 'checks' })[value];
   const label = t(`progress.${value}`);
   return h('span', { class: `progress progress-${value}`, role: 'img', 'aria-label': label, title: label }, icon(name));

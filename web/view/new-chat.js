@@ -3,12 +3,12 @@
  */
 
 import { fitsId } from '../format.js';
-import { t } from '../language.js';
 import { joinNames } from '../model/notices.js';
 import { dialog } from './dialogs.js';
 import { fill, h, icon } from './dom.js';
 import { PeoplePicker } from './people-picker.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('./people-picker.js').PeopleSource} PeopleSource */
 
 /**
@@ -21,39 +21,44 @@ import { PeoplePicker } from './people-picker.js';
 const NAME_LENGTH = 60;
 
 /**
+ * @param {Ui} ui
  * @param {PeopleSource} source
- * @param {{write(id: string): void, group(): void, groups(): void, room(): void}} actions `write` opens the chat with a user
+ * @param {{write(id: string): void, notes(): void, group(): void, groups(): void, room(): void}} actions `write` opens the chat with a user
  */
-export function newChat(source, actions) {
+export function newChat(ui, source, actions) {
+  const { t } = ui;
   /** @param {() => void} action */
   const then = (action) => () => {
     el.close();
     action();
   };
-  const picker = new PeoplePicker({
+  const picker = new PeoplePicker(ui, {
     source,
     choose: (person) => then(() => actions.write(person.id))(),
     unknown: (id) => fitsId(id) && h('button', { type: 'button', class: 'link', onclick: then(() => actions.write(id)) }, t('new.anyway')),
   });
-  const el = dialog('picker-dialog', t('new.title'), picker.element,
+  const el = dialog(ui, 'picker-dialog', t('new.title'), picker.element,
     h('div', { class: 'starts' },
       h('button', { type: 'button', class: 'start', onclick: then(actions.group) }, icon('people'), t('new.group')),
       h('button', { type: 'button', class: 'start', onclick: then(actions.groups) }, icon('list'), t('new.groups')),
-      h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room'))));
-  picker.status.before(/** @type {Element} */ (el.querySelector('.starts')));
+      h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room')),
+      h('button', { type: 'button', class: 'start', onclick: then(actions.notes) }, icon('bookmark'), t('notes'))));
+  picker.status.before(/** @type {Element} */ (el.element.querySelector('.starts')));
   picker.input.focus();
 }
 
 /**
  * Creates a group of the selected users.
  *
+ * @param {Ui} ui
  * @param {PeopleSource} source
  * @param {string} me name of the user, for the default name of the group
  * @param {(name: string, users: string[]) => Promise<Then>} create
  */
-export function newGroup(source, me, create) {
+export function newGroup(ui, source, me, create) {
+  const { t } = ui;
   const name = h('input', { type: 'text', maxlength: NAME_LENGTH, autocomplete: 'off', placeholder: t('group.name.hint') });
-  choosePeople({
+  choosePeople(ui, {
     source,
     title: t('group.new'),
     before: h('label', { class: 'field' }, h('span', {}, t('group.name')), name),
@@ -63,12 +68,14 @@ export function newGroup(source, me, create) {
 }
 
 /**
+ * @param {Ui} ui
  * @param {PeopleSource} source
  * @param {Set<string>} members
  * @param {(users: string[]) => Promise<void>} add
  */
-export function addMembers(source, members, add) {
-  choosePeople({
+export function addMembers(ui, source, members, add) {
+  const { t } = ui;
+  choosePeople(ui, {
     source,
     title: t('group.add'),
     exclude: members,
@@ -80,25 +87,29 @@ export function addMembers(source, members, add) {
 /**
  * Lists the groups of the user, also those without messages.
  *
+ * @param {Ui} ui
  * @param {PeopleSource} source
  * @param {(key: string) => void} open
  */
-export function myGroups(source, open) {
-  const picker = new PeoplePicker({ source, label: t('list.search'), choose: ({ id }) => {
+export function myGroups(ui, source, open) {
+  const { t } = ui;
+  const picker = new PeoplePicker(ui, { source, label: t('list.search'), choose: ({ id }) => {
     el.close();
     open(id);
   } });
-  const el = dialog('picker-dialog', t('new.groups'), picker.element);
+  const el = dialog(ui, 'picker-dialog', t('new.groups'), picker.element);
   picker.input.focus();
 }
 
 /**
+ * @param {Ui} ui
  * @param {PeopleSource} source of conversations
  * @param {string} text preview of the message
  * @param {(keys: string[]) => void} send
  */
-export function forwardTo(source, text, send) {
-  choosePeople({
+export function forwardTo(ui, source, text, send) {
+  const { t } = ui;
+  choosePeople(ui, {
     source,
     title: t('forward.title'),
     before: h('p', { class: 'quote' }, text),
@@ -110,6 +121,7 @@ export function forwardTo(source, text, send) {
 /**
  * Selects several users. The dialog stays open until `done` has succeeded.
  *
+ * @param {Ui} ui
  * @param {object} options
  * @param {PeopleSource} options.source
  * @param {string} options.title
@@ -118,10 +130,11 @@ export function forwardTo(source, text, send) {
  * @param {(n: number) => string} options.button
  * @param {(people: import('../model/types.js').Person[]) => Promise<Then>} options.done
  */
-function choosePeople({ source, title, before, exclude, button, done }) {
+function choosePeople(ui, { source, title, before, exclude, button, done }) {
+  const { t } = ui;
   const error = h('p', { class: 'error', role: 'alert' });
   const submit = h('button', { class: 'button primary' }, button(0));
-  const picker = new PeoplePicker({
+  const picker = new PeoplePicker(ui, {
     source, exclude, several: true,
     change: (chosen) => {
       fill(submit, button(chosen.length));
@@ -140,19 +153,20 @@ function choosePeople({ source, title, before, exclude, button, done }) {
       el.close();
       then?.();
     } catch (e2) {
-      fill(error, source.explain(e2));
+      fill(error, ui.explain(e2));
       submit.disabled = false;
     }
   } }, before, picker.element, error, h('div', { class: 'dialog-actions' }, submit));
-  const el = dialog('picker-dialog', title, form);
+  const el = dialog(ui, 'picker-dialog', title, form);
   picker.input.focus();
 }
 
 /**
+ * @param {Ui} ui
  * @param {(name: string) => Promise<Then>} join
- * @param {(e: unknown) => string} explain
  */
-export function joinRoom(join, explain) {
+export function joinRoom(ui, join) {
+  const { t } = ui;
   const error = h('p', { class: 'error', role: 'alert', id: 'room-error' });
   const input = h('input', { type: 'text', required: true, autocomplete: 'off', 'aria-describedby': 'room-error room-hint' });
   const submit = h('button', { class: 'button primary' }, t('room.join'));
@@ -167,13 +181,13 @@ export function joinRoom(join, explain) {
       el.close();
       then?.();
     } catch (e2) {
-      fill(error, explain(e2));
+      fill(error, ui.explain(e2));
       submit.disabled = false;
     }
   } },
   h('label', { class: 'field' }, h('span', {}, t('room.name')), input),
   h('p', { class: 'hint', id: 'room-hint' }, t('room.hint')), error,
   h('div', { class: 'dialog-actions' }, submit));
-  const el = dialog('room-dialog', t('room.title'), form);
+  const el = dialog(ui, 'room-dialog', t('room.title'), form);
   input.focus();
 }

@@ -3,13 +3,14 @@
  */
 
 import { distinctId } from '../format.js';
-import { t } from '../language.js';
-import { avatar, fill, h, icon, isComposing } from './dom.js';
+import { fill, h, icon, isComposing } from './dom.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 /**
  * A user, or a conversation: then `id` is its key, and `peer` its picture.
  *
- * @typedef {import('../model/types.js').Person & {online?: boolean, peer?: Parameters<typeof avatar>[0]}} Person
+ * @typedef {import('../model/types.js').Person & {online?: boolean, peer?: import('./ui.js').Face}} Person
  */
 
 /**
@@ -19,7 +20,6 @@ import { avatar, fill, h, icon, isComposing } from './dom.js';
  * @property {() => string} hint shown if there are no suggestions
  * @property {() => boolean} idsOnly whether the server finds users only by their full id
  * @property {() => boolean} incomplete whether the last search has left out users
- * @property {(e: unknown) => string} explain
  *
  * @typedef {object} PickerOptions
  * @property {PeopleSource} source
@@ -43,8 +43,10 @@ export class PeoplePicker {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
 
-  /** @param {PickerOptions} options */
-  constructor(options) {
+  /** @param {Ui} ui @param {PickerOptions} options */
+  constructor(ui, options) {
+    const { t } = ui;
+    this.ui = ui;
     this.options = options;
     this.input = h('input', {
       type: 'search', autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', maxlength: 64,
@@ -74,6 +76,7 @@ export class PeoplePicker {
   }
 
   async #load() {
+    const { t } = this.ui;
     const query = this.#query;
     const { source, exclude } = this.options;
     /** @type {import('./dom.js').Child} */
@@ -87,7 +90,7 @@ export class PeoplePicker {
     } catch (e) {
       if (query !== this.#query) return;
       this.#people = [];
-      note = h('span', { class: 'error' }, source.explain(e));
+      note = h('span', { class: 'error' }, this.ui.explain(e));
     }
     fill(this.status, note);
     this.#render();
@@ -95,6 +98,7 @@ export class PeoplePicker {
 
   /** @param {string} query */
   #unknown(query) {
+    const { t } = this.ui;
     const text = t(this.options.label ? 'list.nothing' : this.options.source.idsOnly() ? 'new.unknown.id' : 'new.unknown', { text: query });
     return [text, ' ', this.options.unknown?.(query)].flat();
   }
@@ -102,7 +106,8 @@ export class PeoplePicker {
   // ---- rendering ----
 
   #render() {
-    const focused = document.activeElement?.getAttribute('data-id');
+    const { t, avatar } = this.ui;
+    const focused = this.ui.focused?.getAttribute('data-id');
     fill(this.list, ...this.#people.map((p) => h('li', {}, this.#row(p))));
     if (focused) this.#buttons().find((b) => b.dataset.id === focused)?.focus();
     if (!this.options.several) return;
@@ -114,6 +119,7 @@ export class PeoplePicker {
 
   /** @param {Person} p */
   #row(p) {
+    const { t, avatar } = this.ui;
     const { several } = this.options;
     return h('button', {
       type: 'button', class: 'person', 'data-id': p.id, onclick: () => this.#pick(p),
@@ -137,7 +143,7 @@ export class PeoplePicker {
   #toggle(p) {
     if (!this.#chosen.delete(p.id)) this.#chosen.set(p.id, p);
     this.options.change?.(this.chosen);
-    const inChips = this.chips.contains(document.activeElement);
+    const inChips = this.chips.contains(this.ui.focused);
     this.#render();
     if (inChips) this.input.focus();
   }
@@ -176,7 +182,7 @@ export class PeoplePicker {
   /** @param {KeyboardEvent} e */
   #listKey(e) {
     const buttons = this.#buttons();
-    const at = buttons.indexOf(/** @type {any} */ (document.activeElement));
+    const at = buttons.indexOf(/** @type {any} */ (this.ui.focused));
     if (e.key === 'ArrowDown') buttons[Math.min(at + 1, buttons.length - 1)]?.focus();
     else if (e.key === 'ArrowUp') (at > 0 ? buttons[at - 1] : this.input).focus();
     else return;

@@ -3,9 +3,9 @@
  */
 
 import { playable } from './codec.js';
-import { fileUrl, isOwnFile } from './links.js';
 import { audioType, fromBase64 } from './sniff.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {{data: string, url: string}} Clip base64, or the address of a file */
 
 /** @typedef {'broken' | 'unreachable'} Failure `unreachable`: another attempt can succeed */
@@ -13,10 +13,11 @@ import { audioType, fromBase64 } from './sniff.js';
 /** Larger files are streamed by the browser, and have no waveform, bytes. */
 const FETCH_LIMIT = 4_000_000;
 
-/** The bytes of a clip; null if only the browser's player can load it. @param {Clip} clip */
-export async function clipBytes({ data, url }) {
-  if (data || !isOwnFile(url)) return fromBase64(data);
-  const response = await fetch(fileUrl(url), { credentials: 'omit' });
+/** The bytes of a clip; null if only the browser's player can load it. @param {Ui} ui @param {Clip} clip */
+export async function clipBytes(ui, { data, url }) {
+  const { links } = ui;
+  if (data || !links.isOwnFile(url)) return fromBase64(data);
+  const response = await fetch(links.fileUrl(url), { credentials: 'omit' });
   if (response.ok && Number(response.headers.get('content-length') ?? Infinity) <= FETCH_LIMIT) return new Uint8Array(await response.arrayBuffer());
   await response.body?.cancel();
   return null;
@@ -37,12 +38,17 @@ class Player extends EventTarget {
   playing = false;
   /** Why messages could not be played, by their key. @type {Map<string, Failure>} */
   failed = new Map();
+  /** By the key of the message. @type {Map<string, number[]>} */
+  waveforms = new Map();
   #audio = new Audio();
   #loading = false;
   #turn = 0;
 
-  constructor() {
+  /** @param {Ui} ui */
+  constructor(ui) {
     super();
+    this.ui = ui;
+    ui.signal.addEventListener('abort', () => this.stop());
     for (const name of ['timeupdate', 'play', 'pause', 'ended', 'error']) {
       this.#audio.addEventListener(name, () => {
         if (this.#loading) return; // the event belongs to the previous clip
@@ -80,7 +86,7 @@ class Player extends EventTarget {
     this.#loading = true;
     this.dispatchEvent(new Event('change'));
     let isTemporary = false;
-    const file = await clipBytes(clip).then((bytes) => bytes && playable(bytes)).catch((e) => {
+    const file = await clipBytes(this.ui, clip).then((bytes) => bytes && playable(this.ui, bytes)).catch((e) => {
       isTemporary = e?.temporary === true;
       return null;
     });
@@ -90,7 +96,7 @@ class Player extends EventTarget {
       return false;
     }
     URL.revokeObjectURL(this.#audio.src);
-    this.#audio.src = file ? URL.createObjectURL(file) : fileUrl(clip.url);
+    this.#audio.src = file ? URL.createObjectURL(file) : this.ui.links.fileUrl(clip.url);
     this.#loading = false;
     return true;
   }
@@ -110,8 +116,12 @@ class Player extends EventTarget {
   }
 }
 
-/** @type {Player | undefined} */
-let one;
+/** @type {WeakMap<Ui, Player>} */
+const players = new WeakMap();
 
-/** The only player of the page. */
-export const player = () => (one ??= new Player());
+/** The only player of a chat. @param {Ui} ui */
+export function player(ui) {
+  const one = players.get(ui) ?? new Player(ui);
+  players.set(ui, one);
+  return one;
+}

@@ -2,10 +2,11 @@
  * The dialog in which users change their name and picture.
  */
 
-import { t } from '../language.js';
 import { dialog } from './dialogs.js';
-import { avatar, fill, h, setText } from './dom.js';
-import { draw, PictureError, toBlob } from './media.js';
+import { fill, h, setText } from './dom.js';
+import { draw, PictureError, toBlob } from './shrink.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 /** Width and height of a picture, px. */
 const SIDE = 320;
@@ -23,10 +24,11 @@ async function square(file) {
 }
 
 /**
+ * @param {Ui} ui
  * @param {import('../service/profile.js').Profile} profile
- * @param {(e: unknown) => string} explain
  */
-export function editProfile(profile, explain) {
+export function editProfile(ui, profile) {
+  const { t, avatar } = ui;
   const { me } = profile.store.people;
   /** A new picture; null: none; undefined: the same. @type {Blob | null | undefined} */
   let picture;
@@ -38,7 +40,7 @@ export function editProfile(profile, explain) {
   const change = h('button', { type: 'button', class: 'link', onclick: () => file.click() }, t('profile.choose'));
   const remove = h('button', { type: 'button', class: 'link', onclick: () => { show(null); change.focus(); } }, t('profile.remove'));
   const submit = h('button', { class: 'button primary' }, t('save'));
-  const el = dialog('profile', t('profile'), h('form', { onsubmit: save },
+  const el = dialog(ui, 'profile', t('profile'), h('form', { onsubmit: save },
     h('div', { class: 'info-head' }, face, profile.may('portrait') && h('div', { class: 'profile-picture' }, change, remove, file)),
     profile.may('name') && h('label', { class: 'field' }, t('login.name'), name),
     error,
@@ -79,7 +81,7 @@ export function editProfile(profile, explain) {
       await profile.save(text === me.name ? undefined : text, picture);
       el.close();
     } catch (why) {
-      setText(error, /** @type {{code?: string}} */ (why).code === 'sensitive_word' ? t('profile.word') : explain(why));
+      setText(error, /** @type {{code?: string}} */ (why).code === 'sensitive_word' ? t('profile.word') : ui.explain(why));
     } finally {
       isSaving = false;
       setText(submit, t('save'));

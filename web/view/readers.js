@@ -1,23 +1,33 @@
 /**
- * The dialog with the members of a group who have read a message.
+ * The dialogs with the users who have read a message, or have reacted to it.
  */
 
-import { t } from '../language.js';
 import { dialog } from './dialogs.js';
-import { avatar, h } from './dom.js';
+import { h } from './dom.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
+/** @typedef {import('../model/people.js').People} People */
+
+/** @param {Ui} ui @param {People} people @param {string} title @param {string[]} users */
+function section(ui, people, title, users) {
+  const row = (/** @type {string} */ id) => h('li', { class: 'person' }, ui.avatar(people.person(id)), h('span', { class: 'person-name' }, people.name(id)));
+  return users.length ? [h('h3', {}, title), h('ul', { class: 'people' }, users.map(row))] : [];
+}
 
 /**
- * @param {import('../model/people.js').People} people
+ * @param {Ui} ui
+ * @param {People} people
  * @param {import('../model/types.js').Readers} readers
  * @param {string[]} others members who have not read it, as far as they are loaded
  */
-export function showReaders(people, { users, total }, others) {
-  /** @param {string} title @param {string[]} list */
-  const part = (title, list) => (list.length ? [
-    h('h3', {}, title),
-    h('ul', { class: 'people' }, ...list.map((id) => h('li', { class: 'person' }, avatar(people.person(id)), h('span', { class: 'person-name' }, people.name(id))))),
-  ] : []);
-  dialog('info-dialog', t('readers.title'),
-    part(t('readers.read', { n: users.length }), users),
-    part(t('readers.unread', { n: total - users.length }), others));
+export function showReaders(ui, people, { users, total }, others) {
+  const { t } = ui;
+  dialog(ui, 'info-dialog', t('readers.title'),
+    section(ui, people, t('readers.read', { n: users.length }), users),
+    section(ui, people, t('readers.unread', { n: total - users.length }), others));
+}
+
+/** @param {Ui} ui @param {People} people @param {{emoji: string, users: string[]}[]} reactions */
+export function showReactors(ui, people, reactions) {
+  dialog(ui, 'info-dialog reactors', ui.t('reactions.title'), ...reactions.map(({ emoji, users }) => section(ui, people, `${emoji} ${users.length}`, users)));
 }

@@ -5,6 +5,8 @@
 import { toBase64 } from './sniff.js';
 import { AMR_RATE, samplesOf, toAmr } from './codec.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
+
 /** Formats in order of preference. Browsers can decode what they can record. */
 const TYPES = ['audio/webm;codecs=opus', 'audio/ogg;codecs=opus', 'audio/mp4', 'audio/webm'];
 /** The longest voice message that phones record and show. */
@@ -33,6 +35,12 @@ export class Recorder extends EventTarget {
   #stopped;
   #began = 0;
   #ended = 0;
+
+  /** @param {Ui} ui */
+  constructor(ui) {
+    super();
+    this.ui = ui;
+  }
 
   /** @throws {RecordError} */
   async start() {
@@ -96,7 +104,7 @@ export class Recorder extends EventTarget {
     if (this.seconds < 0.6 || !this.#parts.length) throw new RecordError('short');
     const samples = await samplesOf(new Uint8Array(await new Blob(this.#parts).arrayBuffer()));
     const duration = Math.max(1, Math.min(MAX_SECONDS, Math.round(samples.length / AMR_RATE)));
-    return { duration, convert: async (signal) => ({ content: toBase64(await toAmr(samples, signal)), duration }) };
+    return { duration, convert: async (signal, taken) => ({ content: toBase64(await toAmr(this.ui, samples, taken, signal)), duration }) };
   }
 
   cancel() {

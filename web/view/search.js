@@ -1,11 +1,15 @@
 /**
  * The search for messages: its first results in the list of chats, and the dialog with all results and filters.
- *
- * It is loaded on first use, and imports nothing: see message-search.js.
  */
 
+import { fullTime, listTime } from '../format.js';
+import { describe, preview, wordsOf } from '../model/content.js';
+import { hasMembers, keyOf, parseKey } from '../model/conversation.js';
+import { fold } from '../model/fold.js';
+import { dialog } from './dialogs.js';
+import { fill, h, icon, isComposing } from './dom.js';
+
 /** @typedef {import('../model/types.js').Message} Message */
-/** @typedef {typeof import('../message-search.js').tools} Tools */
 
 /** Results in the list of chats, and per page of the dialog. */
 const FIRST = 5;
@@ -15,9 +19,6 @@ const TYPING = 250;
 /** An excerpt begins about this many characters before the first match, and has at most this many. */
 const LEAD = 14;
 const LENGTH = 200;
-
-/** Removes differences of case, width and accents, like the server. @param {string} text */
-const fold = (text) => text.normalize('NFKD').toUpperCase().toLowerCase().replaceAll('ς', 'σ').replace(/[\u0300-\u036f]|\p{Default_Ignorable_Code_Point}/gu, '');
 
 /**
  * The part of a text around the first word of a query.
@@ -65,9 +66,9 @@ export class SearchView {
   /** What the dialog had when it was closed. */
   #last = { text: '', key: '', from: '', since: '', until: '' };
 
-  /** @param {Tools} tools @param {import('../page.js').Page} page */
-  constructor(tools, page) {
-    this.tools = tools;
+  /** @param {import('../page.js').Page} page */
+  constructor(page) {
+    this.ui = page.ui;
     this.page = page;
   }
 
@@ -82,14 +83,15 @@ export class SearchView {
   async first(text) {
     const { messages, indexing } = await this.#find({ text, limit: FIRST });
     const rows = messages.map((m) => this.#row(m, text, () => this.page.openAt(m)));
-    return indexing ? [...rows, this.tools.h('li', { class: 'list-more hint' }, this.tools.t('search.indexing'))] : rows;
+    return indexing ? [...rows, h('li', { class: 'list-more hint' }, this.ui.t('search.indexing'))] : rows;
   }
 
   /** All text in which the server searches. @param {Message} m */
   #textOf(m) {
-    const { describe, preview, t } = this.tools;
+    const { t } = this.ui;
     const what = describe(m);
-    if (what.as === 'text') return what.text + (what.rest ?? '');
+    if (what.as === 'text') return wordsOf(what.text + (what.rest ?? ''), what);
+    if ('caption' in what && what.caption) return `${what.as === 'file' ? what.name : ''} ${what.caption}`;
     if (what.as === 'card') return `${what.title} ${what.text}`;
     if (what.as === 'bundle') return what.lines.join(' ');
     const own = what.as === 'unknown' ? [m.content, m.content?.title, m.content?.content, m.content?.text] : [];
@@ -98,7 +100,7 @@ export class SearchView {
 
   /** @param {Message} m @param {string} query @param {() => void} onclick */
   #row(m, query, onclick) {
-    const { avatar, fullTime, h, keyOf, listTime, t, texts } = this.tools;
+    const { avatar, t, texts } = this.ui;
     const { people } = this.page.store;
     const peer = people.peer(m);
     const sender = m.from !== m.target && t('list.from', { name: m.mine ? t('search.me') : people.name(m.from), text: '' });
@@ -115,7 +117,7 @@ export class SearchView {
 
   /** Opens the dialog. With the same text or chat as the last time, it has the same filters. @param {{text?: string, key?: string}} start */
   open({ text, key }) {
-    const { dialog, explain, fill, h, icon, isComposing, parseKey, t } = this.tools;
+    const { explain, t } = this.ui;
     const { page } = this;
     const isSame = key ? key === this.#last.key : text === this.#last.text;
     const values = isSame ? this.#last : { text: text ?? '', key: key ?? '', from: '', since: '', until: '' };
@@ -179,7 +181,7 @@ export class SearchView {
     });
     list.addEventListener('keydown', (e) => {
       const all = buttons();
-      const at = all.indexOf(/** @type {any} */ (document.activeElement));
+      const at = all.indexOf(/** @type {any} */ (this.ui.focused));
       const to = { ArrowDown: at + 1, ArrowUp: at - 1, Home: 0, End: all.length - 1 }[e.key];
       if (to === undefined) return;
       (to < 0 ? input : all[to] ?? more).focus();
@@ -196,10 +198,10 @@ export class SearchView {
       control.id = `search-${name}`;
       return h('div', { class: 'field' }, h('label', { for: control.id }, t(`search.${name}`)), control);
     };
-    const el = dialog('picker-dialog search-dialog', t('search.title'),
+    const el = dialog(this.ui, 'picker-dialog search-dialog', t('search.title'),
       h('div', { class: 'picker' },
         h('div', { class: 'search' }, h('span', { class: 'search-icon' }, icon('search')), input),
-        h('div', { class: 'filters' }, field('chat', chat), field('from', from), field('since', since), field('until', until)),
+        h('div', { class: 'filters' }, !page.only && field('chat', chat), field('from', from), field('since', since), field('until', until)),
         status, h('div', { class: 'people' }, list, h('p', { class: 'list-more' }, more))));
     const unwatch = page.search.watch((id) => (!id || list.querySelector(`[data-key^="${id}"]`)) && search());
     el.addEventListener('close', () => {
@@ -213,13 +215,13 @@ export class SearchView {
 
   /** @param {HTMLSelectElement} select @param {string} first label of the empty value @param {[string, string][]} options @param {string} value */
   #options(select, first, options, value) {
-    this.tools.fill(select, [['', first], ...options].map(([id, name]) => this.tools.h('option', { value: id }, name)));
+    fill(select, [['', first], ...options].map(([id, name]) => h('option', { value: id }, name)));
     select.value = value;
   }
 
   /** @param {HTMLSelectElement} select @param {string} chosen */
   #listChats(select, chosen) {
-    const { parseKey, t } = this.tools;
+    const { t } = this.ui;
     const { store } = this.page;
     const keys = new Set([...[...store.list(), ...store.people.groups()].map((c) => c.key), chosen].filter(Boolean));
     this.#options(select, t('search.chat.all'), [...keys].map((key) => [key, store.people.peer(parseKey(key)).name]), chosen);
@@ -227,7 +229,7 @@ export class SearchView {
 
   /** The users of the chosen chat, or all that the page knows. @param {HTMLSelectElement} select @param {HTMLSelectElement} chat @param {string} chosen */
   async #listSenders(select, chat, chosen) {
-    const { hasMembers, parseKey, t, texts } = this.tools;
+    const { t, texts } = this.ui;
     const { store, groups, names } = this.page;
     const { people } = store;
     const key = chat.value;
@@ -237,7 +239,7 @@ export class SearchView {
       this.#options(select, t('search.from.all'), [{ id: people.me.id, name: t('search.me') }, ...others].map(({ id, name }) => [id, name]), value);
     };
     const c = key ? parseKey(key) : null;
-    const isBetweenTwo = c && !people.peer(c).symbol;
+    const isBetweenTwo = c && (people.isNotes(c) || !people.peer(c).symbol);
     draw(isBetweenTwo ? [c.target] : people.others().map((person) => person.id), chosen);
     if (!c || !hasMembers(c)) return;
     await groups.loadMembers(key).then(() => groups.loadManyMembers(key)).catch(() => {});

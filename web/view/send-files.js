@@ -3,34 +3,52 @@
  */
 
 import { bytes } from '../format.js';
-import { errorText, t } from '../language.js';
-import { prepare } from './attachments.js';
+import { parts } from '../parts.js';
 import { dialog } from './dialogs.js';
-import { fill, h, icon, iconButton } from './dom.js';
+import { fill, h, icon, iconButton, isComposing } from './dom.js';
 import { pictureSource } from './media.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../service/uploads.js').Attachment} Attachment */
 
+/** Characters. */
+const MAX_CAPTION = 2000;
+
 /**
+ * @param {Ui} ui
  * @param {File[]} files
- * @returns {Promise<Attachment[]>} those that the user wants to send
+ * @returns {Promise<{files: Attachment[], caption: string}>} what the user wants to send
  */
-export function askFiles(files) {
+export function askFiles(ui, files) {
+  const { t, errorText } = ui;
   /** In the order of `files`. @type {Attachment[]} */
   const prepared = [];
   /** @type {Set<Attachment>} */
   const chosen = new Set();
   const list = h('ul', { class: files.length === 1 ? 'chosen single' : 'chosen' });
   const status = h('p', { class: 'hint', role: 'status' }, t('files.busy'));
-  const send = h('button', { type: 'button', class: 'button primary', disabled: true, onclick: () => el.close('send') }, t('compose.send'));
+  const send = h('button', { class: 'button primary', disabled: true }, t('compose.send'));
   const title = files.length > 1 ? t('files.title.many') : files[0].type.startsWith('image/') ? t('photo.title') : t('files.title');
-  const el = dialog('photo-dialog', title, list, status,
-    h('div', { class: 'dialog-actions' }, h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel')), send));
+  /** Whether all files are prepared, and whether the user has pressed Enter before that. */
+  let [isReady, isWanted] = [false, false];
+  const submit = (/** @type {Event} */ e) => {
+    e.preventDefault();
+    isWanted = true;
+    if (!send.disabled) el.close('send');
+  };
+  const caption = h('input', {
+    type: 'text', class: 'caption', dir: 'auto', autofocus: true, autocomplete: 'off', 'aria-label': t('files.caption'), placeholder: t('files.caption'),
+    onkeydown: (/** @type {KeyboardEvent} */ e) => e.key === 'Enter' && !isComposing(e) && submit(e),
+    oninput: () => update(),
+  });
+  const cancel = h('button', { type: 'button', class: 'button', onclick: () => el.close() }, t('cancel'));
+  const el = dialog(ui, 'photo-dialog', title, h('form', { onsubmit: submit }, list, status, caption, h('div', { class: 'dialog-actions' }, cancel, send)));
 
+  const isTooLong = () => caption.value.length > MAX_CAPTION;
+  const hasPlace = () => [...chosen].some((one) => one.mayHavePlace);
   const update = () => {
-    fill(status, [...chosen].some((one) => one.mayHavePlace) && t('files.place'));
-    send.disabled = !chosen.size;
-    if (chosen.size) send.focus();
+    if (isReady) fill(status, isTooLong() ? t('files.caption.long', { n: MAX_CAPTION }) : hasPlace() && t('files.place'));
+    send.disabled = !isReady || !chosen.size || isTooLong();
   };
 
   /** @param {Attachment} one */
@@ -39,13 +57,14 @@ export function askFiles(files) {
     const remove = () => {
       chosen.delete(one);
       li.remove();
-      if (chosen.size || list.querySelector('.consent')) update();
+      caption.focus();
+      if (!isReady || chosen.size || list.querySelector('.consent')) update();
       else el.close();
     };
     const box = h('input', { type: 'checkbox', onchange: () => {
       if (box.checked) chosen.add(one);
       else chosen.delete(one);
-      send.disabled = !chosen.size;
+      update();
     } });
     const consent = one.needsConsent && [h('span', { class: 'hint', role: 'alert' }, t('files.metadata')), h('label', { class: 'consent' }, box, t('files.metadata.send'))];
     const li = h('li', {}, still ? h('img', { src: still, alt: '' }) : h('span', { class: 'attachment-icon' }, icon(one.type === 'RC:GIFMsg' ? 'image' : 'file')),
@@ -54,20 +73,33 @@ export function askFiles(files) {
     return li;
   };
 
+  /** @param {File} file @returns {Promise<Attachment | string>} or why it cannot be sent */
+  const read = async (file) => {
+    const one = await parts.attachments().then(({ prepare }) => prepare(file).catch(() => t('files.unreadable')), ui.explain); // a folder cannot be read
+    return typeof one === 'string' || one.blob.size ? one : errorText('empty_file');
+  };
+
   (async () => {
     for (const file of files) {
       if (!el.open) return;
-      const one = await prepare(file).catch(() => null); // a folder cannot be read
-      if (one?.blob.size) {
-        prepared.push(one);
-        if (!one.needsConsent) chosen.add(one);
-        list.append(row(one));
-      } else list.append(h('li', {}, words(file.name, h('span', { class: 'error', role: 'alert' }, one ? errorText('empty_file') : t('files.unreadable')))));
+      const one = await read(file);
+      if (typeof one === 'string') {
+        list.append(h('li', {}, words(file.name, h('span', { class: 'error', role: 'alert' }, one))));
+        continue;
+      }
+      prepared.push(one);
+      if (!one.needsConsent) chosen.add(one);
+      list.append(row(one));
     }
+    isReady = true;
     update();
+    // The user has not seen a warning yet.
+    if (isWanted && !send.disabled && chosen.size === files.length && !hasPlace()) el.close('send');
   })();
 
-  return new Promise((resolve) => el.addEventListener('close', () => resolve(el.returnValue === 'send' ? prepared.filter((one) => chosen.has(one)) : [])));
+  return new Promise((resolve) => el.addEventListener('close', () => {
+    resolve({ files: el.returnValue === 'send' ? prepared.filter((one) => chosen.has(one)) : [], caption: caption.value.trim() });
+  }));
 }
 
 /** @param {string} name @param {...import('./dom.js').Child} notes */

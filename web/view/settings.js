@@ -2,56 +2,68 @@
  * The menu with the user's profile and the settings of this browser, and the question about notifications.
  */
 
-import { t } from '../language.js';
-import { byId, toast } from './dom.js';
+import { parts } from '../parts.js';
 import { openMenu } from './menu.js';
-import { editProfile } from './profile.js';
 
 export class SettingsView {
-  #question = byId('ask', HTMLElement);
-  #button = byId('settings', HTMLElement);
+  #question;
+  #button;
 
-  /** @param {import('../service/alerts.js').Alerts} alerts @param {(e: unknown) => string} explain @param {import('../service/profile.js').Profile} profile */
-  constructor(alerts, explain, profile) {
+  /**
+   * @param {import('./ui.js').Ui} ui
+   * @param {import('../service/alerts.js').Alerts} alerts
+   * @param {import('../service/profile.js').Profile} profile
+   * @param {(() => void) | undefined} showDevices
+   */
+  constructor(ui, alerts, profile, showDevices) {
+    const { t, byId } = ui;
+    this.ui = ui;
     this.profile = profile;
     this.alerts = alerts;
-    this.explain = explain;
-    this.#button.addEventListener('click', () => openMenu(this.#button, this.#actions(), t('settings')));
+    this.showDevices = showDevices;
+    this.#question = byId('ask', HTMLElement);
+    this.#button = byId('settings', HTMLElement);
+    this.#button.addEventListener('click', () => openMenu(ui, this.#button, this.#actions(), t('settings')));
     byId('ask-yes', HTMLElement).addEventListener('click', () => this.#answer(true));
     byId('ask-no', HTMLElement).addEventListener('click', () => this.#answer(false));
   }
 
-  /** Shows the question unless the user has answered it. */
+  /** Shows the question unless the user has answered it. Within another page, the permission would be that of the whole site, so only the menu offers it. */
   ask() {
-    this.#question.hidden = !this.alerts.shouldAsk;
+    this.#question.hidden = !this.ui.isPage || !this.alerts.shouldAsk;
   }
 
-  /** @returns {import('./menu.js').Action[]} */
   #actions() {
-    const { alerts, profile } = this;
-    const { muted, client: { pushEnabled } } = alerts;
-    /** @type {import('./menu.js').Action} */
-    const edit = { label: t('profile'), icon: 'person', run: () => editProfile(profile, this.explain) };
-    return [
-      ...(profile.may('name') || profile.may('portrait') ? [edit] : []),
-      { label: t(muted ? 'sound.on' : 'sound.off'), icon: muted ? 'sound' : 'silent', run: () => {
+    const { ui, alerts, profile, showDevices } = this;
+    const { t } = ui;
+    const { muted, enabled } = alerts;
+    /** @type {import('./menu.js').Action[]} */
+    const actions = [];
+    if (profile.may('name') || profile.may('portrait')) {
+      actions.push({ label: t('profile'), icon: 'person', run: () => ui.attempt(parts.dialogs().then(({ editProfile }) => editProfile(ui, profile))) });
+    }
+    if (showDevices) actions.push({ label: t('devices.title'), icon: 'device', run: showDevices });
+    if (ui.has('sound')) {
+      actions.push({ label: t(muted ? 'sound.on' : 'sound.off'), icon: muted ? 'sound' : 'silent', run: () => {
         alerts.muted = !muted;
         alerts.sound();
-      } },
-      { label: t(pushEnabled ? 'push.off' : 'push.on'), icon: pushEnabled ? 'mute' : 'bell', run: () => this.#answer(!pushEnabled) },
-    ];
+      } });
+    }
+    if (ui.has('notifications')) actions.push({ label: t(enabled ? 'push.off' : 'push.on'), icon: enabled ? 'mute' : 'bell', run: () => this.#answer(!enabled) });
+    return actions;
   }
 
   /** @param {boolean} wanted whether the user wants notifications */
   async #answer(wanted) {
-    if (this.#question.contains(document.activeElement)) this.#button.focus();
+    const { t, toast, explain, focused } = this.ui;
+    if (this.#question.contains(focused)) this.#button.focus();
     this.#question.hidden = true;
     try {
       if (!wanted) await this.alerts.disable();
       else if (!this.alerts.canNotify) toast(t(isSecureContext ? 'push.unsupported' : 'push.insecure'));
-      else toast(t((await this.alerts.enable()) ? 'push.enabled' : 'push.denied'));
+      else toast(t(`push.${await this.alerts.enable()}`));
     } catch (e) {
-      toast(`${t('push.failed')} ${this.explain(e)}`);
+      toast(`${t('push.failed')} ${explain(e)}`);
     }
   }
 }

@@ -5,15 +5,15 @@
  */
 
 import { countText } from '../format.js';
-import { t, texts } from '../language.js';
 import { KIND } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
 import { firstUnread } from '../model/thread.js';
-import { avatar, byId, fill, h, icon } from './dom.js';
+import { fill, focusIn, h, icon } from './dom.js';
 import { replyGestures } from './gestures.js';
 import { openMenu, pressed } from './menu.js';
 import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/rows.js').Row} Row */
 /** @typedef {{li: HTMLLIElement, sign: string, state: string, row: Row, size: number}} Drawn */
 
@@ -54,10 +54,13 @@ export class ThreadView {
   #below = false;
 
   /**
+   * @param {Ui} ui
    * @param {import('../model/store.js').Store} store
    * @param {ThreadActions} actions
    */
-  constructor(store, actions) {
+  constructor(ui, store, actions) {
+    const { byId } = ui;
+    this.ui = ui;
     this.store = store;
     this.actions = actions;
     this.log = byId('log', HTMLElement);
@@ -73,10 +76,12 @@ export class ThreadView {
     });
     // Stays at the end when pictures are loaded or the window changes its size.
     const observer = new ResizeObserver(() => {
-      if (this.stuck) this.toEnd();
+      if (!this.#placed) this.render(); // it may have been hidden
+      else if (this.stuck) this.toEnd();
     });
     observer.observe(this.rows);
     observer.observe(this.log);
+    ui.signal.addEventListener('abort', () => observer.disconnect());
   }
 
   /** Renders everything again, in another language. */
@@ -99,7 +104,7 @@ export class ThreadView {
     }
     if (!thread || !conversation) return;
     const anchor = this.stuck ? null : this.#anchor();
-    const isPlacing = thread.loaded && !this.#placed;
+    const isPlacing = thread.loaded && !this.#placed && this.log.clientHeight > 0;
     this.#reconcile(thread, conversation, target || (isPlacing ? thread.divider : anchor?.id) || '');
     this.#drawHead(thread, conversation);
     const anchored = anchor && this.#drawn.get(anchor.key)?.li;
@@ -107,7 +112,8 @@ export class ThreadView {
     else if (this.stuck) this.toEnd();
     else if (anchored) this.#scrollBy(anchored.offsetTop - anchor.top, anchor.scrollTop);
     this.#drawPill();
-    if (thread.loaded && thread.more && !thread.loading && this.log.scrollHeight <= this.log.clientHeight + EARLY) this.actions.older();
+    // A hidden log has no height, and would load the whole history.
+    if (thread.loaded && thread.more && !thread.loading && this.log.clientHeight > 0 && this.log.scrollHeight <= this.log.clientHeight + EARLY) this.actions.older();
   }
 
   /** Setting the position ends the momentum of a swipe, so it is left if it is right. @param {number} distance @param {number} from */
@@ -134,7 +140,7 @@ export class ThreadView {
     const keep = new Set(shown.map((r) => r.key));
     for (const [key, { li }] of this.#drawn) {
       if (keep.has(key)) continue;
-      if (li.contains(document.activeElement)) this.log.focus({ preventScroll: true });
+      if (li.contains(this.ui.focused)) this.log.focus({ preventScroll: true });
       li.remove();
       this.#drawn.delete(key);
     }
@@ -149,21 +155,21 @@ export class ThreadView {
   /** @param {Row} row */
   #draw(row) {
     const { people } = this.store;
-    const sign = signature(row, people);
+    const sign = signature(this.ui, row, people);
     const state = stateOf(row, people);
     const old = this.#drawn.get(row.key);
     if (old?.sign === sign) {
       old.row = row;
       if (old.state !== state && row.as === 'bubble') {
         old.state = state;
-        updateBubble(old.li, row, people, this.actions);
+        updateBubble(this.ui, old.li, row, people, this.actions);
         old.size = sizeOf(old.li);
       }
       return old;
     }
-    const li = createRow(row, people, this.actions);
+    const li = createRow(this.ui, row, people, this.actions);
     this.#addMenu(li, row.key);
-    const focused = old?.li.contains(document.activeElement);
+    const focused = old?.li.contains(this.ui.focused);
     old?.li.replaceWith(li);
     const drawn = { li, sign, state, row, size: sizeOf(li) };
     this.#drawn.set(row.key, drawn);
@@ -183,7 +189,7 @@ export class ThreadView {
 
   /** An action of a message's menu, by its icon. @param {Row | undefined} row @param {string} symbol */
   #action(row, symbol) {
-    return row && actionsOf(row, this.actions).find((action) => action.icon === symbol);
+    return row && actionsOf(this.ui, row, this.actions).find((action) => action.icon === symbol);
   }
 
   /** Edits the user's newest text. */
@@ -197,12 +203,14 @@ export class ThreadView {
 
   /** @param {string} key @param {Element | {x: number, y: number}} anchor */
   #menu(key, anchor) {
+    const { t } = this.ui;
     const drawn = this.#drawn.get(key);
-    if (drawn) openMenu(anchor, actionsOf(drawn.row, this.actions), t('message.actions'), drawn.li);
+    if (drawn) openMenu(this.ui, anchor, actionsOf(this.ui, drawn.row, this.actions), t('message.actions'), drawn.li);
   }
 
   /** @param {import('../model/types.js').Thread} thread @param {import('../model/types.js').Conversation} c */
   #drawHead(thread, c) {
+    const { t, texts, avatar } = this.ui;
     const peer = this.store.people.peer(c);
     const state = thread.loading === 'failed' ? 'failed' : !thread.loaded || thread.loading ? 'loading'
       : thread.items.length ? 'loaded' : 'empty';
@@ -214,7 +222,7 @@ export class ThreadView {
       fill(this.head, h('p', {}, t('thread.failed'), ' ', h('button', { type: 'button', class: 'link', onclick: () => this.actions.older() }, t('retry'))));
     } else if (state === 'loading') fill(this.head, h('span', { class: 'spinner', 'aria-hidden': 'true' }), h('p', { class: 'sr-only' }, t('thread.loading')));
     else if (state === 'empty') {
-      const text = c.kind === KIND.private ? t('thread.empty', { name: peer.name }) : t('thread.empty.group');
+      const text = this.store.people.isNotes(c) ? t('notes.empty') : c.kind === KIND.private ? t('thread.empty', { name: peer.name }) : t('thread.empty.group');
       fill(this.head, avatar(peer, { size: 'large' }), h('p', {}, text));
     } else fill(this.head);
   }
@@ -284,6 +292,7 @@ export class ThreadView {
 
   #scrolled() {
     const { scrollTop, scrollHeight, clientHeight } = this.log;
+    if (!clientHeight) return;
     const rest = scrollHeight - scrollTop - clientHeight;
     const detached = this.store.threads.get(this.#key)?.detached;
     if (detached && !this.#below && rest < EARLY) this.actions.newer();
@@ -300,6 +309,7 @@ export class ThreadView {
   }
 
   #drawPill() {
+    const { t, texts } = this.ui;
     const c = this.store.conversations.get(this.#key);
     this.pill.hidden = this.stuck;
     if (this.stuck) return;
@@ -315,14 +325,14 @@ export class ThreadView {
   /** The arrow keys select messages; Enter and the menu key open the actions of the selected one. @param {KeyboardEvent} e */
   #keydown(e) {
     const stops = /** @type {HTMLElement[]} */ ([...this.rows.querySelectorAll('.message, .line')]);
-    const current = /** @type {HTMLElement | null} */ (document.activeElement?.closest('.message, .line') ?? null);
+    const current = /** @type {HTMLElement | null} */ (this.ui.focused?.closest('.message, .line') ?? null);
     const at = current ? stops.indexOf(current) : stops.length;
-    if (e.key === 'ArrowUp') stops[Math.max(0, at - 1)]?.focus();
-    else if (e.key === 'ArrowDown' && current) stops[Math.min(stops.length - 1, at + 1)]?.focus();
+    if (e.key === 'ArrowUp') focusIn(stops[Math.max(0, at - 1)], this.log);
+    else if (e.key === 'ArrowDown' && current) focusIn(stops[Math.min(stops.length - 1, at + 1)], this.log);
     else if (e.key === 'End') {
       this.toEnd();
-      /** @type {HTMLElement | null} */ (this.rows.lastElementChild)?.focus();
-    } else if ((e.key === 'Enter' && document.activeElement === current) || e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey)) {
+      /** @type {HTMLElement | null} */ (this.rows.lastElementChild)?.focus({ preventScroll: true });
+    } else if ((e.key === 'Enter' && this.ui.focused === current) || e.key === 'ContextMenu' || (e.key === 'F10' && e.shiftKey)) {
       const found = [...this.#drawn].find(([, d]) => d.li === current);
       if (!found) return;
       const inner = current?.querySelector('.bubble a, .bubble button:not(.quote)');

@@ -2,11 +2,12 @@
  * Shows the photos and videos of a conversation in full size, with zoom, previous and next, and saving.
  */
 
-import { t } from '../language.js';
+import { Dialog } from './dialogs.js';
 import { fill, h, icon, iconButton } from './dom.js';
-import { downloadUrl, fileUrl, outLink } from './links.js';
+import { outLink } from './links.js';
 import { pictureSource } from './media.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {Extract<import('../model/content.js').Description, {as: 'image' | 'video'}>} Shown */
 
 /** Factor of one step, and the largest zoom in relation to the photo's own pixels. */
@@ -18,38 +19,44 @@ const SWIPE = 60;
 export class Viewer {
   #stage = h('div', { class: 'viewer-stage' });
   #count = h('span', { class: 'viewer-count', role: 'status' });
-  #save = outLink('', { class: 'icon-button', 'aria-label': t('viewer.save'), title: t('viewer.save') }, icon('save'));
-  #zoomButtons = [iconButton('minus', t('viewer.out'), () => this.#zoom(1 / ZOOM_STEP)), iconButton('plus', t('viewer.in'), () => this.#zoom(ZOOM_STEP))];
-  #previous = iconButton('back', t('viewer.previous'), () => this.#step(-1), { class: 'icon-button viewer-previous' });
-  #next = iconButton('next', t('viewer.next'), () => this.#step(1), { class: 'icon-button viewer-next' });
-  /** `scale` 1 fits the photo into the window. `x` and `y` move its centre, px. */
+  #save;
+  #zoomButtons;
+  #previous;
+  #next;
+  /** `scale` 1 fits the photo into the viewer. `x` and `y` move its centre, px. */
   #view = { scale: 1, x: 0, y: 0 };
   /** Fingers and the pressed mouse. @type {Map<number, {x: number, y: number}>} */
   #pointers = new Map();
   /** Horizontal and total distance of the current gesture, px. */
   #moved = { x: 0, all: 0 };
 
-  /** Opens the viewer. @param {Shown[]} list @param {number} index */
-  constructor(list, index) {
+  /** Opens the viewer. @param {Ui} ui @param {Shown[]} list @param {number} index */
+  constructor(ui, list, index) {
+    const { t } = ui;
+    this.ui = ui;
     this.list = list;
     this.index = index;
+    this.#save = outLink('', { class: 'icon-button', 'aria-label': t('viewer.save'), title: t('viewer.save') }, icon('save'));
+    this.#zoomButtons = [iconButton('minus', t('viewer.out'), () => this.#zoom(1 / ZOOM_STEP)), iconButton('plus', t('viewer.in'), () => this.#zoom(ZOOM_STEP))];
+    this.#previous = iconButton('back', t('viewer.previous'), () => this.#step(-1), { class: 'icon-button viewer-previous' });
+    this.#next = iconButton('next', t('viewer.next'), () => this.#step(1), { class: 'icon-button viewer-next' });
     this.close = iconButton('close', t('close'), () => this.dialog.close(), { autofocus: true });
-    this.dialog = h('dialog', { class: 'viewer', 'aria-label': t('viewer.title'), onclose: () => this.dialog.remove(), onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e) },
-      this.#stage, this.#previous, this.#next, h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, this.close));
+    this.dialog = new Dialog(ui, h('dialog', { class: 'viewer', tabindex: -1, 'aria-label': t('viewer.title'), onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e) },
+      this.#stage, this.#previous, this.#next, h('div', { class: 'viewer-bar' }, this.#count, this.#zoomButtons, this.#save, this.close)));
     this.#listen();
     this.#show();
-    document.body.append(this.dialog);
-    this.dialog.showModal();
   }
 
   #show() {
+    const { links } = this.ui;
     const what = this.list[this.index];
     const still = pictureSource(what.data);
-    const focused = document.activeElement;
+    const focused = this.ui.focused;
     this.#view = { scale: 1, x: 0, y: 0 };
     fill(this.#stage, what.as === 'video' ? this.#video(what.url, still) : this.#photo(what.url, still));
+    if (what.caption) this.#stage.append(h('p', { class: 'viewer-caption', dir: 'auto' }, what.caption));
     fill(this.#count, this.list.length > 1 && `${this.index + 1} / ${this.list.length}`);
-    Object.assign(this.#save, { href: what.url ? downloadUrl(what.url) : still, download: what.url ? '' : 'photo' });
+    Object.assign(this.#save, { href: what.url ? links.downloadUrl(what.url, 'name' in what ? what.name : '') : still, download: what.url ? '' : 'photo' });
     for (const button of this.#zoomButtons) button.hidden = what.as === 'video';
     this.#previous.hidden = this.index === 0;
     this.#next.hidden = this.index === this.list.length - 1;
@@ -58,7 +65,8 @@ export class Viewer {
 
   /** The thumbnail is the background of the original until that is loaded. @param {string} url @param {string} still */
   #photo(url, still) {
-    const img = h('img', { src: url ? fileUrl(url) : still, alt: t('image.alt'), referrerpolicy: 'no-referrer', draggable: 'false' });
+    const { t, links } = this.ui;
+    const img = h('img', { src: url ? links.fileUrl(url) : still, alt: t('image.alt'), referrerpolicy: 'no-referrer', draggable: 'false' });
     if (url && still) this.#stage.style.backgroundImage = `url("${still}")`;
     else this.#stage.style.removeProperty('background-image');
     img.onload = () => img.isConnected && this.#stage.style.removeProperty('background-image');
@@ -72,9 +80,10 @@ export class Viewer {
 
   /** @param {string} url @param {string} still */
   #video(url, still) {
+    const { t, links } = this.ui;
     this.#stage.style.removeProperty('background-image');
     const onerror = () => video.after(h('p', { class: 'viewer-note', role: 'alert' }, t('viewer.unplayable')));
-    const video = h('video', { src: fileUrl(url), poster: still || null, controls: true, autoplay: true, playsinline: true, onerror });
+    const video = h('video', { src: links.fileUrl(url), poster: still || null, controls: true, autoplay: true, playsinline: true, onerror });
     return video;
   }
 
@@ -85,15 +94,18 @@ export class Viewer {
     this.#show();
   }
 
-  /** The point keeps its place. @param {number} factor @param {{x: number, y: number}} [at] in the window; default: its centre */
-  #zoom(factor, at = { x: innerWidth / 2, y: innerHeight / 2 }) {
+  /** The point keeps its place. @param {number} factor @param {{x: number, y: number}} [at] in the window; default: the centre of the viewer */
+  #zoom(factor, at) {
     const img = this.#stage.querySelector('img');
     if (!img?.naturalWidth) return;
     const view = this.#view;
     const scale = Math.max(1, Math.min(view.scale * factor, (MAX_ZOOM * img.naturalWidth) / img.offsetWidth));
     const grown = scale / view.scale - 1;
     view.scale = scale;
-    this.#pan((view.x + innerWidth / 2 - at.x) * grown, (view.y + innerHeight / 2 - at.y) * grown);
+    const box = this.#stage.getBoundingClientRect();
+    const centre = { x: box.x + box.width / 2, y: box.y + box.height / 2 };
+    const { x, y } = at ?? centre;
+    this.#pan((view.x + centre.x - x) * grown, (view.y + centre.y - y) * grown);
   }
 
   /** Moves the photo, at most until its edge is in view. @param {number} dx @param {number} dy */
@@ -102,8 +114,8 @@ export class Viewer {
     if (!img) return;
     const view = this.#view;
     const within = (/** @type {number} */ value, /** @type {number} */ excess) => Math.sign(value) * Math.min(Math.abs(value), Math.max(0, excess / 2));
-    view.x = within(view.x + dx, img.offsetWidth * view.scale - innerWidth);
-    view.y = within(view.y + dy, img.offsetHeight * view.scale - innerHeight);
+    view.x = within(view.x + dx, img.offsetWidth * view.scale - this.#stage.clientWidth);
+    view.y = within(view.y + dy, img.offsetHeight * view.scale - this.#stage.clientHeight);
     img.style.transform = `translate(${view.x}px, ${view.y}px) scale(${view.scale})`;
     img.classList.toggle('zoomed', view.scale > 1);
   }

@@ -3,19 +3,17 @@
  */
 
 import { duration } from '../format.js';
-import { t } from '../language.js';
 import { BARS, loudness } from './codec.js';
 import { h, icon, setText, svg } from './dom.js';
 import { canPlay, clipBytes, player } from './player.js';
+
+/** @typedef {import('./ui.js').Ui} Ui */
 
 /** Size of the drawing, in its own units. */
 const STEP = 4;
 const HEIGHT = 24;
 /** Waveforms that are kept. */
 const KEPT = 500;
-
-/** By the key of the message. @type {Map<string, number[]>} */
-const waveforms = new Map();
 
 /** Resolves when an element is visible. @param {Element} element @returns {Promise<void>} */
 function inView(element) {
@@ -28,11 +26,12 @@ function inView(element) {
   });
 }
 
-/** @param {string} key @param {import('./player.js').Clip} clip @param {Element} bubble */
-async function measure(key, clip, bubble) {
-  const bytes = waveforms.has(key) ? null : await clipBytes(clip);
+/** @param {Ui} ui @param {string} key @param {import('./player.js').Clip} clip @param {Element} bubble */
+async function measure(ui, key, clip, bubble) {
+  const { waveforms } = player(ui);
+  const bytes = waveforms.has(key) ? null : await clipBytes(ui, clip);
   if (!bytes) return;
-  const levels = await loudness(bytes, () => inView(bubble));
+  const levels = await loudness(ui, bytes, () => inView(bubble));
   const loudest = Math.max(...levels, 0.01); // silence stays flat
   waveforms.set(key, levels.map((level) => level / loudest));
   for (const old of [...waveforms.keys()].slice(0, -KEPT)) waveforms.delete(old);
@@ -46,12 +45,13 @@ function path(levels) {
   }).join('');
 }
 
-/** @param {Extract<import('../model/content.js').Description, {as: 'voice'}>} what @param {string} key identifies the message in the player */
-export function voice(what, key) {
+/** @param {Ui} ui @param {Extract<import('../model/content.js').Description, {as: 'voice'}>} what @param {string} key identifies the message in the player */
+export function voice(ui, what, key) {
+  const { t } = ui;
   if (!canPlay(what)) {
     return { kind: 'broken', body: h('div', { class: 'broken' }, icon('mic'), h('span', {}, h('strong', {}, duration(what.seconds)), ' ', t('voice.broken'))) };
   }
-  const p = player();
+  const p = player(ui);
   const total = Math.max(1, Math.round(what.seconds));
   const play = h('button', { type: 'button', class: 'voice-play', onclick: () => p.toggle(key, what) });
   const [all, played] = [svg('path', {}), svg('path', { class: 'wave-played' })];
@@ -68,7 +68,7 @@ export function voice(what, key) {
       play.replaceChildren(icon(next));
       play.title = play.ariaLabel = next === 'pause' ? t('voice.pause') : t('voice.play', { n: total });
     }
-    const levels = waveforms.get(key) ?? Array(BARS).fill(0);
+    const levels = p.waveforms.get(key) ?? Array(BARS).fill(0);
     all.setAttribute('d', path(levels));
     played.setAttribute('d', path(levels.slice(0, Math.round((position / total) * BARS))));
     seek.valueAsNumber = position;
@@ -78,6 +78,6 @@ export function voice(what, key) {
   const follow = () => (body.isConnected ? draw() : p.removeEventListener('change', follow));
   draw();
   p.addEventListener('change', follow);
-  measure(key, what, body).then(draw, () => {}); // the player reports a broken clip
+  measure(ui, key, what, body).then(draw, () => {}); // the player reports a broken clip
   return { kind: 'voice', body };
 }

@@ -9,13 +9,23 @@ use std::collections::HashMap;
 
 /// Returns statements that fill the object `modules` with `entry` and its imports. `read` returns the code of a module.
 pub fn join(entry: &str, read: &dyn Fn(&str) -> Result<String, String>) -> Result<String, String> {
-    let mut joiner = Joiner { read, exported: HashMap::new(), script: String::new() };
+    join_with(entry, read, str::to_owned)
+}
+
+/// The same. Each line that does not begin within a template literal passes through `rewrite`.
+pub fn join_with(
+    entry: &str,
+    read: &dyn Fn(&str) -> Result<String, String>,
+    rewrite: fn(&str) -> String,
+) -> Result<String, String> {
+    let mut joiner = Joiner { read, rewrite, exported: HashMap::new(), script: String::new() };
     joiner.add(entry)?;
     Ok(joiner.script)
 }
 
 struct Joiner<'a> {
     read: &'a dyn Fn(&str) -> Result<String, String>,
+    rewrite: fn(&str) -> String,
     /// The exports of each module; `None` while its imports are being joined.
     exported: HashMap<String, Option<Vec<String>>>,
     script: String,
@@ -88,7 +98,7 @@ impl Joiner<'_> {
             if code.is_empty() {
                 body += text;
             } else {
-                body += &text.replace("import.meta.url", &format!("moduleUrl('{name}')"));
+                body += &(self.rewrite)(text).replace("import.meta.url", &format!("moduleUrl('{name}')"));
             }
             body.push('\n');
         }

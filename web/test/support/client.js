@@ -2,7 +2,14 @@
  * A client that answers from tables and records the requests.
  */
 
+import { Texts } from '../../language.js';
 import { Store } from '../../model/store.js';
+import { Links } from '../../view/links.js';
+
+const texts = new Texts('en');
+
+/** As much of a `Ui` as needs no document. */
+export const ui = { texts, t: texts.t, links: new Links(), has: () => true };
 
 export class FakeClient extends EventTarget {
   state = 'connected';

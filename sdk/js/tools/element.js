@@ -1,0 +1,50 @@
+/** Writes `<hongyan-chat>` and its types into the npm package. Its source is in `web/`, because it is the chat page. */
+
+import { execFileSync } from 'node:child_process';
+import { rmSync, writeFileSync } from 'node:fs';
+import { execPath } from 'node:process';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+
+const path = (/** @type {string} */ name) => fileURLToPath(new URL(`../${name}`, import.meta.url));
+const ENTRY = path('../../web/element/element.js');
+
+/** Imports a style sheet, with its imports, as a text. @type {import('esbuild').Plugin} */
+const styles = {
+  name: 'styles',
+  setup(bundler) {
+    bundler.onLoad({ filter: /\.css$/ }, async (file) => {
+      const { outputFiles } = await build({ entryPoints: [file.path], bundle: true, minifyWhitespace: true, write: false });
+      return { contents: outputFiles[0].text, loader: 'text' };
+    });
+  },
+};
+
+const DECLARATIONS = `import type { HongyanChat } from './web/element/element.js';
+
+export { HongyanChat } from './web/element/element.js';
+export type { Address, Attributes, Events, Feature, Message, Renderer, State, User } from './web/element/types.js';
+
+declare global {
+  interface HTMLElementTagNameMap {
+    'hongyan-chat': HongyanChat;
+  }
+}
+`;
+
+rmSync(path('dist/chat'), { recursive: true, force: true });
+await build({
+  entryPoints: { chat: ENTRY },
+  outdir: path('dist/chat'),
+  bundle: true,
+  splitting: true,
+  minify: true,
+  format: 'esm',
+  target: 'es2022',
+  plugins: [styles],
+  logLevel: 'warning',
+});
+
+const emit = ['--noEmit', 'false', '--declaration', '--emitDeclarationOnly', '--rootDir', path('../..'), '--outDir', path('types/chat')];
+execFileSync(execPath, [path('node_modules/typescript/bin/tsc'), '-p', path('../../web/test/tsconfig.json'), ...emit], { stdio: 'inherit' });
+writeFileSync(path('types/chat/index.d.ts'), DECLARATIONS);

@@ -1,0 +1,455 @@
+/**
+ * `<hongyan-chat>`: the chat in any page. docs/element.md is its manual.
+ *
+ * This file and its imports are all that a closed floating button loads: the SDK's link, the session and the shell. interface.js has the chat.
+ */
+
+import { isSupported } from '../browsers.js';
+import { code } from '../errors.js';
+import { parts } from '../parts.js';
+import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
+import { Session } from './session.js';
+import { addStyle, Shell } from './shell.js';
+import { countUnread } from './unread.js';
+
+/**
+ * @typedef {import('./types.js').Address} Address
+ * @typedef {import('./types.js').Events} Events
+ * @typedef {import('./types.js').Message} Message
+ * @typedef {import('./types.js').Renderer} Renderer
+ * @typedef {import('./types.js').User} User
+ * @typedef {import('./session.js').Failure} Failure
+ */
+
+/**
+ * All that belongs to one user's session. It ends with `ended`.
+ *
+ * @typedef {object} Run
+ * @property {Session} session
+ * @property {AbortController} ended
+ * @property {AbortController} counting ends the count of unread.js
+ * @property {{user: string, name: string, portrait: string}} [who]
+ * @property {() => void} [recount]
+ * @property {Promise<void>} [loading]
+ * @property {import('./interface.js').Interface} [chat] once it is shown
+ * @property {string} [entered] the only conversation for which chatrooms were last joined
+ */
+
+/** A page can set these before the element is defined. */
+const PROPERTIES = ['token', 'getToken', 'getUsers', 'renderers'];
+/** With this share of the chat on the screen, its messages count as seen. */
+const SEEN = 0.3;
+
+/** @param {string} name @param {string} message */
+const errorOf = (name, message) => Object.assign(new Error(message), { code: name });
+
+/**
+ * @typedef {{
+ *   addEventListener<K extends keyof Events>(type: K, listener: (event: CustomEvent<Events[K]>) => void, options?: boolean | AddEventListenerOptions): void,
+ *   removeEventListener<K extends keyof Events>(type: K, listener: (event: CustomEvent<Events[K]>) => void, options?: boolean | EventListenerOptions): void,
+ * }} Listeners
+ */
+
+/** Frameworks also import this module on the server. */
+const Base = /** @type {new () => Listeners & HTMLElement} */ (globalThis.HTMLElement ?? Object);
+
+export class HongyanChat extends Base {
+  static observedAttributes = ['token', 'url', ...ADDRESS_NAMES, 'floating', 'lang', 'theme', 'disable', 'label'];
+
+  /** @type {string | null} */
+  #token = null;
+  /** @type {(() => string | Promise<string>) | null} */
+  #getToken = null;
+  /** @type {((ids: string[]) => User[] | Promise<User[]>) | null} */
+  #getUsers = null;
+  /** @type {Record<string, Renderer>} */
+  #renderers = {};
+
+  #shell = new Shell(this.attachShadow({ mode: 'open' }), {
+    toggle: () => (this.#isExpanded ? this.close() : this.open().catch(() => {})),
+    retry: () => this.#retry(),
+    prepare: () => parts.element().catch(() => {}),
+  });
+
+  /** @type {Run | null} */
+  #run = null;
+  /** @type {import('./types.js').State} */
+  #state = 'idle';
+  /** Why there is no session, and why there is no chat although there is one. @type {Failure | null} */
+  #failure = null;
+  /** @type {Failure | null} */
+  #fault = null;
+  /** Keys of the only conversation, and of the open one. */
+  #only = '';
+  #open = '';
+  /** null: not known yet. @type {number | null} */
+  #unread = null;
+  #isExpanded = false;
+  #isOnScreen = false;
+  #isQueued = false;
+  #hasStyle = false;
+  /** Calls of methods that wait for a change. @type {(() => void)[]} */
+  #waiting = [];
+
+  constructor() {
+    super();
+    for (const name of PROPERTIES.filter((one) => Object.hasOwn(this, one))) {
+      const value = Reflect.get(this, name);
+      Reflect.deleteProperty(this, name);
+      Reflect.set(this, name, value);
+    }
+    new IntersectionObserver((entries) => {
+      this.#isOnScreen = (entries.at(-1)?.intersectionRatio ?? 0) >= SEEN;
+      this.#run?.chat?.page.read();
+    }, { threshold: SEEN }).observe(this.#shell.place);
+  }
+
+  // ---- properties ----
+
+  /** Like the attribute, but the token is not written into the document. */
+  get token() {
+    return this.#token;
+  }
+
+  set token(token) {
+    const value = token?.trim() ?? null;
+    if (value === this.#token) return;
+    this.#token = value;
+    if (!value) this.#end();
+    else if (value !== this.#run?.session.token) this.#run?.session.connect(value);
+    this.#later();
+  }
+
+  /** Returns a new token. It is called if there is none, or if the node refuses the last one. */
+  get getToken() {
+    return this.#getToken;
+  }
+
+  set getToken(callback) {
+    const isFirst = !this.#getToken;
+    this.#getToken = callback ?? null;
+    if (!callback && !this.#token) this.#end();
+    else if (callback && isFirst && this.#state === 'failed') this.#retry();
+    this.#later();
+  }
+
+  /** Returns the names and pictures of users. They replace those of the node. */
+  get getUsers() {
+    return this.#getUsers;
+  }
+
+  set getUsers(callback) {
+    const isFirst = !this.#getUsers;
+    this.#getUsers = callback ?? null;
+    if (isFirst) this.#run?.chat?.page.names.reload();
+  }
+
+  /** Draws the application's own messages, by class. */
+  get renderers() {
+    return this.#renderers;
+  }
+
+  set renderers(table) {
+    this.#renderers = table ?? {};
+    this.#later();
+  }
+
+  get state() {
+    return this.#state;
+  }
+
+  /** Id of the user; null before `ready`. */
+  get user() {
+    return this.#run?.who?.user ?? null;
+  }
+
+  get unread() {
+    return this.#unread ?? 0;
+  }
+
+  // ---- methods ----
+
+  /** Shows a conversation, and opens a floating chat. @param {Address} [address] default: the one that is shown, or the list */
+  async open(address) {
+    const key = address ? this.#keyOf(address) : '';
+    if (key && this.#only) this.#only = key;
+    this.#expand(true);
+    const chat = await this.#chat();
+    await this.#update();
+    if (key && !this.#only) await chat.open(key);
+    if (this.#isFloating && this.#isExpanded) chat.focus();
+  }
+
+  /** Closes a floating chat. */
+  close() {
+    this.#expand(false);
+  }
+
+  /**
+   * @param {string | {type: string, content: any}} message a text, or a message as in the SDK's `send`
+   * @param {Address} [address] default: the conversation that is shown
+   * @returns {Promise<Message>} resolves when the node has stored it
+   */
+  async send(message, address) {
+    const chat = await this.#chat();
+    const key = address ? this.#keyOf(address) : this.#only || chat.page.store.open;
+    if (!key) throw new TypeError('no conversation is open. Name one, such as { with: "bo" }');
+    return /** @type {Promise<any>} */ (chat.send(key, typeof message === 'string' ? { type: 'RC:TxtMsg', content: { content: message } } : message));
+  }
+
+  /** The element's session as an object of the SDK, for what the element has no method. */
+  async getClient() {
+    return (await this.#chat()).page.sdk;
+  }
+
+  /** @param {Address} address */
+  #keyOf(address) {
+    const key = keyFrom((name) => Reflect.get(Object(address), name));
+    if (!key) throw new TypeError(`a conversation is an object with one of ${ADDRESS_NAMES.join(', ')}, such as { with: "bo" }`);
+    return key;
+  }
+
+  /** Waits for the session, and loads the chat. Rejects if the session fails. */
+  async #chat() {
+    for (;;) {
+      if (!this.#isQueued && (this.#state === 'failed' || !this.#run)) throw errorOf(this.#failure?.code ?? 'closed', this.#failure?.message ?? 'the element has no session');
+      if (this.#run?.chat) return this.#run.chat;
+      if (this.#run?.who) await this.#load(this.#run);
+      else await new Promise((resolve) => this.#waiting.push(() => resolve(null)));
+    }
+  }
+
+  // ---- the life of the element ----
+
+  connectedCallback() {
+    this.#later();
+  }
+
+  disconnectedCallback() {
+    this.#later();
+  }
+
+  /** @param {string} name @param {string | null} old @param {string | null} value */
+  attributeChangedCallback(name, old, value) {
+    if (value === old) return;
+    if (name === 'token') this.token = value;
+    if (name === 'url') this.#end();
+    if (ADDRESS_NAMES.includes(name)) this.#only = keyFrom((one) => this.getAttribute(one));
+    this.#later();
+  }
+
+  /** Frameworks set attributes one by one, and move elements by removing them. */
+  #later() {
+    if (!this.#isQueued) queueMicrotask(() => this.#update());
+    this.#isQueued = true;
+  }
+
+  async #update() {
+    this.#isQueued = false;
+    if (!this.isConnected) this.#end();
+    else if (!this.#run) this.#begin(this.#token ?? '');
+    const run = this.#run;
+    const isWanted = !this.#isFloating || this.#isExpanded;
+    if (run && isWanted) parts.element().catch(() => {}); // while the session begins
+    if (run?.who && isWanted && !this.#fault) this.#load(run).catch(() => {});
+    if (run?.recount && !run.counting.signal.aborted) run.recount();
+    const isOther = run?.chat && run.entered !== this.#only;
+    run?.chat?.configure(this.#settings);
+    if (isOther) this.#fault = null;
+    this.#draw();
+    if (isOther) await this.#enterRooms(run);
+  }
+
+  /** @param {string} token '': asks the application */
+  #begin(token) {
+    if (!isSupported()) return this.#changed('failed', { code: 'old_browser', message: 'this browser is too old' });
+    if (!token && !this.#getToken) return this.#token === null ? undefined : this.#changed('failed', { code: 'no_token', message: 'the token is empty' });
+    try {
+      const session = new Session(this.getAttribute('url') || undefined, {
+        getToken: () => this.#getToken,
+        connected: (who, accepted) => this.#connected(run, who, accepted),
+        changed: (state, failure) => this.#changed(state, failure),
+      });
+      /** @type {Run} */
+      const run = { session, ended: new AbortController(), counting: new AbortController() };
+      this.#run = run;
+      this.#failure = null;
+      session.link.addEventListener('message', ({ detail }) => detail.status || this.#emit('message', detail));
+      session.connect(token);
+    } catch (e) {
+      this.#changed('failed', { code: 'no_url', message: `The attribute url needs the address of a node: ${e instanceof Error ? e.message : e}` });
+    }
+  }
+
+  #end() {
+    const run = this.#run;
+    this.#run = this.#failure = this.#fault = null;
+    this.#open = '';
+    run?.counting.abort();
+    run?.ended.abort();
+    run?.session.end();
+    if (this.#unread) this.#count(0);
+    this.#unread = null;
+    this.#changed('idle', null);
+  }
+
+  /** @param {Run} run @param {NonNullable<Run['who']>} who @param {string} token */
+  #connected(run, who, token) {
+    if (run.who?.user === who.user) return this.#enterRooms(run);
+    if (run.who) {
+      // Nothing of the previous user stays.
+      this.#end();
+      return this.#begin(token);
+    }
+    run.who = who;
+    if (this.#isFloating && !this.#isExpanded) run.recount = countUnread(run.session.link, () => this.#only, (total) => this.#count(total), run.counting.signal);
+    this.#later();
+    this.#emit('ready', { user: who.user });
+  }
+
+  /** @param {import('./types.js').State} state @param {Failure | null} failure stays until there is a session or another failure */
+  #changed(state, failure) {
+    const isNew = failure && failure.code !== this.#failure?.code;
+    const old = this.#state;
+    this.#state = state;
+    this.#failure = state === 'connected' ? null : failure ?? this.#failure;
+    this.#draw();
+    if (state !== old) this.#emit('state', { state });
+    if (isNew) this.#report(failure);
+  }
+
+  #retry() {
+    const run = this.#run;
+    const isConnected = this.#state !== 'failed';
+    this.#failure = this.#fault = null;
+    if (run && isConnected) this.#enterRooms(run);
+    else run?.session.connect(run.session.token);
+    this.#later();
+  }
+
+  // ---- the chat ----
+
+  /** @param {Run} run @returns {Promise<void>} */
+  #load(run) {
+    return (run.loading ??= this.#mount(run).catch((e) => {
+      run.loading = undefined;
+      this.#reportFault(run, 'load_failed', e);
+      throw e;
+    }));
+  }
+
+  /** @param {Run} run */
+  async #mount(run) {
+    const { Interface, style } = await parts.element();
+    const { who, session, ended: { signal } } = run;
+    if (!who || signal.aborted) return;
+    if (!this.#hasStyle) addStyle(this.#shell.root, style);
+    this.#hasStyle = true;
+    const chat = new Interface({ element: this, parent: this.#shell.place, link: session.link, who, signal, host: {
+      isVisible: () => this.#isOnScreen && !this.#shell.panel.hidden,
+      reveal: () => this.#expand(true),
+      drawn: (unread, open) => this.#drawn(run, unread, open),
+      renew: () => session.renew(),
+      supply: (ids) => this.#getUsers?.(ids) ?? [],
+    } });
+    chat.configure(this.#settings);
+    await chat.start();
+    if (signal.aborted) return;
+    run.chat = chat;
+    chat.configure(this.#settings);
+    this.#draw();
+    run.entered = '';
+    if (this.#only) await this.#enterRooms(run);
+  }
+
+  /** @param {Run} run */
+  async #enterRooms(run) {
+    const only = this.#only;
+    if (run.chat) run.entered = only;
+    await run.chat?.enterRooms().catch((e) => only === this.#only && this.#reportFault(run, 'room_failed', e));
+  }
+
+  /** @param {Run} run @param {number | null} unread @param {string} open */
+  #drawn(run, unread, open) {
+    if (unread !== null) {
+      run.counting.abort();
+      this.#count(unread);
+    }
+    if (open === this.#open) return;
+    this.#open = open;
+    this.#emit('conversation', addressOf(open));
+  }
+
+  /** @param {number} total */
+  #count(total) {
+    if (total === this.#unread) return;
+    this.#unread = total;
+    this.#draw();
+    this.#emit('unread', { total });
+  }
+
+  /** @param {boolean} expanded */
+  #expand(expanded) {
+    if (!this.#isFloating || expanded === this.#isExpanded) return;
+    this.#isExpanded = expanded;
+    if (!expanded) this.#run?.chat?.hide();
+    this.#later();
+    this.#draw();
+    this.#emit('toggle', { expanded });
+  }
+
+  // ---- drawing and events ----
+
+  get #isFloating() {
+    return (this.getAttribute('floating') ?? 'false') !== 'false';
+  }
+
+  /** @returns {import('./interface.js').Settings} */
+  get #settings() {
+    const language = this.closest('[lang]')?.getAttribute('lang') || navigator.language;
+    const theme = this.getAttribute('theme');
+    return {
+      lang: /^zh\b|^zh_/iu.test(language) ? 'zh' : 'en',
+      theme: theme === 'dark' || theme === 'auto' ? theme : 'light',
+      disable: this.getAttribute('disable') ?? '',
+      only: this.#only,
+      renderers: this.#renderers,
+    };
+  }
+
+  #draw() {
+    const { lang, theme } = this.#settings;
+    const run = this.#run;
+    // A chat that is shown reports a lost connection itself.
+    const failure = this.#fault ?? (run?.chat && this.#failure?.code === 'network' ? null : this.#failure);
+    const notice = failure?.code ?? (!run ? 'no_token' : run.chat ? '' : 'connecting');
+    const canRetry = Boolean(run && failure) && failure?.code !== 'network' && notice !== 'no_url';
+    this.#shell.draw({ lang, theme, isFloating: this.#isFloating, isExpanded: this.#isExpanded, unread: this.unread, notice, canRetry });
+    run?.chat?.ui.measure();
+    for (const resume of this.#waiting.splice(0)) resume();
+  }
+
+  /** @param {Run} run @param {string} name @param {unknown} e its cause */
+  #reportFault(run, name, e) {
+    if (run !== this.#run) return;
+    this.#fault = { code: name, message: e instanceof Error ? `${code(e)}: ${e.message}` : '' };
+    this.#draw();
+    this.#report(this.#fault);
+  }
+
+  /** A failure can be known before the scripts after the element have added their listeners. @param {Failure} failure */
+  #report(failure) {
+    console.warn(`hongyan-chat: ${failure.code}: ${failure.message}`);
+    const emit = () => this.#emit('error', failure);
+    const [navigation] = /** @type {PerformanceNavigationTiming[]} */ (performance.getEntriesByType('navigation'));
+    if (document.readyState === 'complete' || navigation?.domContentLoadedEventStart) emit();
+    else document.addEventListener('DOMContentLoaded', emit, { once: true });
+  }
+
+  /** @template {keyof Events} K @param {K} name @param {Events[K]} detail */
+  #emit(name, detail) {
+    this.dispatchEvent(new CustomEvent(name, { detail }));
+  }
+}
+
+if (globalThis.customElements && !customElements.get('hongyan-chat')) customElements.define('hongyan-chat', HongyanChat);

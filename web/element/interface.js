@@ -1,0 +1,127 @@
+/**
+ * The chat within the element: the same as that of the page (page.js), with the settings of the element. It is loaded when it is needed.
+ */
+
+import { Texts } from '../language.js';
+import { KIND, parseKey } from '../model/conversation.js';
+import { Page } from '../page.js';
+import { local, session } from '../storage.js';
+import style from '../styles.css';
+import { h } from '../view/dom.js';
+import { player } from '../view/player.js';
+import { Ui } from '../view/ui.js';
+import { Renderers } from './renderers.js';
+
+/**
+ * @typedef {object} Settings
+ * @property {'en' | 'zh'} lang
+ * @property {import('../view/ui.js').Theme} theme
+ * @property {string} disable
+ * @property {string} only key of the only conversation, or ''
+ * @property {Record<string, import('./types.js').Renderer>} renderers
+ *
+ * @typedef {object} Place
+ * @property {Element} element
+ * @property {HTMLElement} parent
+ * @property {import('../../sdk/js/link.js').Link} link
+ * @property {{user: string, name: string, portrait: string}} who
+ * @property {AbortSignal} signal
+ * @property {Pick<import('../page.js').Host, 'isVisible' | 'reveal' | 'drawn' | 'supply' | 'renew'>} host
+ */
+
+export { style };
+
+export class Interface {
+  /** The settings with which the chat was last drawn. */
+  #drawn = '';
+
+  /** @param {Place} place */
+  constructor({ element, parent, link, who, signal, host }) {
+    // No key is one of the chat page, or of another user.
+    const scope = ` element ${link.url} ${who.user}`;
+    const frame = h('div', { class: 'frame', tabindex: -1 });
+    parent.append(frame);
+    this.ui = new Ui({ frame, texts: new Texts('en'), preferences: local.part(scope), signal });
+    this.ui.renderers = new Renderers(element, frame, signal);
+    this.page = new Page(this.ui, link, {
+      ...host,
+      connected: Promise.resolve(who),
+      // The application's logout is unknown, so nothing that the user has written outlasts the tab.
+      keeping: { login: session.part(scope), tab: session.part(scope), isValid: () => true, snapshot: false },
+      notifying: { worker: '', scope: ` ${link.url}` },
+      logo: '',
+    });
+    signal.addEventListener('abort', () => {
+      this.page.stop();
+      frame.remove();
+    });
+  }
+
+  /** @param {Settings} settings */
+  configure({ lang, theme, disable, only, renderers }) {
+    const { ui, page } = this;
+    ui.disabled = new Set(disable.split(/[\s,]+/u));
+    ui.renderers?.use(renderers);
+    ui.setTheme(theme);
+    ui.texts.use(lang);
+    page.showOnly(only);
+    // Frameworks pass a new object of renderers with each rendering. Drawing again would lose the state of their nodes.
+    const drawn = JSON.stringify([disable, Object.keys(renderers)]);
+    if (drawn !== this.#drawn) page.renderAll();
+    this.#drawn = drawn;
+  }
+
+  /** @returns {Promise<void>} resolves when the chat is shown */
+  start() {
+    return new Promise((resolve, reject) => this.page.start(resolve).catch(reject));
+  }
+
+  /** Joins a conversation if it is a chatroom. @param {string} key @param {boolean} [again] the session is new */
+  async #enter(key, again = false) {
+    const { kind, target } = parseKey(key);
+    const { store, rooms, only } = this.page;
+    if (kind === KIND.room && (again || !store.conversations.has(key))) await rooms.join(target, { remember: !only });
+  }
+
+  /** Joins the chatrooms of a new session, and shows the one that the element names. */
+  async enterRooms() {
+    const { page } = this;
+    const { only } = page;
+    if (!only) return page.rooms.restore();
+    await this.#enter(only, true);
+    if (only === page.only) page.open(only, 'none');
+    else if (parseKey(only).kind === KIND.room) await page.rooms.leave(parseKey(only).target);
+  }
+
+  /** @param {string} key */
+  async open(key) {
+    await this.#enter(key);
+    this.page.open(this.page.actions.conversation(key).key, 'none');
+  }
+
+  /** A floating chat was closed. It must neither record nor play unseen. */
+  hide() {
+    this.ui.closeMenu?.();
+    this.page.composer?.discardRecording();
+    player(this.ui).stop();
+    for (const video of this.ui.frame.querySelectorAll('video')) video.pause();
+  }
+
+  /** On a phone, the text field would bring up the keyboard. */
+  focus() {
+    const { page, ui } = this;
+    if (page.store.open && !ui.dialogs.length && matchMedia('(hover: hover)').matches) page.composer?.focus();
+    if (!ui.frame.contains(ui.focused)) ui.frame.focus({ preventScroll: true });
+  }
+
+  /** @param {string} key @param {{type: string, content: any}} message with further options of the SDK */
+  async send(key, message) {
+    const { client, chat } = this.page;
+    await this.#enter(key);
+    const addressed = { ...message, ...parseKey(key) };
+    const result = client.send(addressed);
+    const isStored = !('status' in message && message.status) && !('stored' in message && message.stored === false);
+    if (isStored && typeof message.type === 'string' && message.content !== undefined) chat.follow({ ...addressed, result });
+    return result;
+  }
+}

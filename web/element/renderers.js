@@ -1,0 +1,75 @@
+/**
+ * Lets the application draw the messages of its own classes.
+ *
+ * Its nodes are children of the element, and a slot shows each in its bubble. The application's style sheets therefore apply to them.
+ */
+
+import { h } from '../view/dom.js';
+
+/** @typedef {import('../model/types.js').Message} Message */
+
+export class Renderers {
+  /** @type {Record<string, import('./types.js').Renderer>} */
+  #table = {};
+  /** The children of the element, by their slots. @type {Map<HTMLSlotElement, HTMLElement>} */
+  #children = new Map();
+  #count = 0;
+
+  /** @param {Element} element @param {HTMLElement} frame @param {AbortSignal} signal */
+  constructor(element, frame, signal) {
+    this.element = element;
+    const observer = new MutationObserver(() => this.#remove((slot) => !frame.contains(slot)));
+    observer.observe(frame, { childList: true, subtree: true });
+    signal.addEventListener('abort', () => {
+      observer.disconnect();
+      this.#remove(() => true);
+    });
+  }
+
+  /** @param {Record<string, import('./types.js').Renderer>} table by class */
+  use(table) {
+    this.#table = table;
+  }
+
+  /** @param {(slot: HTMLSlotElement) => boolean} isGone */
+  #remove(isGone) {
+    for (const [slot, child] of this.#children) if (isGone(slot) && this.#children.delete(slot)) child.remove();
+  }
+
+  /** @param {Message} m */
+  draws(m) {
+    return !m.recalled && Object.hasOwn(this.#table, m.type);
+  }
+
+  /** Changes when the message has to be drawn again. @param {Message & {expansion?: object}} m */
+  version(m) {
+    return this.draws(m) ? JSON.stringify([m.id, m.content, m.expansion]) : '';
+  }
+
+  /** @param {Message} m @returns {HTMLElement | null} */
+  draw(m) {
+    const node = this.#call('render', m);
+    if (!node) return null;
+    const name = `message-${++this.#count}`;
+    const [slot, child] = [h('slot', { name }), h('div', { slot: name }, node)];
+    this.#children.set(slot, child);
+    this.element.append(child);
+    return slot;
+  }
+
+  /** @param {Message} m */
+  preview(m) {
+    const line = this.#call('preview', m);
+    return typeof line === 'string' ? line : '';
+  }
+
+  /** Others choose the content, so an exception concerns only this message. @param {'render' | 'preview'} name @param {Message} m */
+  #call(name, m) {
+    try {
+      return this.draws(m) ? this.#table[m.type][name]?.(/** @type {any} */ ({ ...m })) : null;
+    } catch (error) {
+      console.error(error);
+      return null;
+    }
+  }
+}

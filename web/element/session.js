@@ -1,0 +1,116 @@
+/**
+ * The session of an element: gets and renews its token, and finds out why there is no connection.
+ */
+
+import { Link } from '../../sdk/js/link.js';
+import { code, needsNewToken } from '../errors.js';
+
+/**
+ * @typedef {{code: string, message: string}} Failure
+ *
+ * @typedef {object} Owner
+ * @property {() => (() => string | Promise<string>) | null} getToken returns the application's callback
+ * @property {(who: {user: string, name: string, portrait: string}, token: string) => void} connected
+ * @property {(state: import('./types.js').State, failure: Failure | null) => void} changed
+ */
+
+/** A ban can end, and a back end can recover. */
+const PASSING = new Set(['banned', 'token_failed']);
+/** First and longest pause before such a failure is tried again, ms. */
+const FIRST_PAUSE = 2000;
+const MAX_PAUSE = 60_000;
+/** Time for the application's callback, and for the question whether the origin is allowed, ms. */
+const TIMEOUT = 20_000;
+
+export class Session {
+  /** The last token that was tried. */
+  token = '';
+  /** Number of the newest attempt. Earlier ones stop. */
+  #turn = 0;
+  /** Attempts in a row that have not reached a node. */
+  #misses = 0;
+  #pause = FIRST_PAUSE;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #timer;
+
+  /** @param {string | undefined} url @param {Owner} owner */
+  constructor(url, owner) {
+    this.owner = owner;
+    this.link = new Link({ url });
+    this.link.addEventListener('kick', ({ detail }) => (needsNewToken(detail) && owner.getToken() ? this.connect('') : this.#fail(detail)));
+    this.link.addEventListener('state', ({ detail: { state } }) => {
+      if (state === 'waiting') return this.#missed();
+      if (state !== 'connected') return;
+      this.#misses = 0;
+      owner.changed('connected', null);
+    });
+  }
+
+  /** @param {string} token '': asks the application for one @returns {Promise<boolean>} whether it has succeeded */
+  async connect(token) {
+    const turn = ++this.#turn;
+    clearTimeout(this.#timer);
+    this.owner.changed('connecting', null);
+    try {
+      const tried = token || (await this.#newToken());
+      if (turn !== this.#turn) return false;
+      this.token = tried;
+      this.link.driver.disconnect(true);
+      const who = await this.link.connect(tried);
+      if (turn !== this.#turn) return false;
+      this.#pause = FIRST_PAUSE;
+      this.owner.connected(who, tried);
+      return true;
+    } catch (e) {
+      if (turn !== this.#turn) return false;
+      if (token && needsNewToken(e) && this.owner.getToken()) return this.connect('');
+      this.#fail(e);
+      return false;
+    }
+  }
+
+  /** Connects with a new token, if the application has a callback. */
+  async renew() {
+    return Boolean(this.owner.getToken()) && this.connect('');
+  }
+
+  /** Messages that are not sent yet wait for the user's next session in this browser. */
+  end() {
+    this.#turn++;
+    clearTimeout(this.#timer);
+    this.link.driver.disconnect(true);
+  }
+
+  async #newToken() {
+    try {
+      const late = new Promise((_, reject) => setTimeout(reject, TIMEOUT, new Error('it has not returned in time')));
+      const token = await Promise.race([this.owner.getToken()?.(), late]);
+      if (typeof token !== 'string' || !token.trim()) throw new Error('it has to return the token as a string');
+      return token.trim();
+    } catch (e) {
+      throw Object.assign(new Error(`getToken has failed: ${e instanceof Error ? e.message : e}`), { code: 'token_failed' });
+    }
+  }
+
+  /** @param {unknown} e */
+  #fail(e) {
+    this.end();
+    this.owner.changed('failed', { code: code(e), message: e instanceof Error ? e.message : '' });
+    if (!PASSING.has(code(e))) return;
+    this.#timer = setTimeout(() => this.connect(code(e) === 'banned' ? this.token : ''), this.#pause);
+    this.#pause = Math.min(2 * this.#pause, MAX_PAUSE);
+  }
+
+  /** To a page, a node that refuses its origin looks unreachable. Only `/v1/nodes` tells it the reason. */
+  async #missed() {
+    const { url, driver } = this.link;
+    const turn = this.#turn;
+    // One lost connection is no outage yet.
+    if (++this.#misses < 2 && driver.session.user !== null) return this.owner.changed('waiting', null);
+    const response = await fetch(`${url}/v1/nodes`, { cache: 'no-store', credentials: 'omit', signal: AbortSignal.timeout(TIMEOUT) }).catch(() => null);
+    const refusal = response?.status === 403 && (await response.json().catch(() => null));
+    if (turn !== this.#turn || driver.state === 'connected' || driver.state === 'closed') return;
+    if (refusal?.code === 'origin_not_allowed') this.#fail(Object.assign(new Error(refusal.msg), { code: refusal.code }));
+    else this.owner.changed('waiting', { code: 'network', message: `cannot connect to ${url}` });
+  }
+}

@@ -1,0 +1,108 @@
+/**
+ * What the element shows around the chat and in its place: the floating button, and why there is no chat.
+ */
+
+import { countText } from '../format.js';
+import style from './shell.css';
+import { text } from './texts.js';
+
+/**
+ * @typedef {object} View
+ * @property {'en' | 'zh'} lang
+ * @property {import('../view/ui.js').Theme} theme
+ * @property {boolean} isFloating
+ * @property {boolean} isExpanded
+ * @property {number} unread
+ * @property {string} notice key of the text that replaces the chat; '': none
+ * @property {boolean} canRetry
+ */
+
+const BUBBLE = 'M12 4c-4.7 0-8.5 3.2-8.5 7.2 0 2.1 1 3.9 2.7 5.2L5.5 20l3.9-1.9c.8.2 1.7.3 2.6.3 4.7 0 8.5-3.2 8.5-7.2S16.7 4 12 4z';
+const CLOSE = 'M6 6l12 12M18 6L6 18';
+const SVG = 'http://www.w3.org/2000/svg';
+/** With Ctrl or ⌘, these keys edit a text. */
+const EDITING = /^(?:[acvxyz]|Arrow\w+|Home|End|Backspace|Delete|Enter)$/iu;
+
+/** @template {keyof HTMLElementTagNameMap} K @param {K} tag @param {string} name its class @param {...Node} children */
+function create(tag, name, ...children) {
+  const el = Object.assign(document.createElement(tag), { className: name });
+  el.append(...children);
+  return el;
+}
+
+/** Unlike a `style` element, it needs no permission of the Content Security Policy. @param {ShadowRoot} root @param {string} css */
+export function addStyle(root, css) {
+  const sheet = new CSSStyleSheet();
+  sheet.replaceSync(css);
+  root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
+}
+
+/** Whether a key is the chat's alone. The page sees only the element as its target, and would take it for a shortcut. @param {KeyboardEvent} e */
+function isOwnKey(e) {
+  const [target] = e.composedPath();
+  const isTyping = target instanceof Element && target.matches('input, textarea, select');
+  const isCommand = (e.ctrlKey || e.metaKey) && !e.altKey && !EDITING.test(e.key);
+  const isPress = (e.key === 'Enter' || e.key === ' ') && target instanceof Element && target.matches('button, a');
+  return e.defaultPrevented || e.isComposing || isPress || (isTyping && !isCommand && !/^(?:Escape|Tab|F\d+)$/u.test(e.key));
+}
+
+export class Shell {
+  #message = create('p', 'shell-message');
+  #retry = create('button', 'shell-retry');
+  #notice = create('div', 'shell-notice', this.#message, this.#retry);
+  /** Takes the frame of the chat. */
+  place = create('div', 'shell-place');
+  panel = create('div', 'shell-panel', this.place, this.#notice);
+  #path = document.createElementNS(SVG, 'path');
+  #count = create('span', 'shell-count');
+  #button = create('button', 'shell-button', document.createElementNS(SVG, 'svg'), this.#count);
+  #shell = create('div', 'shell', this.#button, this.panel);
+
+  /** @param {ShadowRoot} root @param {{toggle(): void, retry(): void, prepare(): void}} actions `prepare`: the user is about to open the chat */
+  constructor(root, actions) {
+    if ('adoptedStyleSheets' in root) addStyle(root, style);
+    this.#button.firstElementChild?.setAttribute('viewBox', '0 0 24 24');
+    this.#button.firstElementChild?.append(this.#path);
+    this.#button.setAttribute('part', 'button');
+    this.panel.setAttribute('part', 'panel');
+    this.panel.setAttribute('role', 'region');
+    this.#message.setAttribute('role', 'status');
+    this.#button.addEventListener('click', actions.toggle);
+    this.#button.addEventListener('pointerenter', actions.prepare);
+    this.#retry.addEventListener('click', actions.retry);
+    root.append(this.#shell);
+    this.root = root;
+    this.toggle = actions.toggle;
+    // On the element, because the chat's own listeners on the root have to come first.
+    for (const name of ['keydown', 'keypress', 'keyup']) root.host.addEventListener(name, (e) => this.#key(/** @type {KeyboardEvent} */ (e)));
+  }
+
+  /** @param {KeyboardEvent} e */
+  #key(e) {
+    if (e.type === 'keydown' && e.key === 'Escape' && !e.defaultPrevented && !e.isComposing && this.#button.ariaExpanded === 'true') {
+      e.preventDefault();
+      this.toggle();
+    }
+    if (isOwnKey(e)) e.stopPropagation();
+  }
+
+  /** @param {View} view */
+  draw({ lang, theme, isFloating, isExpanded, unread, notice, canRetry }) {
+    const hadFocus = this.panel.contains(this.root.activeElement);
+    this.#shell.lang = lang === 'zh' ? 'zh-CN' : 'en';
+    this.#shell.className = `shell shell-${theme}${isFloating ? ' shell-floating' : ''}`;
+    this.panel.hidden = isFloating && !isExpanded;
+    this.panel.setAttribute('aria-label', this.root.host.getAttribute('label') || text(lang, 'chat'));
+    this.place.hidden = notice !== '';
+    this.#notice.hidden = notice === '';
+    const message = notice && text(lang, notice);
+    if (this.#message.textContent !== message) this.#message.textContent = message;
+    Object.assign(this.#retry, { hidden: !canRetry, textContent: text(lang, 'retry') });
+    this.#button.hidden = !isFloating;
+    this.#button.setAttribute('aria-expanded', String(isFloating && isExpanded));
+    this.#button.setAttribute('aria-label', text(lang, unread ? 'unread' : 'chat', countText(unread)));
+    this.#path.setAttribute('d', isExpanded ? CLOSE : BUBBLE);
+    Object.assign(this.#count, { hidden: !unread || isExpanded, textContent: countText(unread) });
+    if (hadFocus && this.panel.hidden) this.#button.focus({ preventScroll: true });
+  }
+}

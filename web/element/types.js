@@ -1,0 +1,47 @@
+/**
+ * The types of the element's interface. docs/element.md explains them.
+ */
+
+/** @typedef {import('../../sdk/js/message.js').Message} Message */
+
+/**
+ * A function that the attribute `disable` can switch off.
+ *
+ * @typedef {'new-chat' | 'search' | 'settings' | 'header' | 'options' | 'files' | 'voice' | 'emoji' | 'reply' | 'forward' | 'edit' | 'reactions'
+ *   | 'recall' | 'delete' | 'sound' | 'notifications'} Feature
+ */
+
+/** A conversation: one of these ids. @typedef {{with?: string, group?: string, discussion?: string, room?: string, system?: string}} Address */
+
+/**
+ * The attributes, for frameworks that check them.
+ *
+ * @typedef {Address & {url?: string, token?: string, floating?: boolean, lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string}} Attributes
+ */
+
+/** @typedef {{id: string, name?: string, portrait?: string}} User */
+
+/**
+ * Draws the messages of one class. The content is any JSON that a user has sent.
+ *
+ * @typedef {object} Renderer
+ * @property {(message: Message) => Node | string | null} render null: the chat draws it
+ * @property {(message: Message) => string} [preview] one line, for the list, quotes and notifications
+ */
+
+/** @typedef {'idle' | 'connecting' | 'connected' | 'waiting' | 'failed'} State */
+
+/**
+ * The `detail` of each event, by its name.
+ *
+ * @typedef {object} Events
+ * @property {{user: string}} ready
+ * @property {{state: State}} state
+ * @property {{code: string, message: string}} error
+ * @property {{total: number}} unread
+ * @property {Message} message
+ * @property {Address} conversation
+ * @property {{expanded: boolean}} toggle
+ */
+
+export {};

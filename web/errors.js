@@ -1,0 +1,14 @@
+/**
+ * The codes of errors. The SDK, the server and the page use the same ones.
+ */
+
+/** The error's code, or `unknown`. @param {unknown} e */
+export function code(e) {
+  return e && typeof e === 'object' && 'code' in e && typeof e.code === 'string' ? e.code : 'unknown';
+}
+
+/** Whether the same request can succeed later. @param {unknown} e */
+export const isPassing = (e) => ['network', 'busy', 'not_supported'].includes(code(e));
+
+/** Whether another token can help. @param {unknown} e */
+export const needsNewToken = (e) => ['bad_token', 'token_expired'].includes(code(e));

@@ -1,0 +1,226 @@
+/**
+ * The formatting within a line: code, links and emphasis. Pure.
+ *
+ * Invariants: the work grows with the length of the text alone; the depth of the result is limited; what is not understood stays text.
+ */
+
+import { webAddress } from '../format.js';
+import { linkAt, linkParts } from './link-finder.js';
+
+/**
+ * A part of a formatted text. `tag` is the name of its element. Only links have `href`; `bare`: the text of the link is its address.
+ *
+ * @typedef {string | {tag: Tag, children: Part[], href?: string, bare?: boolean, start?: number, align?: string, level?: number}} Part
+ * @typedef {'p' | 'heading' | 'pre' | 'blockquote' | 'ul' | 'ol' | 'li' | 'table' | 'tr' | 'th' | 'td' | 'hr' | 'br' | 'code' | 'em' | 'strong' | 'del' | 'a'} Tag
+ */
+
+/** A mark that has not been closed yet, and what has followed it. @typedef {{mark: string, isAmbiguous: boolean, children: Part[]}} Opening */
+
+const BACKTICK = '\x60';
+const MAX_OPEN = 12;
+const TOKEN = /\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
+/** The target of a link, with two levels of brackets, and a title. */
+const TARGET = /\( ?<?((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000})>?(?: "[^"\n]{0,500}")? ?\)/uy;
+const UNFINISHED_TARGET = /(?:\([^\s)]{0,4000})?$/uy;
+const WORD = /[\p{L}\p{N}]/u;
+
+/** Returns a function that finds the next run of as many backticks. Its positions have to increase. @param {string} text */
+function backtickFinder(text) {
+  /** Positions by length, the last one first. @type {Map<number, number[]>} */
+  const runs = new Map();
+  for (const { 0: run, index } of [...text.matchAll(/\x60+/gu)].reverse()) {
+    if (!runs.get(run.length)?.push(index)) runs.set(run.length, [index]);
+  }
+  return (/** @type {number} */ length, /** @type {number} */ from) => {
+    const positions = runs.get(length) ?? [];
+    while ((positions.at(-1) ?? Infinity) < from) positions.pop();
+    return positions.at(-1);
+  };
+}
+
+/** @param {string} text @returns {Part} */
+const code = (text) => ({ tag: 'code', children: [/^ .* $/su.test(text) && text.trim() ? text.slice(1, -1) : text] });
+
+/** @param {{text: string, href?: string}} link @returns {Part} */
+const bareLink = ({ text, href }) => (href ? { tag: 'a', href, bare: true, children: [text] } : text);
+
+/** The text without its formatting. @param {Part} part @returns {string} */
+export function plainText(part) {
+  if (typeof part === 'string') return part;
+  const isInline = ['code', 'em', 'strong', 'del', 'a'].includes(part.tag);
+  return part.children.map(plainText).join('') + (isInline ? '' : ' ');
+}
+
+/** Links cannot contain links. @param {Part} part @returns {Part} */
+function withoutLinks(part) {
+  if (typeof part === 'string') return part;
+  return part.tag === 'a' ? plainText(part) : { ...part, children: part.children.map(withoutLinks) };
+}
+
+/** Parses a text that is not Markdown: it has only code in backticks, and links. @param {string} text @returns {Part[]} */
+export function parsePlain(text) {
+  /** @type {Part[][]} */
+  const parts = [];
+  const next = backtickFinder(text);
+  let end = 0;
+  for (const { 0: run, index } of text.matchAll(/\x60+/gu)) {
+    const close = index >= end ? next(run.length, index + run.length) : undefined;
+    if (close === undefined) continue;
+    const inner = text.slice(index + run.length, close);
+    const isBlock = inner.includes('\n');
+    if (isBlock && run.length < 3) continue;
+    parts.push(linkParts(text.slice(end, isBlock && text[index - 1] === '\n' ? index - 1 : index)).map(bareLink));
+    // The word after the backticks names the language.
+    parts.push([isBlock ? { tag: 'pre', children: [inner.replace(/^[\w+#-]*\n(?=.)|\n$/gsu, '')] } : code(inner)]);
+    end = close + run.length + Number(isBlock && text[close + run.length] === '\n');
+  }
+  return [...parts.flat(), ...linkParts(text.slice(end)).map(bareLink)];
+}
+
+/**
+ * Parses a paragraph, a heading or a cell of Markdown.
+ *
+ * @param {string} text
+ * @param {boolean} isGrowing more text will follow, so marks that are open already have their effect
+ */
+export function parseInline(text, isGrowing) {
+  return new InlineParser(text, isGrowing).parse();
+}
+
+class InlineParser {
+  /** The first one is the whole text. @type {Opening[]} */
+  #open = [{ mark: '', isAmbiguous: false, children: [] }];
+  /** The end of what has been read. */
+  #at = 0;
+
+  /** @param {string} text @param {boolean} isGrowing */
+  constructor(text, isGrowing) {
+    this.text = text;
+    this.isGrowing = isGrowing;
+    this.nextBackticks = backtickFinder(text);
+  }
+
+  parse() {
+    const { text } = this;
+    const tokens = new RegExp(TOKEN);
+    for (let match; (match = tokens.exec(text)); tokens.lastIndex = this.#at) {
+      this.#add(text.slice(this.#at, match.index));
+      this.#at = match.index + match[0].length;
+      this.#token(match[0], match.index);
+    }
+    this.#add(text.slice(this.#at));
+    while (this.#open.length > 1) {
+      const { mark } = this.#top;
+      if (this.isGrowing && !mark.endsWith('[') && !this.#top.isAmbiguous) this.#close(mark.length);
+      else this.#abandon();
+    }
+    return this.#top.children;
+  }
+
+  get #top() {
+    return this.#open[this.#open.length - 1];
+  }
+
+  /** @param {Part} part */
+  #add(part) {
+    const { children } = this.#top;
+    if (typeof part === 'string' && typeof children.at(-1) === 'string') children[children.length - 1] += part;
+    else if (part) children.push(part);
+  }
+
+  /** @param {string} token @param {number} from */
+  #token(token, from) {
+    if (token[0] === '\\') this.#add(token[1]);
+    else if (token[0] === BACKTICK) this.#code(token);
+    else if ('*_~'.includes(token[0])) this.#emphasis(token, from);
+    else if (token.endsWith('[')) this.#begin(token, false);
+    else if (token === ']') this.#link();
+    else if (token.endsWith('>')) this.#add({ tag: 'br', children: [] });
+    else this.#address(token, from);
+  }
+
+  /** @param {string} run */
+  #code(run) {
+    const close = this.nextBackticks(run.length, this.#at) ?? (this.isGrowing ? this.text.length : undefined);
+    if (close === undefined) return this.#add(run);
+    if (close > this.#at) this.#add(code(this.text.slice(this.#at, close)));
+    this.#at = close + run.length;
+  }
+
+  /** A link without a text, possibly in angle brackets. @param {string} token @param {number} from */
+  #address(token, from) {
+    const start = token === '<' ? from + 1 : from;
+    const link = linkAt(this.text, start, '*_~');
+    const end = start + (link?.text.length ?? 0);
+    if (!link || (token === '<' && this.text[end] !== '>')) return this.#add(token);
+    this.#add(bareLink(link));
+    this.#at = token === '<' ? end + 1 : end;
+  }
+
+  /** @param {string} mark @param {boolean} isAmbiguous it could also have closed an emphasis */
+  #begin(mark, isAmbiguous) {
+    if (this.#open.length <= MAX_OPEN) this.#open.push({ mark, isAmbiguous, children: [] });
+    else this.#add(mark);
+  }
+
+  /** Turns the innermost open mark into text. */
+  #abandon() {
+    const { mark, children } = /** @type {Opening} */ (this.#open.pop());
+    for (const part of [mark, ...children]) this.#add(part);
+  }
+
+  #link() {
+    const depth = this.#open.findLastIndex(({ mark }) => mark.endsWith('['));
+    if (depth < 0) return this.#add(']');
+    const [target, unfinished] = [TARGET, UNFINISHED_TARGET].map((pattern) => {
+      pattern.lastIndex = this.#at;
+      return pattern.exec(this.text);
+    });
+    const href = webAddress(target?.[1]);
+    const isPending = this.isGrowing && !target && Boolean(unfinished?.[0]);
+    while (this.#open.length > depth + 1) this.#abandon();
+    if (!href && !isPending) {
+      this.#abandon();
+      return this.#add(']');
+    }
+    const { children } = /** @type {Opening} */ (this.#open.pop());
+    this.#at += (target ?? unfinished)?.[0].length ?? 0;
+    if (isPending) for (const part of children) this.#add(part);
+    else this.#add(children.length ? { tag: 'a', href, children: children.map(withoutLinks) } : bareLink({ text: href, href }));
+  }
+
+  /** Unlike in CommonMark, punctuation beside a mark does not matter, because Chinese has no spaces to add. @param {string} run @param {number} from */
+  #emphasis(run, from) {
+    const before = this.text.charAt(from - 1);
+    const after = this.text.charAt(this.#at);
+    const isMark = run[0] === '~' ? run.length === 2 : run.length <= 3;
+    const canOpen = isMark && /\S/u.test(after) && !(run[0] === '_' && WORD.test(before));
+    const canClose = isMark && /\S/u.test(before) && !(run[0] === '_' && WORD.test(after));
+    // At the end of a growing text, it can be half of a mark. All that is open is closed there anyway.
+    if (this.isGrowing && isMark && after === '' && !this.#top.isAmbiguous) return;
+    let left = run.length;
+    while (canClose && left > 0) {
+      // In `**a*b*c**`, the inner marks belong together.
+      const fits = (/** @type {Opening} */ { mark, isAmbiguous }) => mark[0] === run[0] && !((canOpen || isAmbiguous) && mark.length + run.length === 3);
+      const depth = this.#open.findLastIndex(fits);
+      if (depth < 0) break;
+      while (this.#open.length > depth + 1) this.#abandon();
+      left -= this.#close(left);
+    }
+    if (left > 0 && canOpen) this.#begin(run.slice(0, left), canClose && run.length === 1);
+    else this.#add(run.slice(0, left));
+  }
+
+  /** Closes the innermost emphasis, or a part of it. @param {number} available characters of the closing mark @returns {number} those used */
+  #close(available) {
+    const top = this.#top;
+    const used = Math.min(2, available, top.mark.length);
+    /** @type {Part} */
+    const part = { tag: top.mark[0] === '~' ? 'del' : used === 2 ? 'strong' : 'em', children: top.children };
+    top.mark = top.mark.slice(used);
+    top.children = [];
+    if (!top.mark) this.#open.pop();
+    this.#add(part);
+    return used;
+  }
+}

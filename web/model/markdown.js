@@ -1,0 +1,168 @@
+/**
+ * The blocks of Markdown: paragraphs, headings, code, quotes, lists, tables and rules. Pure.
+ *
+ * It reads what chat programs and language models write, not all of CommonMark: each line break counts, indented text is not code, and
+ * HTML stays text.
+ */
+
+import { parseInline } from './inline.js';
+
+/** @typedef {import('./inline.js').Part} Part */
+
+/** Deeper quotes and lists stay text. */
+const MAX_DEPTH = 8;
+
+const FENCE = /^([ \t]*)(\x60{3,}(?!.*\x60)|~{3,})/u;
+const HEADING = /^ {0,3}(#{1,6})(?: +|$)/u;
+const RULE = /^ {0,3}([-*_])(?: *\1){2,} *$/u;
+const QUOTE = /^ {0,3}> ?/u;
+const ITEM = /^([ \t]*)(?:[-*+]|(\d{1,9})[.)])(?: {1,4}|\t|$)/u;
+/** Within a paragraph, this is a year or an amount that ends a sentence. */
+const LARGE_NUMBER = /^\s*\d{3}/u;
+const ALIGNMENT = /^:?-+:?$/u;
+
+/** In columns. A tab has four. @param {string} line */
+const indentOf = (line) => line.slice(0, line.search(/[^ \t]|$/u)).replaceAll('\t', '    ').length;
+
+/** @param {string} line @param {number} columns */
+function unindent(line, columns) {
+  let at = 0;
+  for (let left = columns; left > 0 && (line[at] === ' ' || line[at] === '\t'); at++) left -= line[at] === ' ' ? 1 : 4;
+  return line.slice(at);
+}
+
+/** @param {string} line */
+const cellsOf = (line) => line.trim().replace(/^\||(?<!\\)\|$/gu, '').split(/(?<!\\)\|/u).map((cell) => cell.trim().replaceAll('\\|', '|'));
+
+/**
+ * @param {string} text
+ * @param {boolean} [isGrowing] more text will follow
+ */
+export function parseMarkdown(text, isGrowing = false) {
+  return new BlockParser(text.split(/\r\n?|\n/u), isGrowing, 0).parse();
+}
+
+class BlockParser {
+  /** The next line. */
+  #at = 0;
+
+  /** @param {string[]} lines @param {boolean} isGrowing @param {number} depth */
+  constructor(lines, isGrowing, depth) {
+    this.lines = lines;
+    this.isGrowing = isGrowing;
+    this.depth = depth;
+  }
+
+  parse() {
+    /** @type {Part[]} */
+    const blocks = [];
+    while (this.#at < this.lines.length) {
+      if (this.lines[this.#at].trim()) blocks.push((this.#reader() ?? this.#paragraph).call(this));
+      else this.#at++;
+    }
+    return blocks;
+  }
+
+  /** The method that reads the block at the next line; null for the text of a paragraph. @returns {(() => Part) | null} */
+  #reader() {
+    const line = this.lines[this.#at];
+    const canNest = this.depth < MAX_DEPTH;
+    if (FENCE.test(line)) return this.#code;
+    if (HEADING.test(line)) return this.#heading;
+    if (line.length < 200 && RULE.test(line)) return this.#rule;
+    if (canNest && QUOTE.test(line)) return this.#quote;
+    if (canNest && ITEM.test(line)) return this.#list;
+    return this.#isTable() ? this.#table : null;
+  }
+
+  /** Reads lines while they meet a condition. @param {(line: string) => unknown} belongs */
+  #take(belongs) {
+    const from = this.#at;
+    while (this.#at < this.lines.length && belongs(this.lines[this.#at])) this.#at++;
+    return this.lines.slice(from, this.#at);
+  }
+
+  /** Whether what has been read last can still grow. */
+  get #isOpen() {
+    return this.isGrowing && this.#at >= this.lines.length;
+  }
+
+  /** @param {string[]} lines */
+  #nested(lines) {
+    return new BlockParser(lines, this.#isOpen, this.depth + 1).parse();
+  }
+
+  /** @returns {Part} */
+  #paragraph() {
+    const lines = this.#take((line) => line.trim() && (!this.#reader() || (ITEM.test(line) && LARGE_NUMBER.test(line))));
+    return { tag: 'p', children: parseInline(lines.map((line) => line.trim()).join('\n'), this.#isOpen) };
+  }
+
+  /** @returns {Part} */
+  #heading() {
+    const line = this.lines[this.#at++];
+    const [marks, hashes] = HEADING.exec(line) ?? ['', ''];
+    return { tag: 'heading', level: hashes.length, children: parseInline(line.slice(marks.length).trim().replace(/ #+$/u, ''), this.#isOpen) };
+  }
+
+  /** @returns {Part} */
+  #rule() {
+    this.#at++;
+    return { tag: 'hr', children: [] };
+  }
+
+  /** Without a closing fence, it takes all lines. @returns {Part} */
+  #code() {
+    const [, indent, fence] = FENCE.exec(this.lines[this.#at++]) ?? [];
+    const lines = this.#take((line) => !(line.trim().startsWith(fence) && !line.trim().replaceAll(fence[0], '')));
+    if (this.#isOpen && fence.startsWith(lines.at(-1)?.trim() ?? ' ')) lines.pop();
+    this.#at++;
+    return { tag: 'pre', children: [lines.map((line) => unindent(line, indentOf(indent))).join('\n')] };
+  }
+
+  /** @returns {Part} */
+  #quote() {
+    return { tag: 'blockquote', children: this.#nested(this.#take((line) => QUOTE.test(line)).map((line) => line.replace(QUOTE, ''))) };
+  }
+
+  /** @returns {Part} */
+  #list() {
+    const start = ITEM.exec(this.lines[this.#at])?.[2];
+    /** @type {Part[]} */
+    const children = [];
+    while (this.#at < this.lines.length && this.#reader() === this.#list) {
+      const first = this.lines[this.#at];
+      const [marker, indent, number] = ITEM.exec(first) ?? [''];
+      if ((number === undefined) !== (start === undefined)) break;
+      this.#at++;
+      const rest = this.#take((line) => !line.trim() || indentOf(line) >= indentOf(indent) + 2);
+      const text = first.slice(marker.length).replace(/^\[([ x])\] /iu, (_, tick) => (tick === ' ' ? '☐ ' : '☑ '));
+      children.push({ tag: 'li', children: this.#nested([text, ...rest.map((line) => unindent(line, indentOf(indent) + marker.length - indent.length))]) });
+    }
+    return start === undefined ? { tag: 'ul', children } : { tag: 'ol', start: Number(start), children };
+  }
+
+  /** The row of dashes below the titles can be incomplete while it is being written. */
+  #isTable() {
+    const [titles, dashes = ''] = this.lines.slice(this.#at, this.#at + 2);
+    if (!titles.includes('|')) return false;
+    if (this.isGrowing && this.#at + 2 >= this.lines.length && titles.startsWith('|') && /^[|: -]*$/u.test(dashes)) return true;
+    return dashes.includes('|') && cellsOf(dashes).every((cell) => ALIGNMENT.test(cell));
+  }
+
+  /** @returns {Part} */
+  #table() {
+    const [titles, dashes = ''] = this.lines.slice(this.#at, (this.#at += 2));
+    const aligns = cellsOf(dashes).map((cell) => (!cell.endsWith(':') ? 'start' : cell.startsWith(':') ? 'center' : 'end'));
+    const rows = [titles, ...this.#take((line) => line.includes('|'))].map(cellsOf);
+    /** @type {(cells: string[], i: number) => Part} */
+    const row = (cells, i) => ({
+      tag: 'tr',
+      children: cells.map((cell, column) => {
+        const isLast = i === rows.length - 1 && column === cells.length - 1;
+        return { tag: i === 0 ? 'th' : 'td', align: aligns[column], children: parseInline(cell, isLast && this.#isOpen) };
+      }),
+    });
+    return { tag: 'table', children: rows.map(row) };
+  }
+}

@@ -1,0 +1,26 @@
+/**
+ * The keys under which a chat keeps its state in the browser.
+ */
+
+/** The open conversation, and the joined chatrooms. They belong to the tab. */
+export const OPEN = 'hongyan.open';
+export const ROOMS = 'hongyan.rooms';
+/** By conversation: the draft, the message to which it replies, and whom it mentions. */
+export const DRAFTS = 'hongyan.drafts';
+export const REPLIES = 'hongyan.replies';
+export const MENTIONS = 'hongyan.mentions';
+export const SNAPSHOT = 'hongyan.snapshot';
+
+/**
+ * @typedef {object} Keeping
+ * @property {import('../storage.js').SafeStorage} login for drafts and the snapshot
+ * @property {import('../storage.js').SafeStorage} tab
+ * @property {() => boolean} isValid false after a logout, also in another tab
+ * @property {boolean} snapshot whether to store messages for a start without a network
+ */
+
+/** Removes all of it. @param {Keeping} keeping */
+export function forgetStored({ login, tab }) {
+  for (const key of [OPEN, ROOMS]) tab.removeItem(key);
+  for (const key of [DRAFTS, REPLIES, MENTIONS, SNAPSHOT]) login.removeItem(key);
+}

@@ -1,0 +1,50 @@
+/** Text as people type it: folding, mentions, reactions, and what a forwarded message and a reply carry. */
+
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test } from 'node:test';
+import { applyAmendment } from '../../sdk/js/amendments.js';
+import { describe, preview } from '../model/content.js';
+import { fold } from '../model/fold.js';
+import { afterChange, findMentions, matching, mentionQuery } from '../model/mentions.js';
+import { forwarded, referenceTo } from '../model/replies.js';
+import { excerpt } from '../view/search.js';
+import { annsStore, message, ui } from './support/client.js';
+
+test('texts are folded as by the server', () => {
+  for (const [text, folded] of JSON.parse(readFileSync(new URL('../../tests/fixtures/folding.json', import.meta.url), 'utf8'))) assert.equal(fold(text), folded, text);
+  assert.deepEqual(matching([{ id: 'u1', name: 'Łukasz' }, { id: 'u2', name: 'Bo' }], 'luk').map(({ id }) => id), ['u1']);
+  assert.deepEqual(excerpt('to Đà Nẵng', 'da nang').filter(({ marked }) => marked).map(({ text }) => text), ['Đà', 'Nẵng']);
+});
+
+test('a chosen mention moves with its text, and ends when its name is changed', () => {
+  const chosen = [{ from: 0, to: 3, id: 'wang1' }, { from: 4, to: 7, id: 'wang2' }];
+  const after = (text, caret) => afterChange(chosen, '@王伟 @王伟 ', text, caret).map(({ id, from }) => `${id} ${from}`);
+  assert.deepEqual(after('hi @王伟 @王伟 ', 3), ['wang1 3', 'wang2 7']);
+  assert.deepEqual(after('@王伟 @王伟 ok', 10), ['wang1 0', 'wang2 4']);
+  assert.deepEqual(after('@王伟 ', 0), ['wang2 0']);
+  assert.deepEqual(after('@王伟 ', 4), ['wang1 0']);
+  assert.deepEqual(after('@王 @王伟 ', 2), ['wang2 3']);
+  assert.deepEqual(after('', 0), []);
+  assert.deepEqual(findMentions('@王伟 @王伟', [{ id: 'wang2', name: '王伟' }, { id: 'wang1', name: '王伟' }]).map(({ id }) => id), ['wang2', 'wang1']);
+  assert.deepEqual(mentionQuery('你好＠田', 4), { from: 2, query: '田' });
+});
+
+test('an emoji with and without its variation selector is one reaction, and an edit decides who is mentioned', () => {
+  const amend = (m, fields) => applyAmendment(m, { kind: 1, target: 'bo', id: m.id, at: 9, ...fields });
+  const liked = amend(amend(message(1), { what: 'react', emoji: '👍', by: 'bo', on: true }), { what: 'react', emoji: '👍\ufe0f', by: 'cy', on: true });
+  assert.deepEqual(liked.reactions.map(({ users }) => users), [['bo', 'cy']]);
+  assert.deepEqual(amend(liked, { what: 'react', emoji: '👍', by: 'cy', on: false }).reactions.map(({ users }) => users), [['bo']]);
+  assert.equal(amend(message(1, { mentioned: true }), { what: 'edit', content: { content: 'nobody' } }).mentioned, undefined);
+  assert.equal(amend(message(1), { what: 'edit', content: { content: '@Ann', mentionedInfo: { type: 2, userIdList: ['ann'] } } }).mentioned, true);
+});
+
+test('a forwarded message names its first author, and keeps caption and format, but not its quote', () => {
+  const photo = message(2, { type: 'RC:ImgMsg', content: { content: 'thumbnail', caption: 'Our logo', ...referenceTo(message(1)) } });
+  assert.equal(describe(photo).quote.id, 'm001');
+  assert.equal(preview(photo, ui.t, annsStore().people), '[Photo] Our logo');
+  const copy = forwarded(photo, 'ann');
+  assert.deepEqual(copy.content, { content: 'thumbnail', caption: 'Our logo', forwardedFrom: 'bo' });
+  assert.equal(forwarded(message(3, { ...copy, from: 'cy' }), 'ann').content.forwardedFrom, 'bo');
+  assert.deepEqual(forwarded(message(4, { mine: true, streamed: true }), 'ann').content, { content: 'text 4', format: 'markdown' });
+});

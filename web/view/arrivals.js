@@ -1,0 +1,43 @@
+/**
+ * Tells the user of a new message: with a sound, to screen readers, and with a notification if the tab is in the background.
+ */
+
+import { KIND } from '../model/conversation.js';
+import { previewIn } from './preview.js';
+
+/** How long the name of a new sender is awaited, ms. */
+const NAME_WAIT = 500;
+/** A notification waits this long, because the user may be reading in another tab, ms. */
+const READ_WAIT = 800;
+
+/** @param {import('../page.js').Page} page */
+export function announceArrivals(page) {
+  page.chat.addEventListener('arrived', (e) => {
+    const { message, key } = /** @type {CustomEvent} */ (e).detail;
+    if (!page.only || key === page.only) setTimeout(() => announce(page, message, key), page.store.people.knows(message.from) ? 0 : NAME_WAIT);
+  });
+}
+
+/** @param {import('../page.js').Page} page @param {import('../model/types.js').Message} m @param {string} key */
+function announce(page, m, key) {
+  const { ui, store, alerts } = page;
+  const c = store.conversations.get(key);
+  if (!c || (c.dnd && c.mention !== m.id) || ui.signal.aborted) return;
+  if (ui.has('sound') && (key !== store.open || page.attention() !== 'reading')) alerts.sound();
+  const group = m.kind === KIND.private || m.kind === KIND.system ? '' : store.people.peer(c).name;
+  ui.announce(ui.t(group ? 'arrived.group' : 'arrived', { name: store.people.name(m.from), group, text: previewIn(ui, m, store.people) }));
+  if (ui.has('notifications') && !document.hasFocus()) setTimeout(() => notify(page, c), READ_WAIT);
+}
+
+/** Shows the newest message of a conversation, unless that was read meanwhile. @param {import('../page.js').Page} page @param {import('../model/types.js').Conversation} c */
+function notify(page, c) {
+  const { ui, store: { people } } = page;
+  const m = c.last;
+  if (!m || m.mine || !c.unread || document.hasFocus() || ui.signal.aborted) return;
+  const text = previewIn(ui, m, people);
+  const body = m.from === c.target ? text : ui.t('list.from', { name: people.name(m.from), text });
+  page.alerts.notify(c, people.peer(c).name, body, () => {
+    page.host.reveal();
+    page.open(c.key, 'field');
+  });
+}

@@ -1,0 +1,75 @@
+/**
+ * Draws the text of a message: Markdown, or code in backticks; links and mentions in both.
+ *
+ * The elements come from a fixed list, texts become text nodes, and the only attribute that a sender chooses is an http or https address.
+ */
+
+import { tables } from '../i18n.js';
+import { parsePlain, plainText } from '../model/inline.js';
+import { parseMarkdown } from '../model/markdown.js';
+import { EVERYBODY, findMentions } from '../model/mentions.js';
+import { h } from './dom.js';
+import { outLink } from './links.js';
+
+/** @typedef {import('../model/inline.js').Part} Part */
+/** @typedef {(text: string) => import('./dom.js').Simple[]} DrawText */
+
+/**
+ * @param {string} text
+ * @param {{markdown?: boolean, growing?: boolean, mentioned: string[]}} options
+ * @param {import('../model/people.js').People} people
+ */
+export function formatted(text, { markdown, growing, mentioned }, people) {
+  const parts = markdown ? parseMarkdown(text, growing) : parsePlain(text);
+  const drawText = withMentions(mentioned, people);
+  return h('div', { class: markdown ? 'text markdown' : 'text', dir: 'auto' }, parts.flatMap((part) => draw(part, drawText)));
+}
+
+/** @param {Part} part @param {DrawText} drawText @returns {import('./dom.js').Simple[]} */
+function draw(part, drawText) {
+  if (typeof part === 'string') return drawText(part);
+  const { tag, href = '', start, align, level } = part;
+  const isLiteral = tag === 'code' || tag === 'pre' || tag === 'a';
+  const children = part.children.flatMap((child) => draw(child, isLiteral ? (text) => [text] : drawText));
+  switch (tag) {
+    case 'a': return [outLink(href, {}, children), hostOf(part)];
+    // The headings of a message are not those of the page.
+    case 'heading': return [h('p', { class: `heading heading-${level}` }, h('strong', {}, children))];
+    // What scrolls takes the focus, so that it can be scrolled with the keyboard.
+    case 'pre': return [h('pre', { tabindex: 0, dir: 'ltr' }, h('code', {}, children))];
+    case 'table': return [h('div', { class: 'table', tabindex: 0 }, h('table', {}, children))];
+    case 'th':
+    case 'td': return [h(children.length ? tag : 'td', { class: `align-${align ?? 'start'}` }, children)];
+    default: return [h(tag, { start }, children)];
+  }
+}
+
+/** The host to which a link leads, unless its text begins with exactly that. @param {Exclude<Part, string>} link */
+function hostOf(link) {
+  const { host } = new URL(link.href ?? '');
+  const shown = /^(?:https?:\/\/)?([^/?#]*)/iu.exec(plainText(link))?.[1].toLowerCase();
+  return shown !== host && h('span', { class: 'link-host' }, ' (', h('bdi', {}, host), ')');
+}
+
+/** The names that a text can have for these users. @param {string[]} users @param {import('../model/people.js').People} people */
+export function mentionable(users, people) {
+  return users.flatMap((id) => (id === EVERYBODY
+    ? Object.values(tables).map((table) => ({ id, name: table['mention.all'] }))
+    : [{ id, name: people.name(id) }]));
+}
+
+/** Returns a function that highlights the mentions in a text. @param {string[]} mentioned @param {import('../model/people.js').People} people @returns {DrawText} */
+function withMentions(mentioned, people) {
+  const named = mentionable(mentioned, people);
+  return (text) => {
+    /** @type {(Node | string)[]} */
+    const parts = [];
+    let end = 0;
+    for (const { from, to, id } of findMentions(text, named)) {
+      const mine = id === people.me.id || id === EVERYBODY;
+      parts.push(text.slice(end, from), h('span', { class: mine ? 'mention mention-me' : 'mention' }, text.slice(from, to)));
+      end = to;
+    }
+    return [...parts, text.slice(end)];
+  };
+}

@@ -1,0 +1,165 @@
+/**
+ * What the views of one chat share: its place in the document, its language, and its notices.
+ *
+ * A document can have several chats, and belongs to somebody else if the chat is an element. Views therefore use neither `document`
+ * nor variables of modules, and their listeners outside the frame end with `signal`.
+ */
+
+import { code } from '../errors.js';
+import { hue, initials, webAddress } from '../format.js';
+import { h, icon, setText } from './dom.js';
+import { Links } from './links.js';
+
+/**
+ * @typedef {'light' | 'dark' | 'auto'} Theme
+ * @typedef {import('../element/types.js').Feature} Feature
+ * @typedef {{id: string, name: string, portrait: string, symbol?: keyof typeof import('./icons.js').drawings}} Face
+ */
+
+/** A narrower chat shows one pane at a time, px. The style sheets have the same value. */
+const WIDE = 720;
+/** An announcement is removed after this time, because its message can be recalled, ms. */
+const ANNOUNCED = 10_000;
+
+/** Emits `layout` when it has become narrow or wide, or has another screen or number of dialogs. */
+export class Ui extends EventTarget {
+  links = new Links();
+  /** The open dialogs, the topmost last. @type {import('./dialogs.js').Dialog[]} */
+  dialogs = [];
+  /** Closes the open menu. @type {(() => void) | null} */
+  closeMenu = null;
+  /** The functions that the application has switched off. @type {Set<string>} */
+  disabled = new Set();
+  /** Draws the message classes of the application. @type {import('../element/renderers.js').Renderers | null} */
+  renderers = null;
+  narrow = false;
+  /** @type {Theme} */
+  #theme = 'auto';
+  #dark = matchMedia('(prefers-color-scheme: dark)');
+  #announcements = h('div', { id: 'announce', class: 'sr-only', 'aria-live': 'polite' });
+  #toast = h('div', { id: 'toast', class: 'toast', role: 'status' });
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #toastTimer;
+
+  /**
+   * @param {object} options
+   * @param {HTMLElement} options.frame contains all elements of the chat. It is in the document or in a shadow root
+   * @param {import('../language.js').Texts} options.texts
+   * @param {import('../storage.js').SafeStorage} options.preferences
+   * @param {AbortSignal} options.signal aborts when the chat is removed
+   */
+  constructor({ frame, texts, preferences, signal }) {
+    super();
+    this.frame = frame;
+    this.root = /** @type {Document | ShadowRoot} */ (frame.getRootNode());
+    /** Whether the chat is the whole document. */
+    this.isPage = this.root === document;
+    this.texts = texts;
+    this.t = texts.t;
+    this.errorText = texts.errorText;
+    this.preferences = preferences;
+    this.signal = signal;
+    frame.append(this.#announcements, this.#toast);
+    this.#dark.addEventListener('change', () => this.setTheme(this.#theme), { signal });
+    this.setTheme(this.#theme);
+    const observer = new ResizeObserver(() => this.measure());
+    observer.observe(frame);
+    signal.addEventListener('abort', () => observer.disconnect());
+    this.measure();
+    this.root.addEventListener('keydown', (e) => this.dialogs.at(-1)?.keydown(/** @type {KeyboardEvent} */ (e)), { signal });
+  }
+
+  /** Updates `narrow`. A hidden chat keeps its layout. */
+  measure() {
+    const width = this.frame.clientWidth;
+    if (!width || this.narrow === width < WIDE) return;
+    this.narrow = width < WIDE;
+    this.layoutChanged();
+  }
+
+  layoutChanged() {
+    this.dispatchEvent(new Event('layout'));
+  }
+
+  /** @param {Theme} theme */
+  setTheme(theme) {
+    this.#theme = theme;
+    this.frame.dataset.theme = theme !== 'auto' ? theme : this.#dark.matches ? 'dark' : 'light';
+  }
+
+  /** @param {Feature} feature */
+  has(feature) {
+    return !this.disabled.has(feature);
+  }
+
+  /** The element of this chat that has the focus. */
+  get focused() {
+    return this.root.activeElement;
+  }
+
+  /**
+   * Returns an element of the layout. Throws if it is missing or of another type.
+   *
+   * @type {<T extends HTMLElement>(id: string, type: new () => T) => T}
+   */
+  byId = (id, type) => {
+    const el = this.frame.querySelector(`#${id}`);
+    if (!(el instanceof type)) throw new Error(`#${id} is missing`);
+    return el;
+  };
+
+  /** Inserts the texts that elements name in `data-t…` attributes. */
+  applyTexts() {
+    const { t, frame } = this;
+    frame.lang = this.texts.lang === 'zh' ? 'zh-CN' : 'en';
+    for (const el of frame.querySelectorAll('[data-t]')) setText(el, t(el.getAttribute('data-t') ?? ''));
+    for (const el of frame.querySelectorAll('[data-t-label]')) {
+      const text = t(el.getAttribute('data-t-label') ?? '');
+      el.setAttribute('aria-label', text);
+      if (el.matches('button')) el.setAttribute('title', text);
+    }
+    for (const el of frame.querySelectorAll('[data-t-placeholder]')) el.setAttribute('placeholder', t(el.getAttribute('data-t-placeholder') ?? ''));
+  }
+
+  explain = (/** @type {unknown} */ e) => this.errorText(code(e), e instanceof Error ? e.message : '');
+
+  /** Reports the error if an action fails. @type {<T>(action: Promise<T>) => Promise<T | void>} */
+  attempt = (action) => action.catch((e) => this.toast(this.explain(e)));
+
+  /** Announces a text to screen readers. */
+  announce = (/** @type {string} */ text) => {
+    const region = this.#announcements;
+    const line = region.appendChild(h('p', {}, text));
+    setTimeout(() => line.remove(), ANNOUNCED);
+    while (region.childElementCount > 5) region.firstElementChild?.remove();
+  };
+
+  /** Shows a notice for a few seconds. Screen readers read it. */
+  toast = (/** @type {string} */ text) => {
+    const el = this.#toast;
+    setText(el, text);
+    el.classList.add('shown');
+    clearTimeout(this.#toastTimer);
+    this.#toastTimer = setTimeout(() => {
+      el.classList.remove('shown');
+      el.textContent = '';
+    }, 2500 + text.length * 60);
+  };
+
+  /**
+   * The picture of a user or a group, or its initials or symbol.
+   *
+   * @type {(person: Face, options?: {online?: boolean, size?: 'small' | 'large'}) => HTMLElement}
+   */
+  avatar = (person, { online = false, size } = {}) => {
+    const face = person.symbol ? icon(person.symbol) : initials(person.name);
+    const el = h('span', { class: `avatar hue-${hue(person.id)}${size ? ` avatar-${size}` : ''}`, 'aria-hidden': 'true' },
+      h('span', { class: 'avatar-letters' }, face), online && h('span', { class: 'dot' }));
+    const src = webAddress(person.portrait);
+    if (src) {
+      const img = h('img', { src: this.links.fileUrl(src), alt: '', referrerpolicy: 'no-referrer', onerror: () => img.remove() });
+      el.prepend(img);
+    }
+    return el;
+  };
+}
