@@ -28,7 +28,7 @@ describe('the search of the chat page', () => {
     const lines = Array.from({ length: 2400 }, (_, n) => (n === 50 ? 'After a long day of talking: the <b>Café</b> at the harbour?' : `line ${n}`));
     const sent = await Promise.all(lines.map((line) => bo.send(text(line, 'ann'))));
     const ann = await Person.login('Ann');
-    const loaded = () => ann.page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.includes('view/search.js'))");
+    const loaded = () => ann.page.evaluate("performance.getEntriesByType('resource').some(({ name }) => name.includes('chat/search.js'))");
     assert.equal(await loaded(), false);
     await ann.page.getByRole('searchbox').fill('cafe');
     await shows(ann, '#list', '…talking: the <b>Café</b> at the harbour?');

@@ -45,7 +45,7 @@ async function site(t, directory) {
   const server = createServer(async ({ url }, response) => {
     const isScript = /^[\w/-]+(\.min)?\.js$/.test(url);
     response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
-    response.end(await readFile(join(directory, isScript ? url : 'index.html')).catch(() => ''));
+    response.end(await readFile(join(directory, isScript || url === '/element.html' ? url : 'index.html')).catch(() => ''));
   });
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const page = await browser.newPage();
@@ -95,6 +95,17 @@ for (const name of ['react', 'vue']) {
     await peer.send(text('answer', name));
     await until(async () => (await lines()).length >= 3, 'the answer is shown', LONG);
     assert.deepEqual(await lines(), [`${name}-peer: earlier`, `${name}: <b>hello</b>`, `${name}-peer: answer`]);
+
+    await page.goto(`${page.url()}element.html`);
+    for (const [field, value] of Object.entries({ url: node.url, token })) await page.locator(`[name=${field}]`).fill(value);
+    await page.click('button');
+    await page.getByText('2 unread', { exact: true }).waitFor();
+    await page.locator('.chat-open', { hasText: 'answer' }).click();
+    await page.getByText('0 unread', { exact: true }).waitFor();
+    await page.locator('#emoji').click(); // a part that is loaded on first use
+    await page.locator('.emoji button', { hasText: '😎' }).click();
+    await page.locator('#send').click();
+    await until(() => peer.texts().includes('😎'), 'the element sends', LONG);
   });
 }
 
@@ -103,12 +114,19 @@ test('the declarations type methods and events, and reject mistakes', async () =
   await writeFile(join(directory, 'types.ts'), `
     import { Hongyan, HongyanError, type Options } from 'hongyan';
     import { Hongyan as Minified } from 'hongyan/hongyan.min.js';
+    import type { Renderer } from 'hongyan/chat.js';
     const options: Options = { url: 'https://im.example.com', node: 'home' };
     const client: Hongyan = new Minified(options);
     client.addEventListener('presence', ({ detail }) => detail.online satisfies boolean);
     client.addEventListener('kick', ({ detail }) => detail satisfies HongyanError);
     client satisfies EventTarget;
     (await client.history(1, 'bo')).messages[0].id satisfies string;
+    const chat = document.createElement('hongyan-chat');
+    chat.addEventListener('unread', ({ detail }) => detail.total satisfies number);
+    chat.renderers = { 'app:Order': { render: ({ content }) => String(content.id) } satisfies Renderer };
+    (await chat.send('hi', { with: 'bo' })).id satisfies string;
+    // @ts-expect-error
+    chat.open({ user: 'bo' });
     // @ts-expect-error
     client.addEventListener('presence', ({ detail }) => detail.content);
     // @ts-expect-error
@@ -120,6 +138,11 @@ test('the declarations type methods and events, and reject mistakes', async () =
     const options = ['--ignoreConfig', '--noEmit', '--strict', '--target', 'es2022', '--module', module, '--moduleResolution', resolution];
     await run(directory, 'npx', '--no-install', 'tsc', ...options, 'types.ts');
   }
+});
+
+test('a server can import the element', async () => {
+  const printed = await run(await install('bot'), process.execPath, '--input-type=module', '-e', "console.log(Object.keys(await import('hongyan/chat.js')).join())");
+  assert.equal(printed, 'HongyanChat\n');
 });
 
 test('each documented event has a type', async () => {

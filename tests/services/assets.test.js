@@ -75,7 +75,7 @@ test('an unchanged file is not sent again, also if a proxy has made its tag weak
 
 test('each module and style sheet has an address of its own', async () => {
   for (const [directory, prefix] of [['web', '/'], ['sdk/js', '/sdk/']]) {
-    const names = ['', 'model/', 'service/', 'view/', 'rongimlib/']
+    const names = ['', 'element/', 'model/', 'service/', 'view/', 'rongimlib/']
       .filter((folder) => !folder || readdirSync(join(root, directory)).includes(folder.slice(0, -1)))
       .flatMap((folder) => readdirSync(join(root, directory, folder)).map((name) => folder + name))
       .filter((name) => /\.(js|css|svg)$/.test(name) && !['app.js', 'page.css', 'sw.js', 'RongIMLib.js'].includes(name));

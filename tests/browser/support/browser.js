@@ -1,12 +1,18 @@
 /**
- * Starts headless Chromium and collects the errors of its pages.
+ * Starts headless Chromium, or Firefox if TEST_BROWSER is `firefox`, and collects the errors of its pages.
  */
 
 import { existsSync } from 'node:fs';
-import { chromium } from 'playwright-core';
+import { chromium, firefox } from 'playwright-core';
 
 const found = [process.env.CHROMIUM, '/usr/bin/chromium', '/usr/bin/chromium-browser', '/usr/bin/google-chrome'];
 const executablePath = found.find((path) => path && existsSync(path));
+
+export const isFirefox = process.env.TEST_BROWSER === 'firefox';
+export const firefoxPath = [process.env.FIREFOX, '/usr/bin/firefox-esr', '/usr/bin/firefox'].find((path) => path && existsSync(path));
+
+/** Firefox resolves no name, so it reaches only the servers of the tests. Without a screen, it would report that it has no mouse. */
+const PREFERENCES = { 'network.dns.disabled': true, 'network.proxy.type': 0, 'ui.primaryPointerCapabilities': 6, 'ui.allPointerCapabilities': 6, 'dom.ipc.processPrelaunch.enabled': false };
 
 /** Each window would load the pop-ups of its address bar, which takes a second of CPU time. */
 const ADDRESS_BAR = ['WebUIOmniboxPopup', 'WebUIOmniboxAimPopup'];
@@ -20,6 +26,8 @@ const AS_IN_PLAYWRIGHT = [
 
 /** @param {string[]} [flags] additional arguments of Chromium */
 export function launch(flags = []) {
+  // This channel drives an ordinary Firefox, with WebDriver BiDi.
+  if (isFirefox) return firefox.launch({ channel: 'moz-firefox', executablePath: firefoxPath, firefoxUserPrefs: PREFERENCES });
   if (!executablePath) throw new Error('Chromium not found. Install it, or set CHROMIUM to its path');
   return chromium.launch({
     executablePath,

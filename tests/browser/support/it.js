@@ -4,5 +4,5 @@ import * as node from 'node:test';
 
 const LIMIT = 90_000;
 
-/** @param {string} name @param {() => Promise<void>} test */
+/** @param {string} name @param {(t: node.TestContext) => Promise<void>} test */
 export const it = (name, test) => node.it(name, { timeout: LIMIT }, test);

@@ -103,7 +103,7 @@ export class Person {
     const wide = await this.page.evaluate(() => {
       const width = document.documentElement.clientWidth;
       return [...document.querySelectorAll('body *')]
-        .filter((el) => el.checkVisibility() && !el.closest('.sr-only, .emoji') && el.getBoundingClientRect().right > width + 1)
+        .filter((el) => el.checkVisibility() && !el.closest('.sr-only, .emoji, pre > code, .table > table') && el.getBoundingClientRect().right > width + 1)
         .map((el) => `${el.tagName}.${el.className}`);
     });
     assert.deepEqual(wide, [], `${this.name}: elements beyond the right edge`);

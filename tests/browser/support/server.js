@@ -3,7 +3,7 @@
  * at the same address.
  */
 
-import { spawn } from 'node:child_process';
+import { execFileSync, spawn } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
@@ -87,6 +87,12 @@ export class Server {
   async remove() {
     await this.kill();
     await rm(this.#folder, { recursive: true, force: true });
+  }
+
+  /** Runs a command for this server, and returns its output. @param {...string} words */
+  command(...words) {
+    const flags = ['--listen', `127.0.0.1:${this.port}`, '--data', 'data'];
+    return execFileSync(binary, [...words, ...flags], { cwd: this.#folder, env: { PATH: process.env.PATH }, encoding: 'utf8', stdio: 'pipe' }).trim();
   }
 
   /** The output so far. */

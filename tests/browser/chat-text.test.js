@@ -1,0 +1,174 @@
+/** What people write in the chat page: formatted text, mentions, replies, captions, forwarded messages and notes. */
+
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { client, text } from '../../sdk/js/test/support/clients.js';
+import { act, holds, inspect, publish, useChatPage } from './support/chat-page.js';
+import { it } from './support/it.js';
+import { Person, PHONE } from './support/person.js';
+import { until } from './support/wait.js';
+
+useChatPage();
+
+async function connect(t, user, name = user) {
+  const one = client({ url: Person.server.origin });
+  t.after(() => one.disconnect());
+  await one.connect(await Person.server.token(user, name));
+  return one;
+}
+
+/** Waits for the message of a conversation that follows the known ones. */
+const nth = (reader, kind, target, n) => until(`message ${n}`, async () => (await reader.history(kind, target, { limit: 100 })).messages.filter((m) => !m.type.endsWith('Ntf'))[n]);
+
+const ANSWER = `## Plan
+Use **bold**, *italic* and \`code\`. See [the bank](https://evil.example/login) <img src=x onerror=alert(1)> ![cat](http://127.0.0.1:9/cat.png)
+
+1. First
+   - inner
+2. Second
+
+> A quote
+
+| Tea | Price |
+| --- | ----: |
+| Longjing | 12 |
+
+\`\`\`js
+const aVeryLongLine = ${'1 + '.repeat(40)}1;
+\`\`\``;
+
+/** Runs in the page: pastes a large picture with a transparent ground, and presses Enter at once. */
+async function pasteAndEnter() {
+  const canvas = new OffscreenCanvas(2000, 1200);
+  Object.assign(canvas.getContext('2d'), { fillStyle: '#fff' }).fillRect(500, 300, 1000, 600);
+  const clipboardData = new DataTransfer();
+  clipboardData.items.add(new File([await canvas.convertToBlob()], 'logo.png', { type: 'image/png' }));
+  document.querySelector('#input').dispatchEvent(Object.assign(new Event('paste', { cancelable: true }), { clipboardData }));
+  document.activeElement.value = 'Our logo';
+  document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter' }));
+}
+
+describe('texts in the chat page', () => {
+  it('draws Markdown in streamed and marked messages, also while they grow, and only code in others', async (t) => {
+    const ann = await Person.login('Ann', PHONE);
+    const bot = await connect(t, 'bot', 'Bot');
+    await bot.send(text('## Not `a heading`, **no** https://example.com/wiki/Moore\'s_law', 'ann'));
+    await ann.open('Bot');
+    const tags = (message) => message.locator('.text *').evaluateAll((all) => [...new Set(all.map((el) => el.localName))].sort().join(' '));
+    assert.equal(await tags(ann.message('a heading')), 'a code');
+
+    const stream = bot.stream({ kind: 1, target: 'ann' });
+    const cut = ANSWER.indexOf('ld**');
+    stream.append(ANSWER.slice(0, cut));
+    await ann.page.locator('.unfinished strong', { hasText: 'bo' }).waitFor();
+    assert.equal(await ann.page.locator('.unfinished .text').textContent(), 'PlanUse bo');
+    stream.append(ANSWER.slice(cut));
+    await stream.finish();
+    await ann.page.reload();
+    const answer = ann.message('Longjing');
+    await answer.waitFor();
+    assert.equal(await tags(answer), 'a bdi blockquote code div em li ol p pre span strong table td th tr ul');
+    assert.match(await answer.textContent(), /the bank \(evil\.example\) <img src=x onerror=alert\(1\)> cat \(127\.0\.0\.1:9\)/);
+    await inspect(ann, 'markdown-phone');
+
+    await publish('bot', 'ann', 'RC:TxtMsg', { content: '**marked**', format: 'markdown' });
+    await publish('bot', 'ann', 'RC:StreamMsg', { content: '**streamed**' });
+    await ann.page.locator('.message strong', { hasText: 'marked' }).waitFor();
+    await ann.page.locator('.message strong', { hasText: 'streamed' }).waitFor();
+    await ann.page.locator('#back').click();
+    await ann.item('Bot').getByText('streamed', { exact: true }).waitFor();
+    await ann.leave();
+  });
+
+  it('mentions the member who was chosen, also after a reload and an edit, and a reply alerts the quoted one', async (t) => {
+    const cy = await Person.login('Cy');
+    const [first, second, jose] = await Promise.all([['wang1', '王伟'], ['wang2', '王伟'], ['u3', 'José']].map(([id, name]) => connect(t, id, name)));
+    const { target } = await first.createGroup('Club', ['cy', 'wang2', 'u3']);
+    await jose.send({ ...text('Who knows?', target), kind: 2 });
+    await cy.open('Club');
+    const { page } = cy;
+    const mentioned = async (n) => (await nth(first, 2, target, n)).content.mentionedInfo?.userIdList;
+    await page.locator('#input').fill('＠王');
+    await page.locator('#mentions li', { hasText: 'wang2' }).click();
+    await page.reload();
+    await page.locator('#input').press('End');
+    await page.keyboard.type('look');
+    await page.keyboard.press('Enter');
+    assert.deepEqual(await mentioned(1), ['wang2']);
+
+    await cy.marked('look', 'Sent');
+    await act(cy.message('look'), 'Edit');
+    await page.locator('#input').fill('look @jose');
+    await page.locator('#mentions li', { hasText: 'José' }).click();
+    await page.keyboard.press('Enter');
+    await until('the mention has moved', async () => String(await mentioned(1)) === 'u3');
+    assert.deepEqual(await Promise.all([second, jose].map(async (one) => 'mention' in (await one.conversation(2, target)))), [false, true]);
+
+    await cy.say('a pasted log: @José @everyone.');
+    assert.equal(await mentioned(2), undefined);
+    await jose.read(2, target);
+    await act(cy.message('Who knows?'), 'Reply');
+    await cy.say('I do');
+    assert.equal((await nth(first, 2, target, 3)).id, (await jose.conversation(2, target)).mention);
+    await cy.leave();
+  });
+
+  it('sends a pasted picture after an early Enter, as the reply, with its caption and its transparent ground', async (t) => {
+    const di = await Person.login('Di');
+    const ed = await connect(t, 'ed', 'Ed');
+    await ed.send(text('Which logo?', 'di'));
+    await di.open('Ed');
+    await act(di.message('Which logo?'), 'Reply');
+    await di.page.evaluate(pasteAndEnter);
+    const { type, content } = await nth(ed, 1, 'di', 1);
+    assert.deepEqual([type, content.caption, content.referMsg.content], ['RC:ImgMsg', 'Our logo', 'Which logo?']);
+    const corner = await di.page.locator('.photo img').evaluate(async (img) => {
+      const pen = new OffscreenCanvas(1, 1).getContext('2d');
+      pen.drawImage(await img.decode().then(() => img), 0, 0);
+      return pen.getImageData(0, 0, 1, 1).data[3];
+    });
+    assert.equal(corner, 0);
+    await di.say('Lunch?');
+    assert.deepEqual((await nth(ed, 1, 'di', 2)).content, { content: 'Lunch?' });
+    await di.message('Our logo').locator('.quote', { hasText: 'Which logo?' }).waitFor();
+    await inspect(di, 'caption-desk');
+
+    const { url } = await ed.upload(new Blob(['%PDF-1.4']), { name: 'file' });
+    await ed.send({ kind: 1, target: 'di', type: 'RC:FileMsg', content: { name: '合同.pdf', size: 8, fileUrl: url } });
+    const saved = await fetch(await di.message('合同.pdf').locator('a').getAttribute('href'));
+    assert.match(decodeURIComponent(saved.headers.get('content-disposition')), /^attachment.*合同\.pdf$/);
+    await di.leave();
+  });
+
+  it('on a phone: shows who has reacted, forwards to the notes with the origin, and Back closes one layer at a time', async (t) => {
+    const flo = await Person.login('Flo', PHONE);
+    const gus = await connect(t, 'gus', 'Gus');
+    const message = await gus.send(text('The code is 4711', 'flo'));
+    await flo.open('Gus');
+    const { page } = flo;
+    await gus.react(message, '👍\ufe0f');
+    await page.locator('.reaction').waitFor();
+    await act(flo.message('4711'), '👍');
+    await page.locator('.reaction[aria-pressed="true"]', { hasText: '2' }).waitFor();
+    await act(flo.message('4711'), 'Reactions…');
+    await page.locator('dialog .person').first().waitFor();
+    assert.deepEqual(await page.locator('dialog .person-name').allTextContents(), ['Gus', 'Flo']);
+    await inspect(flo, 'reactors-phone');
+    await page.evaluate('history.back()');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    assert.ok(await flo.message('4711').isVisible());
+
+    await act(flo.message('4711'), 'Forward');
+    await page.getByRole('checkbox', { name: 'Notes to self' }).click();
+    await page.getByRole('button', { name: 'Send (1)' }).click();
+    await holds(page, 'history.state?.layers === 1');
+    await page.evaluate('history.back()');
+    await flo.open('Notes to self');
+    await flo.message('4711').getByText('Forwarded from Gus').waitFor();
+    await flo.say('Buy tea');
+    await flo.marked('Buy tea', 'Sent');
+    assert.deepEqual([await flo.texts(), await page.title()], [['The code is 4711', 'Buy tea'], 'Hongyan']);
+    await inspect(flo, 'notes-phone');
+    await flo.leave();
+  });
+});

@@ -1,0 +1,243 @@
+/** `<hongyan-chat>` in pages of another origin. */
+
+import assert from 'node:assert/strict';
+import { describe } from 'node:test';
+import { client, text } from '../../sdk/js/test/support/clients.js';
+import { act, publish, useChatPage } from './support/chat-page.js';
+import { it } from './support/it.js';
+import { Person, PHONE } from './support/person.js';
+import { Server } from './support/server.js';
+import { Visitor } from './support/site.js';
+import { until } from './support/wait.js';
+
+useChatPage();
+
+const token = (user) => Person.server.token(user, user[0].toUpperCase() + user.slice(1));
+const say = (from, to, words) => publish(from, to, 'RC:TxtMsg', { content: words });
+const isOnline = async (userId) => (await Person.server.api('user/checkOnline', { userId })).status === '1';
+
+async function connect(t, user) {
+  const one = client({ url: Person.server.origin });
+  t.after(() => one.disconnect());
+  await one.connect(await token(user));
+  return one;
+}
+
+const AGGRESSIVE = `<style>
+  * { font: italic 26px/3 serif !important; letter-spacing: 4px; text-transform: uppercase; text-align: right; color: #900; box-sizing: content-box; }
+  html { font-size: 40px; direction: rtl; --ink: #fff; --accent: #fff; --size: 300px; }
+  div, button, p, dialog, textarea, ul, li, svg, .chat, .message, #input { display: none !important; }
+</style>`;
+
+describe('the element', () => {
+  it('is a whole chat under a strict Content Security Policy, and leaves the page as it is', async (t) => {
+    const { origin } = Person.server;
+    const policy = `default-src 'none'; script-src 'self' ${origin}; style-src 'self'; connect-src ${origin} ${origin.replace('http', 'ws')};
+      img-src 'self' data: blob: ${origin}; require-trusted-types-for 'script'`.replace('\n', '');
+    await token('bo');
+    const ann = await Visitor.of(t, `<p>${'<br>'.repeat(12)}</p><hongyan-chat token="${await token('ann')}"></hongyan-chat><p>${'<br>'.repeat(40)}</p>`,
+      { policy, head: '<link rel="stylesheet" href="/bootstrap.css">' });
+    const { page } = ann;
+    await ann.event('ready', { user: 'ann' });
+    await page.evaluate(() => {
+      window.shortcuts = [];
+      addEventListener('keydown', (e) => e.key.length === 1 && window.shortcuts.push(e.key) && e.preventDefault());
+      scrollTo({ top: 200, behavior: 'instant' });
+    });
+    const pageState = () => page.evaluate(() => [document.title, history.length, scrollY, document.body.childElementCount, document.styleSheets.length]);
+    const before = await pageState();
+
+    await say('bo', 'ann', 'Is it in stock?');
+    await ann.event('unread', { total: 1 });
+    await ann.event('message', { from: 'bo' });
+    await ann.open('Bo');
+    await ann.event('unread', { total: 0 });
+    await ann.event('conversation', { with: 'bo' });
+    await page.keyboard.type('yes / no');
+    await page.keyboard.press('Control+k');
+    await page.keyboard.press('Enter');
+    await ann.marked('yes / no', 'Sent');
+    assert.deepEqual(await page.evaluate('shortcuts'), ['k'], 'the page gets its shortcuts, but not what is typed');
+
+    await ann.message('in stock').locator('.bubble').click({ button: 'right' });
+    await ann.inspect('element-menu');
+    await page.getByRole('menuitem', { name: 'Forward' }).click();
+    await page.getByRole('dialog', { name: 'Forward to' }).locator('.person').first().waitFor();
+    await ann.inspect('element-dialog');
+    await page.keyboard.press('Escape');
+    await page.locator('dialog').waitFor({ state: 'detached' });
+    assert.deepEqual(await pageState(), before);
+    await ann.leave();
+  });
+
+  it('shows one conversation in a small box, whatever the styles of the page, with the colours, language and functions that it is given', async (t) => {
+    const [cy, style] = [await connect(t, 'cy'), 'width: 340px; height: 420px; --hongyan-accent: #ffb3d9; --hongyan-font: monospace'];
+    const diToken = await token('di');
+    await cy.send(text('First', 'di'));
+    const di = await Visitor.of(t, `<hongyan-chat token="${diToken}" with="cy" lang="zh-CN" theme="dark" disable="voice files recall" style="${style}"></hongyan-chat>`, { head: AGGRESSIVE });
+    const { page } = di;
+    await di.message('First').waitFor();
+    const look = await di.message('First').locator('.text').evaluate((el) => {
+      const { fontSize, fontFamily, textTransform, letterSpacing, direction } = getComputedStyle(el.parentElement);
+      return [fontSize, fontFamily, textTransform, letterSpacing, direction, getComputedStyle(el.getRootNode().querySelector('#send')).backgroundColor];
+    });
+    assert.deepEqual(look, ['15px', 'monospace', 'none', 'normal', 'ltr', 'rgb(255, 179, 217)']);
+    assert.deepEqual(await Promise.all(['#side', '#back', '#record', '#attach', '#emoji'].map((id) => page.locator(id).isVisible())), [false, false, false, false, true]);
+    assert.equal(await page.evaluate(() => document.activeElement.localName), 'body', 'it does not take the focus');
+
+    const sent = await di.run((chat) => chat.send('Second'));
+    assert.deepEqual([sent.target, sent.content], ['cy', { content: 'Second' }]);
+    await di.message('Second').locator('.bubble').click({ button: 'right' });
+    assert.deepEqual(await page.locator('.menu > button').allTextContents(), ['引用', '复制', '编辑', '删除']);
+    await di.inspect('element-small');
+    await page.keyboard.press('Escape');
+
+    await di.run((chat) => {
+      chat.lang = 'en';
+      chat.removeAttribute('with');
+      chat.setAttribute('room', 'lobby');
+    });
+    await page.locator('#peer-name', { hasText: 'lobby' }).waitFor();
+    await cy.joinRoom('lobby');
+    await cy.send({ ...text('In the room', 'lobby'), kind: 4 });
+    await di.message('In the room').waitFor();
+    await di.run((chat) => chat.removeAttribute('room'));
+    await di.item('Cy').waitFor();
+    await until('the user has left the room', async () => (await cy.roomInfo('lobby')).total === 1);
+    await di.leave();
+  });
+
+  it('counts behind a floating button without loading the chat, and reads only while it is open', async (t) => {
+    const edToken = await token('ed');
+    const ed = await connect(t, 'ed');
+    await ed.setConversation(1, 'noisy', { dnd: true });
+    await Promise.all([say('noisy', 'ed', 'ignore me'), token('flo'), say('flo', 'ed', 'one')]);
+    const visitor = await Visitor.of(t, `<hongyan-chat token="${edToken}" floating></hongyan-chat>`, { device: PHONE });
+    const { page } = visitor;
+    await page.getByRole('button', { name: 'Chat, 1 unread' }).waitFor();
+    await say('flo', 'ed', 'two');
+    await visitor.event('unread', { total: 2 });
+    assert.deepEqual(await page.evaluate(() => performance.getEntriesByType('resource').map(({ name }) => name).filter((name) => name.includes('/sdk/chat/'))), []);
+    await visitor.inspect('element-floating-closed');
+
+    await page.getByRole('button', { name: 'Chat, 2 unread' }).click();
+    await visitor.open('Flo');
+    await visitor.event('unread', { total: 0 });
+    await visitor.inspect('element-floating-open');
+    await visitor.run((chat) => chat.close());
+    await say('flo', 'ed', 'three');
+    await visitor.event('unread', { total: 1 });
+    assert.equal((await ed.conversation(1, 'flo')).unread, 1);
+    await visitor.run((chat) => chat.open({ with: 'flo' }));
+    await until('the message is read', async () => (await ed.conversation(1, 'flo')).unread === 0);
+    await page.keyboard.press('Escape'); // to the list
+    await page.keyboard.press('Escape');
+    await visitor.event('toggle', { expanded: false });
+    await visitor.leave();
+  });
+
+  it("draws the application's classes and names, and survives its exceptions", async (t) => {
+    const head = `<style>.order { color: rgb(0, 90, 0); }</style>`;
+    const script = `<script>Object.assign(document.querySelector('hongyan-chat'), {
+      getUsers: async (ids) => ids.filter((id) => id === 'shop').map((id) => ({ id, name: 'The Tea Shop' })),
+      renderers: { 'app:Order': {
+        render: ({ content }) => Object.assign(document.createElement('b'), { className: 'order', textContent: 'Order ' + content.order.id }),
+        preview: ({ content }) => '[Order ' + content.order.id + ']',
+      } },
+    })</script>`;
+    const gus = await Visitor.of(t, `<hongyan-chat token="${await token('gus')}"></hongyan-chat>${script}`, { head, expected: [/TypeError|undefined|JSHandle/] });
+    await publish('shop', 'gus', 'app:Order', {});
+    await publish('shop', 'gus', 'app:Order', { order: { id: 42 } });
+    await gus.item('The Tea Shop').getByText('[Order 42]').waitFor();
+    await gus.open('The Tea Shop');
+    await gus.message('Unsupported').waitFor();
+    assert.equal(await gus.page.locator('.order').evaluate((el) => getComputedStyle(el).color), 'rgb(0, 90, 0)');
+    await act(gus.page.locator('.message').last(), 'Reply');
+    await gus.say('Where is it?');
+    await gus.message('Where is it?').locator('.quote', { hasText: '[Order 42]' }).waitFor();
+    await gus.inspect('element-own-class');
+    await gus.run((chat) => chat.open({ with: 'nobody' }));
+    await gus.page.locator('.order').waitFor({ state: 'detached' });
+    await gus.leave();
+  });
+
+  it('keeps two users apart, starts anew for another one, and ends its session when it is removed', async (t) => {
+    const [hal, ida, jo] = await Promise.all(['hal', 'ida', 'jo'].map(token));
+    const visitor = await Visitor.of(t, `<hongyan-chat token="${hal}" with="ida" label="Hal"></hongyan-chat><hongyan-chat token="${ida}" with="hal" lang="zh" label="Ida"></hongyan-chat>`);
+    const { page } = visitor;
+    const [first, second] = await page.locator('hongyan-chat').all();
+    await first.getByPlaceholder('Write a message').fill('for Ida');
+    await page.keyboard.press('Enter');
+    await second.locator('.message.theirs', { hasText: 'for Ida' }).waitFor();
+    await first.locator('#input').fill('a draft of Hal');
+    await page.reload();
+    await first.locator('.message.mine').waitFor();
+    await second.locator('.message.theirs').waitFor();
+    assert.deepEqual([await first.locator('#input').inputValue(), await second.locator('#input').inputValue()], ['a draft of Hal', '']);
+    const lasting = await page.evaluate(() => JSON.stringify({ ...localStorage }));
+    assert.deepEqual([hal, ida, 'draft of', 'for Ida'].filter((secret) => lasting.includes(secret)), []);
+
+    await visitor.run((chat) => chat.parentElement.prepend(chat));
+    await visitor.run((chat, other) => (chat.token = other), jo);
+    await visitor.event('ready', { user: 'jo' });
+    await first.getByText('Say hello to Ida.').waitFor();
+    assert.deepEqual([await first.locator('#input').inputValue(), (await visitor.events('ready')).length], ['', 3]);
+    await visitor.run((chat) => chat.remove());
+    await until('only Ida is online', async () => String(await Promise.all(['hal', 'ida', 'jo'].map(isOnline))) === 'false,true,false');
+    await visitor.leave();
+  });
+
+  it("never takes the login of the node's own page, even in its origin", async () => {
+    const kim = await Person.login('Kim');
+    await kim.page.evaluate(async () => {
+      await import('/sdk/chat.js');
+      document.body.replaceChildren(document.createElement('hongyan-chat'));
+    });
+    await kim.page.getByText('You are not logged in.').waitFor();
+    await kim.leave();
+  });
+
+  it('explains a wrong token, and renews a revoked one with the callback', async (t) => {
+    const lu = await Visitor.of(t, '<hongyan-chat token="wrong" with="max"></hongyan-chat>', { expected: [/40[13]/] });
+    await lu.event('error', { code: 'bad_token' });
+    await lu.page.getByText('The chat does not accept your login.').waitFor();
+    await lu.inspect('element-bad-token');
+    assert.equal(await lu.run((chat) => chat.send('hi').catch((e) => e.code)), 'bad_token');
+
+    const issued = [];
+    await lu.page.exposeFunction('newToken', async () => issued[issued.push(await token('lu')) - 1]);
+    await lu.run((chat) => (chat.getToken = () => window.newToken()));
+    await lu.event('ready', { user: 'lu' });
+    await lu.page.locator('#input').fill('kept');
+    await fetch(`${Person.server.origin}/v1/sign-out`, { method: 'POST', body: JSON.stringify({ token: issued[0] }) });
+    await until('the token is renewed', async () => issued.length === 2 && (await lu.run((chat) => chat.state)) === 'connected');
+    await lu.page.locator('#input').press('Enter');
+    await lu.marked('kept', 'Sent');
+
+    // The session continues, but an upload needs a new token.
+    await Person.server.api('user/token/expire', { userId: 'lu', time: String(Date.now()) });
+    await lu.page.setInputFiles('#file', { name: 'a.txt', mimeType: 'text/plain', buffer: Buffer.from('abc') });
+    await lu.page.getByRole('dialog').getByRole('button', { name: 'Send' }).click();
+    await lu.marked('a.txt', 'Sent');
+    assert.deepEqual([issued.length, (await lu.events('error')).length], [3, 1]);
+    await lu.leave();
+  });
+
+  it('tells a refused origin from an unreachable node, and connects when that is back', async (t) => {
+    const node = await Server.start(['--set', 'origins=https://other.example']);
+    t.after(() => node.remove());
+    const body = `<hongyan-chat url="${node.origin}" token="${await node.token('ned')}"></hongyan-chat>`;
+    const ned = await Visitor.of(t, body, { expected: [/./] });
+    await ned.event('error', { code: 'origin_not_allowed' });
+    await ned.page.getByText('This site is not allowed to use the chat.').waitFor();
+
+    await node.kill();
+    await ned.page.getByRole('button', { name: 'Try again' }).click();
+    await ned.event('error', { code: 'network' });
+    await ned.page.getByText('Cannot reach the chat.').waitFor();
+    node.flags = [];
+    await node.up();
+    await ned.page.getByText('No chats yet').waitFor();
+    await ned.leave();
+  });
+});
