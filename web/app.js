@@ -6,8 +6,8 @@ import { Link } from '../sdk/js/link.js';
 import { Back } from './back.js';
 import { isSupported } from './browsers.js';
 import { code, isPassing } from './errors.js';
-import { countText } from './format.js';
 import { chooseLanguage, Texts } from './language.js';
+import { countText } from './model/conversation.js';
 import { parts } from './parts.js';
 import {
   devLogin, devUsers, fetchMode, home, keepingOf, lastName, leaveNotice, outlasts, rememberName, removeLogin, saveLogin, savedLogin, scoped, takeNotice,

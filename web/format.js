@@ -116,11 +116,6 @@ export function hue(id) {
   return ((hash ^ (hash >>> 15)) >>> 0) % HUES;
 }
 
-/** An unread count. The server stops counting at 1,000. @param {number} n */
-export function countText(n) {
-  return n >= 1000 ? '999+' : String(n);
-}
-
 /** The address when it is http or https, else ''. @param {unknown} value */
 export function webAddress(value) {
   if (typeof value !== 'string' || !/^https?:\/\//iu.test(value)) return '';

@@ -1,12 +1,13 @@
 /**
- * Measures how long the chat page takes to load in Chromium at 1.5 Mbit/s and a round trip of 150 ms.
+ * Measures how long the chat page and the element take to load in Chromium at 1.5 Mbit/s and a round trip of 150 ms.
  *
  *     TEST_HONGYAN=target/release/hongyan node scripts/bench/page-load.js [RUNS]
  *
  * It needs the packages of tests/browser. A proxy delays all bytes, so that WebSockets and the service worker are slow, too. Like
- * TCP, it takes a round trip to open a connection.
+ * TCP, it takes a round trip to open a connection. The page around the element is not delayed. The user has 20 chats.
  */
 
+import { createServer as createSite } from 'node:http';
 import { connect, createServer } from 'node:net';
 import { resolve } from 'node:path';
 
@@ -48,47 +49,69 @@ function delay(browser, port) {
   node.setNoDelay().on('error', () => {}).on('close', () => down(0, () => browser.end()));
 }
 
-/** Runs in the page: notes when the user can type a name or sees the chats. */
-function watch() {
-  new MutationObserver((_, observer) => {
-    if (!document.querySelector('#chat:not([hidden]), #login:not([hidden], .busy) form:not([hidden])')) return;
+/** Runs in the page: notes when an element first appears, also in the chat element. @param {string} selector */
+function watch(selector) {
+  const timer = setInterval(() => {
+    const root = document.querySelector('hongyan-chat')?.shadowRoot ?? document;
+    if (!root.querySelector(selector)?.checkVisibility()) return;
     Object.assign(window, { usable: performance.now() });
-    observer.disconnect();
-  }).observe(document, { attributes: true, subtree: true });
+    clearInterval(timer);
+  }, 4);
 }
 
-/** @param {import('playwright-core').Page} page @param {string} url */
-async function load(page, url) {
-  await page.goto('about:blank');
+/** @param {import('playwright-core').BrowserContext} context @param {string} address @param {string} selector of what the user waits for */
+async function load(context, address, selector) {
+  const page = await context.newPage();
+  await page.addInitScript(watch, selector);
   Object.assign(traffic, { requests: 0, bytes: 0 });
-  await page.goto(url);
-  return { ms: await until('the page can be used', () => page.evaluate('window.usable')), ...traffic };
+  await page.goto(address, { waitUntil: 'commit' });
+  const result = { ms: await until(selector, () => page.evaluate('window.usable')), ...traffic };
+  if (address === url) await page.evaluate('navigator.serviceWorker.ready');
+  await page.close();
+  return result;
+}
+
+/** @param {import('node:net').Server} listener */
+async function listen(listener) {
+  await new Promise((done) => listener.listen(0, '127.0.0.1', () => done(undefined)));
+  return `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (listener.address()).port}/`;
 }
 
 const server = await Server.start();
 const proxy = createServer((socket) => delay(socket, server.port));
-await new Promise((done) => proxy.listen(0, '127.0.0.1', () => done(undefined)));
-const url = `http://127.0.0.1:${/** @type {import('node:net').AddressInfo} */ (proxy.address()).port}/`;
+const url = await listen(proxy);
+const token = await server.token('ann');
+for (let n = 0; n < 20; n++) await server.api('message/private/publish', { fromUserId: `user${n}`, toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"Shall we meet at eight?"}' });
+const site = createSite((request, response) => {
+  const attributes = decodeURIComponent(request.url?.slice(2) ?? '');
+  response.writeHead(200, { 'content-type': 'text/html' })
+    .end(`<!doctype html><script type="module" src="${url}sdk/chat.js"></script><hongyan-chat token="${token}" ${attributes}></hongyan-chat>`);
+});
+const siteUrl = await listen(site);
+const loggedIn = { cookies: [], origins: [{ origin: new URL(url).origin, localStorage: [{ name: 'hongyan.login', value: JSON.stringify({ token }) }] }] };
+const CASES = [
+  { name: 'page, login form', address: url, selector: '#login:not(.busy) form' },
+  { name: 'page, chats', address: url, selector: '.chat-item', storageState: loggedIn },
+  { name: 'element, chats', address: siteUrl, selector: '.chat-item' },
+  { name: 'element, one conversation', address: `${siteUrl}?with=user0`, selector: '.message' },
+  { name: 'floating button with its count', address: `${siteUrl}?floating`, selector: '.shell-count' },
+];
 const browser = await launch();
 /** @type {Record<string, {ms: number, requests: number, bytes: number}[]>} */
-const results = { 'first visit': [], 'cached, login form': [], 'cached, chats': [] };
+const results = {};
 try {
   for (let run = 0; run < RUNS; run++) {
-    const page = await browser.newPage();
-    await page.addInitScript(watch);
-    results['first visit'].push(await load(page, url));
-    await page.evaluate('navigator.serviceWorker.getRegistration().then((worker) => worker && navigator.serviceWorker.ready)');
-    results['cached, login form'].push(await load(page, url));
-    await page.fill('#login-input', 'ann');
-    await page.press('#login-input', 'Enter');
-    await page.locator('#chat').waitFor();
-    results['cached, chats'].push(await load(page, url));
-    await page.close();
+    for (const { name, address, selector, storageState } of CASES) {
+      const context = await browser.newContext({ storageState });
+      for (const visit of ['first visit', 'cached']) (results[`${name}: ${visit}`] ??= []).push(await load(context, address, selector));
+      await context.close();
+    }
   }
 } finally {
   await browser.close();
   await server.remove();
   proxy.close();
+  site.close();
 }
 
 /** @param {number[]} values */
@@ -97,7 +120,7 @@ function spread(values) {
   return `${sorted[0]} / ${sorted[sorted.length >> 1]} / ${sorted.at(-1)}`;
 }
 
-console.log(`minimum / median / maximum of ${RUNS} runs, until the page can be used`);
+console.log(`minimum / median / maximum of ${RUNS} runs, until that is visible`);
 console.table(Object.fromEntries(Object.entries(results).map(([name, runs]) => [name, {
   ms: spread(runs.map((one) => one.ms)), requests: spread(runs.map((one) => one.requests)), kB: spread(runs.map((one) => one.bytes / 1000)),
 }])));

@@ -3,6 +3,7 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { client, text } from '../../sdk/js/test/support/clients.js';
+import { exif, jpegSegment, PLACE } from '../../web/test/support/photos.js';
 import { act, holds, inspect, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
@@ -46,6 +47,19 @@ async function pasteAndEnter() {
   document.querySelector('#input').dispatchEvent(Object.assign(new Event('paste', { cancelable: true }), { clipboardData }));
   document.activeElement.value = 'Our logo';
   document.activeElement.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter' }));
+}
+
+/** Runs in the page: prepares a picture of each format. The JPEG has this segment. */
+async function preparePhotos(segment) {
+  const { prepare } = await import('/view/attachments.js');
+  const canvas = Object.assign(document.createElement('canvas'), { width: 64, height: 48 });
+  canvas.getContext('2d').fillRect(8, 8, 16, 16);
+  return Promise.all(['image/jpeg', 'image/png', 'image/webp'].map(async (type) => {
+    const bytes = [...new Uint8Array(await (await new Promise((done) => canvas.toBlob(done, type))).arrayBuffer())];
+    if (type === 'image/jpeg') bytes.splice(2, 0, ...segment);
+    const attachment = await prepare(new File([Uint8Array.from(bytes)], 'photo', { type }));
+    return { type: attachment.type, text: await attachment.blob.text() };
+  }));
 }
 
 describe('texts in the chat page', () => {
@@ -138,6 +152,12 @@ describe('texts in the chat page', () => {
     const saved = await fetch(await di.message('合同.pdf').locator('a').getAttribute('href'));
     assert.match(decodeURIComponent(saved.headers.get('content-disposition')), /^attachment.*合同\.pdf$/);
     await di.leave();
+  });
+
+  it('sends a JPEG, PNG or WebP file as a picture, without its place', async () => {
+    const { page } = await Person.arrive('Hal', PHONE);
+    const photos = await page.evaluate(preparePhotos, [...jpegSegment(0xe1, Buffer.concat([Buffer.from('Exif\0\0'), exif(6)]))]);
+    assert.deepEqual(photos.map(({ type, text: bytes }) => [type, bytes.includes(PLACE)]), Array(3).fill(['RC:ImgMsg', false]));
   });
 
   it('on a phone: shows who has reacted, forwards to the notes with the origin, and Back closes one layer at a time', async (t) => {

@@ -335,6 +335,7 @@ describe('the chat page', () => {
     await keyboard.press('Enter');
     await ann.page.locator('#chat').waitFor();
     const bo = await Person.login('Ned');
+    await ann.page.bringToFront();
 
     // Start a chat by name.
     await until('the new chat button has the focus', async () => {

@@ -50,7 +50,8 @@ describe('the element', () => {
     await say('bo', 'ann', 'Is it in stock?');
     await ann.event('unread', { total: 1 });
     await ann.event('message', { from: 'bo' });
-    await ann.open('Bo');
+    await ann.item('Bo').locator('.badge').waitFor();
+    await ann.press(ann.item('Bo'));
     await ann.event('unread', { total: 0 });
     await ann.event('conversation', { with: 'bo' });
     await page.keyboard.type('yes / no');
@@ -59,9 +60,9 @@ describe('the element', () => {
     await ann.marked('yes / no', 'Sent');
     assert.deepEqual(await page.evaluate('shortcuts'), ['k'], 'the page gets its shortcuts, but not what is typed');
 
-    await ann.message('in stock').locator('.bubble').click({ button: 'right' });
+    await ann.press(ann.message('in stock').locator('.bubble'), 'right');
     await ann.inspect('element-menu');
-    await page.getByRole('menuitem', { name: 'Forward' }).click();
+    await ann.press(page.getByRole('menuitem', { name: 'Forward' }));
     await page.getByRole('dialog', { name: 'Forward to' }).locator('.person').first().waitFor();
     await ann.inspect('element-dialog');
     await page.keyboard.press('Escape');
@@ -145,7 +146,7 @@ describe('the element', () => {
         preview: ({ content }) => '[Order ' + content.order.id + ']',
       } },
     })</script>`;
-    const gus = await Visitor.of(t, `<hongyan-chat token="${await token('gus')}"></hongyan-chat>${script}`, { head, expected: [/TypeError|undefined|JSHandle/] });
+    const gus = await Visitor.of(t, `<hongyan-chat token="${await token('gus')}"></hongyan-chat>${script}`, { head, expected: [/^(Type)?Error/] });
     await publish('shop', 'gus', 'app:Order', {});
     await publish('shop', 'gus', 'app:Order', { order: { id: 42 } });
     await gus.item('The Tea Shop').getByText('[Order 42]').waitFor();

@@ -2,7 +2,7 @@
  * What the element shows around the chat and in its place: the floating button, and why there is no chat.
  */
 
-import { countText } from '../format.js';
+import { countText } from '../model/conversation.js';
 import style from './shell.css';
 import { text } from './texts.js';
 

@@ -35,3 +35,8 @@ export function progress(c, m) {
   if (c && m.id <= c.peerDelivered) return 'delivered';
   return 'sent';
 }
+
+/** An unread count. The server stops counting at 1,000. @param {number} n */
+export function countText(n) {
+  return n >= 1000 ? '999+' : String(n);
+}

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { describe, isShown, preview } from '../model/content.js';
-import { bytes, countText, dayLabel, daysAgo, duration, hue, HUES, initials, isJumbo, webAddress } from '../format.js';
+import { bytes, dayLabel, daysAgo, duration, hue, HUES, initials, isJumbo, webAddress } from '../format.js';
 import { tables } from '../i18n.js';
 import { chooseLanguage, translate } from '../language.js';
+import { countText } from '../model/conversation.js';
 import { linkParts } from '../model/link-finder.js';
 import { rowsOf } from '../model/rows.js';
 import { audioType, fromBase64, imageType, toBase64 } from '../view/sniff.js';

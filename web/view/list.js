@@ -2,9 +2,9 @@
  * The conversation list and its search.
  */
 
-import { countText, distinctId, fullTime, listTime } from '../format.js';
+import { distinctId, fullTime, listTime } from '../format.js';
 import { isNotice } from '../model/content.js';
-import { hasMembers, KIND, progress } from '../model/conversation.js';
+import { countText, hasMembers, KIND, progress } from '../model/conversation.js';
 import { fold } from '../model/fold.js';
 import { matching } from '../model/mentions.js';
 import { MAX_UNREAD } from '../model/store.js';

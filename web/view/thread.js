@@ -4,8 +4,7 @@
  * Only the rows around the visible ones are in the page.
  */
 
-import { countText } from '../format.js';
-import { KIND } from '../model/conversation.js';
+import { countText, KIND } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
 import { firstUnread } from '../model/thread.js';
 import { fill, focusIn, h, icon } from './dom.js';

@@ -40,6 +40,23 @@ export function launch(flags = []) {
 }
 
 /**
+ * Opens a page in a context of its own. As in Chromium, each page of Firefox believes that it has the focus. Playwright cannot touch
+ * the screen of Firefox, so a tap is a click there.
+ *
+ * @param {import('playwright-core').Browser} browser
+ * @param {import('playwright-core').BrowserContextOptions} options
+ */
+export async function newPage(browser, options) {
+  const context = await browser.newContext(options);
+  if (isFirefox) await context.addInitScript('Document.prototype.hasFocus = () => true');
+  const page = await context.newPage();
+  page.setDefaultTimeout(15_000);
+  const locators = Object.getPrototypeOf(page.locator('body'));
+  if (isFirefox) locators.tap = locators.click;
+  return page;
+}
+
+/**
  * Collects the errors of a page: console errors (including violations of the Content Security
  * Policy), exceptions, and responses with an error status.
  *
@@ -63,4 +80,4 @@ export function collectErrors(page, expected = []) {
 }
 
 /** Errors that a page logs while the server is unreachable. */
-export const CONNECTION_ERRORS = [/net::ERR_/, /WebSocket connection to .* failed/];
+export const CONNECTION_ERRORS = [/net::ERR_/, /WebSocket connection to .* failed/, /establish a connection to the server|was interrupted while the page was loading|CORS request did not succeed/];

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { mkdir } from 'node:fs/promises';
 import { join } from 'node:path';
-import { CONNECTION_ERRORS, collectErrors } from './browser.js';
+import { CONNECTION_ERRORS, collectErrors, newPage } from './browser.js';
 
 const shots = join(import.meta.dirname, '../shots');
 export const DESK = { viewport: { width: 1280, height: 800 } };
@@ -27,9 +27,8 @@ export class Person {
   static async arrive(name, device) {
     const person = new Person();
     person.name = name;
-    person.context = await Person.browser.newContext({ locale: 'en-GB', timezoneId: 'Europe/Berlin', colorScheme: 'light', ...device });
-    person.page = await person.context.newPage();
-    person.page.setDefaultTimeout(15_000);
+    person.page = await newPage(Person.browser, { locale: 'en-GB', timezoneId: 'Europe/Berlin', colorScheme: 'light', ...device });
+    person.context = person.page.context();
     person.faults = collectErrors(person.page, CONNECTION_ERRORS);
     await person.page.goto(Person.server.origin);
     return person;
@@ -54,7 +53,8 @@ export class Person {
     await this.page.locator('#new').click();
     const dialog = this.page.getByRole('dialog', { name: 'New chat' });
     await dialog.getByLabel('Name or user ID').fill(id);
-    await dialog.locator(`[data-id="${id}"]`).or(dialog.getByRole('button', { name: 'Write anyway' })).click();
+    // The results of the search replace the suggestions, possibly between pressing and releasing the mouse.
+    await dialog.locator(`[data-id="${id}"]`).or(dialog.getByRole('button', { name: 'Write anyway' })).dispatchEvent('click');
     await this.page.locator('#input').waitFor();
   }
 

@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { fileURLToPath } from 'node:url';
 import axe from 'axe-core';
-import { collectErrors, CONNECTION_ERRORS } from './browser.js';
+import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
 import { DESK, Person } from './person.js';
 import { until } from './wait.js';
 
@@ -41,12 +41,17 @@ export class Visitor extends Person {
     t.after(() => site.close().closeAllConnections());
     const visitor = new Visitor();
     visitor.name = 'the visitor';
-    visitor.context = await Person.browser.newContext({ locale: 'en-GB', ...device });
-    visitor.page = await visitor.context.newPage();
-    visitor.page.setDefaultTimeout(15_000);
+    visitor.page = await newPage(Person.browser, { locale: 'en-GB', ...device });
+    visitor.context = visitor.page.context();
     visitor.faults = collectErrors(visitor.page, [...CONNECTION_ERRORS, ...expected]);
     await visitor.page.goto(`http://127.0.0.1:${site.address().port}/`);
     return visitor;
+  }
+
+  /** Clicks without scrolling, which `click` can do. @param {import('playwright-core').Locator} target */
+  async press(target, button = 'left') {
+    const { x, y, width, height } = await target.boundingBox();
+    await this.page.mouse.click(x + width / 2, y + height / 2, { button });
   }
 
   /** Calls a function in the page with the first element. */
