@@ -275,6 +275,10 @@ export class Page {
       e.preventDefault();
       this.composer?.focus();
     });
+    // The user is about to need these, and would otherwise type before the dialog is there.
+    for (const [id, part] of Object.entries({ new: parts.dialogs, settings: parts.dialogs, emoji: parts.emoji, record: parts.recorder })) {
+      for (const name of ['pointerenter', 'focus']) byId(id, HTMLElement).addEventListener(name, () => part().catch(() => {}));
+    }
     this.profile.addEventListener('change', () => this.renderAll());
     ui.addEventListener('layout', () => this.#later({ part: 'list', key: '' }));
     ui.texts.addEventListener('change', () => this.renderAll());

@@ -144,6 +144,7 @@ test('with the keyboard alone: name and picture, reply, edit, react, forward, de
 
   await press(page.locator('#settings'));
   await choose(page, 'Name and picture');
+  await page.getByRole('dialog', { name: 'Name and picture' }).waitFor();
   await keyboard.insertText('雁'.repeat(43));
   await keyboard.press('Enter');
   await page.getByText('The name is too long.').waitFor();

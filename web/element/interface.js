@@ -73,7 +73,7 @@ export class Interface {
 
   /** @returns {Promise<void>} resolves when the chat is shown */
   start() {
-    return new Promise((resolve, reject) => this.page.start(resolve).catch(reject));
+    return new Promise((resolve, reject) => this.page.start(resolve).then(resolve, reject));
   }
 
   /** Joins a conversation if it is a chatroom. @param {string} key @param {boolean} [again] the session is new */

@@ -221,3 +221,21 @@ test('the storage of the released version opens: device, cursor, received ids, u
   assert.deepEqual([frames[0].device, frames[0].cursor, ids], [device, cursor, ['NEW']]);
   assert.deepEqual(frames.filter((frame) => frame.t === 'send').map(({ content, again }) => [content.content, again]), [['in flight', true], ['queued 鸿雁', undefined]]);
 });
+
+test('a session that ends with keepUnsent leaves its messages, and the next page lists them before it has a connection', async () => {
+  const storage = limitedStorage();
+  const first = start({ storage });
+  await first.connect('token-ann');
+  await goOffline(first);
+  for (const words of ['one', 'two']) first.send(text(words)).catch(() => {}); // the end of the test discards them
+  await first.disconnect({ keepUnsent: true });
+
+  const next = start({ storage: afterReload(storage) });
+  next.connect('token-ann');
+  const pending = await next.pending();
+  assert.deepEqual(pending.map(({ target, content }) => `${target}: ${content.content}`), ['bo: one', 'bo: two']);
+  assert.deepEqual(await next.pending(), [], 'each has one promise');
+  server.fault = () => false;
+  assert.deepEqual((await Promise.all(pending.map(({ result }) => result))).map(({ content }) => content.content), ['one', 'two']);
+  assert.deepEqual([delivered(), events(next, 'sent')], [['one', 'two'], []]);
+});
