@@ -181,6 +181,7 @@ export class Actions {
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
     if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
     actions.push({ label: t('gallery.title'), icon: 'image', run: () => ui.attempt(this.#gallery(c)) });
+    if (only) actions.push(...(this.page.settings?.alertActions() ?? []));
     if (c.kind === KIND.room) return only ? actions : [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
     if (!only) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.ui.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
     actions.push({ label: t(c.dnd ? 'setting.unmute' : 'setting.mute'), icon: c.dnd ? 'bell' : 'mute', run: () => this.ui.attempt(chat.setSettings(key, { dnd: !c.dnd })) });

@@ -56,11 +56,17 @@ import { ThreadView } from './view/thread.js';
 const RETRY = 3000;
 /** The names in the list are requested again after this time, ms. */
 const RENEW = 15_000;
+/** A hidden chat with unread messages looks this often whether it is visible, ms. */
+const LOOK = 500;
 
 export class Page {
   store = new Store();
   #queued = false;
   #stopped = false;
+  /** Whether the open conversation has messages that have arrived while the host hid the chat. */
+  #wasHidden = false;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #looking;
   /** Running calls of `#load`. */
   #loads = 0;
   /** The conversation to open as soon as the page has it: that of a notification, or the last one. */
@@ -96,7 +102,7 @@ export class Page {
     this.profile = new Profile(client, store, this.uploads);
     this.search = new Search(client, store);
     this.actions = new Actions(this);
-    this.refresher = new Refresher({ ...this, visible: () => this.attention() !== 'away' });
+    this.refresher = new Refresher({ ...this, visible: () => this.#isInView() });
     client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
     client.addEventListener('notificationclick', (e) => {
       const { kind, target } = /** @type {CustomEvent} */ (e).detail;
@@ -309,20 +315,37 @@ export class Page {
 
   // ---- reading ----
 
+  /** Whether any part of the open conversation is on the screen. */
+  #isInView() {
+    return !document.hidden && this.host.isVisible() && (!this.ui.narrow || this.root.dataset.screen === 'thread');
+  }
+
   /** @returns {import('./service/chat.js').Attention} */
   attention() {
-    const isCovered = this.ui.narrow && this.root.dataset.screen !== 'thread';
-    if (document.hidden || !this.host.isVisible() || !this.thread?.stuck || isCovered) return 'away';
+    if (!this.#isInView() || !this.thread?.isAtEnd) return 'away';
     return document.hasFocus() ? 'reading' : 'visible';
   }
 
   /** Marks the open conversation as read, if the user sees its end. */
   read() {
     const c = this.store.conversations.get(this.store.open);
+    if (c?.unread && !this.host.isVisible()) return this.#awaitVisible();
+    if (c?.unread && this.#wasHidden && this.thread?.isAtEnd) {
+      this.store.placeDivider(c.key);
+      this.thread.placeAgain();
+    }
+    this.#wasHidden = false;
     if (!c || this.attention() !== 'reading') return;
     // Messages that have arrived in the visible window need no divider, unless the user has to scroll up to them.
     if (c.unread && !this.thread?.shows(c.unread)) this.store.placeDivider(c.key);
     this.chat.markRead();
+  }
+
+  /** No event tells when a style of the page shows the chat again. */
+  #awaitVisible() {
+    this.#wasHidden = true;
+    clearTimeout(this.#looking);
+    if (!this.#stopped) this.#looking = setTimeout(() => this.read(), LOOK);
   }
 
   /** The user has read the messages below the divider. */
@@ -367,7 +390,10 @@ export class Page {
     }
     if (ui.isPage) this.#drawLandmarks();
     this.read();
-    this.alerts.withdraw((key) => !store.conversations.get(key)?.unread);
+    this.alerts.withdraw((key, id) => {
+      const { unread, last } = store.conversations.get(key) ?? {};
+      return !unread || !last || last.id < id || (last.id === id && last.recalled === true);
+    });
     const unread = only ? store.conversations.get(only)?.unread ?? 0 : store.unread;
     this.host.drawn(this.#loads && !ui.isPage ? null : unread, store.open);
   }

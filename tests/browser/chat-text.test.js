@@ -76,8 +76,11 @@ describe('texts in the chat page', () => {
     stream.append(ANSWER.slice(0, cut));
     await ann.page.locator('.unfinished strong', { hasText: 'bo' }).waitFor();
     assert.equal(await ann.page.locator('.unfinished .text').textContent(), 'PlanUse bo');
+    await ann.page.evaluate(() => getSelection().selectAllChildren(document.querySelector('.unfinished .heading')));
     stream.append(ANSWER.slice(cut));
     await stream.finish();
+    await ann.page.locator('.message:not(.unfinished) table').waitFor();
+    assert.equal(await ann.page.evaluate(() => String(getSelection().getRangeAt(0))), 'Plan', 'what was drawn stays');
     await ann.page.reload();
     const answer = ann.message('Longjing');
     await answer.waitFor();
@@ -94,6 +97,29 @@ describe('texts in the chat page', () => {
     await ann.leave();
   });
 
+  it('lets the reader scroll slowly away from a growing answer', async (t) => {
+    const ida = await Person.login('Ida');
+    const bot = await connect(t, 'writer', 'Writer');
+    await bot.send(text('line\n'.repeat(60), 'ida'));
+    await ida.open('Writer');
+    const log = ida.page.locator('#log');
+    await log.locator('#rows .message').waitFor();
+    await log.evaluate((el) => el.scrollTo(0, el.scrollHeight));
+    await ida.page.locator('#pill').waitFor({ state: 'hidden' });
+    const stream = bot.stream({ kind: 1, target: 'ida' });
+    for (let step = 0; step < 5; step++) {
+      await log.evaluate((el) => new Promise((done) => {
+        el.addEventListener('scroll', done, { once: true });
+        el.scrollTop -= 15;
+      }));
+      stream.append(`word${step} `);
+      await ida.message(`word${step}`).waitFor();
+    }
+    assert.ok((await log.evaluate((el) => el.scrollHeight - el.scrollTop - el.clientHeight)) >= 75);
+    await stream.finish();
+    await ida.leave();
+  });
+
   it('mentions the member who was chosen, also after a reload and an edit, and a reply alerts the quoted one', async (t) => {
     const cy = await Person.login('Cy');
     const [first, second, jose] = await Promise.all([['wang1', '王伟'], ['wang2', '王伟'], ['u3', 'José']].map(([id, name]) => connect(t, id, name)));
@@ -103,6 +129,7 @@ describe('texts in the chat page', () => {
     const { page } = cy;
     const mentioned = async (n) => (await nth(first, 2, target, n)).content.mentionedInfo?.userIdList;
     await page.locator('#input').fill('＠王');
+    await inspect(cy, 'mentions-desk');
     await page.locator('#mentions li', { hasText: 'wang2' }).click();
     await page.reload();
     await page.locator('#input').press('End');

@@ -3,12 +3,13 @@
 import assert from 'node:assert/strict';
 import { describe } from 'node:test';
 import { client, text } from '../../sdk/js/test/support/clients.js';
+import { PATIENCE } from '../../web/service/connection.js';
 import { act, publish, useChatPage } from './support/chat-page.js';
 import { it } from './support/it.js';
 import { Person, PHONE } from './support/person.js';
 import { Server } from './support/server.js';
 import { Visitor } from './support/site.js';
-import { until } from './support/wait.js';
+import { sleep, until } from './support/wait.js';
 
 useChatPage();
 
@@ -157,6 +158,8 @@ describe('the element', () => {
     await gus.say('Where is it?');
     await gus.message('Where is it?').locator('.quote', { hasText: '[Order 42]' }).waitFor();
     await gus.inspect('element-own-class');
+    await gus.run((chat) => chat.replaceChildren());
+    await gus.page.locator('.order').waitFor();
     await gus.run((chat) => chat.open({ with: 'nobody' }));
     await gus.page.locator('.order').waitFor({ state: 'detached' });
     await gus.leave();
@@ -179,13 +182,53 @@ describe('the element', () => {
     assert.deepEqual([hal, ida, 'draft of', 'for Ida'].filter((secret) => lasting.includes(secret)), []);
 
     await visitor.run((chat) => chat.parentElement.prepend(chat));
-    await visitor.run((chat, other) => (chat.token = other), jo);
+    const switched = await visitor.run(async (chat, other) => {
+      const last = chat.send('last words of Hal').catch((e) => e.code);
+      chat.token = other;
+      return [chat.user, chat.shadowRoot.textContent.includes('for Ida'), await last, (await chat.getClient()).user];
+    }, jo);
+    assert.deepEqual(switched, [null, false, 'closed', 'jo']);
     await visitor.event('ready', { user: 'jo' });
     await first.getByText('Say hello to Ida.').waitFor();
     assert.deepEqual([await first.locator('#input').inputValue(), (await visitor.events('ready')).length], ['', 3]);
+    await page.evaluate(() => {
+      const start = setInterval;
+      window.intervals = 0;
+      window.setInterval = (...parameters) => ++window.intervals && start(...parameters);
+    });
     await visitor.run((chat) => chat.remove());
     await until('only Ida is online', async () => String(await Promise.all(['hal', 'ida', 'jo'].map(isOnline))) === 'false,true,false');
+    await sleep(PATIENCE + 100);
+    assert.equal(await page.evaluate('intervals'), 0, 'no timer keeps the element in memory');
     await visitor.leave();
+  });
+
+  it('opens at the first unread message, and reads nothing while a style of the page hides it', async (t) => {
+    const [pat, quinToken] = [await connect(t, 'pat'), await token('quin')];
+    const write = (words) => Promise.all(Array.from({ length: 40 }, (_, i) => pat.send(text(`${words} ${i}.`, 'quin'))));
+    await write('early');
+    const quin = await Visitor.of(t, `<div style="display: flex"><hongyan-chat token="${quinToken}" with="pat"></hongyan-chat></div>`);
+    const { page } = quin;
+    const isInView = (words) => page.locator('#log').evaluate((log, wanted) => {
+      return Math.abs([...log.querySelectorAll('.message')].find((li) => li.textContent.includes(wanted)).offsetTop - log.scrollTop) < 100;
+    }, words);
+    await page.locator('.divider + .message', { hasText: 'early 0.' }).waitFor();
+    await until('the first unread message is in view', () => isInView('early 0.'));
+    assert.deepEqual(await quin.run((chat) => [chat.unread, chat.offsetWidth === chat.parentElement.offsetWidth]), [40, true]);
+    await page.locator('#pill').click();
+    await quin.event('unread', { total: 0 });
+
+    await quin.run((chat) => (chat.parentElement.style.opacity = 0));
+    await write('late');
+    await quin.event('unread', { total: 40 });
+    await quin.run((chat) => (chat.parentElement.style.opacity = 1));
+    await until('the first new message is in view', () => isInView('late 0.'));
+    assert.equal(await quin.run((chat) => chat.unread), 40);
+
+    await quin.run((chat) => chat.setAttribute('with', ''));
+    await quin.event('error', { code: 'no_conversation' });
+    assert.equal(await page.locator('.chat-item').count(), 0);
+    await quin.leave();
   });
 
   it("never takes the login of the node's own page, even in its origin", async () => {

@@ -43,7 +43,7 @@ function install(name) {
 /** A web server for a single-page application: unknown paths return the start page. */
 async function site(t, directory) {
   const server = createServer(async ({ url }, response) => {
-    const isScript = /^[\w/-]+(\.min)?\.js$/.test(url);
+    const isScript = /^[\w/-]+(\.[\w-]+)*\.js$/.test(url);
     response.setHeader('content-type', isScript ? 'text/javascript' : 'text/html');
     response.end(await readFile(join(directory, isScript || url === '/element.html' ? url : 'index.html')).catch(() => ''));
   });

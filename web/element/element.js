@@ -8,7 +8,7 @@ import { isSupported } from '../browsers.js';
 import { code } from '../errors.js';
 import { parts } from '../parts.js';
 import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
-import { Session } from './session.js';
+import { ownerOf, Session } from './session.js';
 import { addStyle, Shell } from './shell.js';
 import { countUnread } from './unread.js';
 
@@ -115,8 +115,9 @@ export class HongyanChat extends Base {
     const value = token?.trim() ?? null;
     if (value === this.#token) return;
     this.#token = value;
-    if (!value) this.#end();
-    else if (value !== this.#run?.session.token) this.#run?.session.connect(value);
+    const session = this.#run?.session;
+    if (!value || !session?.accepts(value)) this.#end();
+    else if (value !== session.token) session.connect(value);
     this.#later();
   }
 
@@ -191,7 +192,8 @@ export class HongyanChat extends Base {
    * @returns {Promise<Message>} resolves when the node has stored it
    */
   async send(message, address) {
-    const chat = await this.#chat();
+    if (typeof message === 'string' && !message.trim()) throw new TypeError('the text is empty');
+    const chat = (this.#state !== 'failed' && this.#run?.chat) || (await this.#chat());
     const key = address ? this.#keyOf(address) : this.#only || chat.page.store.open;
     if (!key) throw new TypeError('no conversation is open. Name one, such as { with: "bo" }');
     return /** @type {Promise<any>} */ (chat.send(key, typeof message === 'string' ? { type: 'RC:TxtMsg', content: { content: message } } : message));
@@ -209,10 +211,11 @@ export class HongyanChat extends Base {
     return key;
   }
 
-  /** Waits for the session, and loads the chat. Rejects if the session fails. */
+  /** Waits for the session, and loads the chat. Rejects if the session fails, or gives way to that of another user. */
   async #chat() {
-    for (;;) {
-      if (!this.#isQueued && (this.#state === 'failed' || !this.#run)) throw errorOf(this.#failure?.code ?? 'closed', this.#failure?.message ?? 'the element has no session');
+    for (let first = this.#run; ; first ??= this.#run) {
+      if (first && first !== this.#run) throw errorOf('closed', 'the session has ended');
+      if (!this.#isQueued && (this.#state === 'failed' || !this.#run)) throw errorOf(this.#failure?.code ?? (this.isConnected ? 'no_token' : 'closed'), this.#failure?.message ?? 'the element has no session');
       if (this.#run?.chat) return this.#run.chat;
       if (this.#run?.who) await this.#load(this.#run);
       else await new Promise((resolve) => this.#waiting.push(() => resolve(null)));
@@ -222,6 +225,7 @@ export class HongyanChat extends Base {
   // ---- the life of the element ----
 
   connectedCallback() {
+    this.#run?.chat?.page.thread?.restorePosition();
     this.#later();
   }
 
@@ -246,8 +250,11 @@ export class HongyanChat extends Base {
 
   async #update() {
     this.#isQueued = false;
-    if (!this.isConnected) this.#end();
-    else if (!this.#run) this.#begin(this.#token ?? '');
+    // A variable of a template was empty. The whole list could show what the page should not.
+    const lacksId = !this.#only && ADDRESS_NAMES.some((name) => this.hasAttribute(name));
+    if (!this.isConnected || (lacksId && this.#run)) this.#end();
+    if (this.isConnected && lacksId) this.#changed('failed', { code: 'no_conversation', message: 'the id of the conversation is empty' });
+    else if (this.isConnected && !this.#run) this.#begin(this.#token ?? '');
     const run = this.#run;
     const isWanted = !this.#isFloating || this.#isExpanded;
     if (run && isWanted) parts.element().catch(() => {}); // while the session begins
@@ -260,14 +267,18 @@ export class HongyanChat extends Base {
     if (isOther) await this.#enterRooms(run);
   }
 
-  /** @param {string} token '': asks the application */
-  #begin(token) {
+  /** @param {string} token '': asks the application @param {boolean} [isFresh] see `Session.connect` */
+  #begin(token, isFresh) {
     if (!isSupported()) return this.#changed('failed', { code: 'old_browser', message: 'this browser is too old' });
-    if (!token && !this.#getToken) return this.#token === null ? undefined : this.#changed('failed', { code: 'no_token', message: 'the token is empty' });
+    if (!token && !this.#getToken) return this.#token === null ? this.#end() : this.#changed('failed', { code: 'no_token', message: 'the token is empty' });
     try {
       const session = new Session(this.getAttribute('url') || undefined, {
         getToken: () => this.#getToken,
-        connected: (who, accepted) => this.#connected(run, who, accepted),
+        connected: (who) => this.#connected(run, who),
+        replaced: (other) => {
+          this.#end();
+          this.#begin(other, true);
+        },
         changed: (state, failure) => this.#changed(state, failure),
       });
       /** @type {Run} */
@@ -275,7 +286,7 @@ export class HongyanChat extends Base {
       this.#run = run;
       this.#failure = null;
       session.link.addEventListener('message', ({ detail }) => detail.status || this.#emit('message', detail));
-      session.connect(token);
+      session.connect(token, isFresh);
     } catch (e) {
       this.#changed('failed', { code: 'no_url', message: `The attribute url needs the address of a node: ${e instanceof Error ? e.message : e}` });
     }
@@ -293,14 +304,9 @@ export class HongyanChat extends Base {
     this.#changed('idle', null);
   }
 
-  /** @param {Run} run @param {NonNullable<Run['who']>} who @param {string} token */
-  #connected(run, who, token) {
-    if (run.who?.user === who.user) return this.#enterRooms(run);
-    if (run.who) {
-      // Nothing of the previous user stays.
-      this.#end();
-      return this.#begin(token);
-    }
+  /** @param {Run} run @param {NonNullable<Run['who']>} who */
+  #connected(run, who) {
+    if (run.who) return this.#enterRooms(run);
     run.who = who;
     if (this.#isFloating && !this.#isExpanded) run.recount = countUnread(run.session.link, () => this.#only, (total) => this.#count(total), run.counting.signal);
     this.#later();
@@ -345,8 +351,8 @@ export class HongyanChat extends Base {
     if (!who || signal.aborted) return;
     if (!this.#hasStyle) addStyle(this.#shell.root, style);
     this.#hasStyle = true;
-    const chat = new Interface({ element: this, parent: this.#shell.place, link: session.link, who, signal, host: {
-      isVisible: () => this.#isOnScreen && !this.#shell.panel.hidden,
+    const chat = new Interface({ element: this, parent: this.#shell.place, link: session.link, owner: ownerOf(session.token) || who.user, who, signal, host: {
+      isVisible: () => this.#isOnScreen && this.#shell.place.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) !== false && !this.#shell.panel.hidden,
       reveal: () => this.#expand(true),
       drawn: (unread, open) => this.#drawn(run, unread, open),
       renew: () => session.renew(),

@@ -6,7 +6,7 @@ import { Texts } from '../language.js';
 import { KIND, parseKey } from '../model/conversation.js';
 import { Page } from '../page.js';
 import { local, session } from '../storage.js';
-import style from '../styles.css';
+import sheet from '../styles.css';
 import { h } from '../view/dom.js';
 import { player } from '../view/player.js';
 import { Ui } from '../view/ui.js';
@@ -25,20 +25,22 @@ import { Renderers } from './renderers.js';
  * @property {HTMLElement} parent
  * @property {import('../../sdk/js/link.js').Link} link
  * @property {{user: string, name: string, portrait: string}} who
+ * @property {string} owner identifies the user among those of all apps
  * @property {AbortSignal} signal
  * @property {Pick<import('../page.js').Host, 'isVisible' | 'reveal' | 'drawn' | 'supply' | 'renew'>} host
  */
 
-export { style };
+/** @type {string} */
+export const style = sheet;
 
 export class Interface {
   /** The settings with which the chat was last drawn. */
   #drawn = '';
 
   /** @param {Place} place */
-  constructor({ element, parent, link, who, signal, host }) {
+  constructor({ element, parent, link, owner, who, signal, host }) {
     // No key is one of the chat page, or of another user.
-    const scope = ` element ${link.url} ${who.user}`;
+    const scope = ` element ${link.url} ${encodeURIComponent(owner)}`;
     const frame = h('div', { class: 'frame', tabindex: -1 });
     parent.append(frame);
     this.ui = new Ui({ frame, texts: new Texts('en'), preferences: local.part(scope), signal });
@@ -117,11 +119,16 @@ export class Interface {
   /** @param {string} key @param {{type: string, content: any}} message with further options of the SDK */
   async send(key, message) {
     const { client, chat } = this.page;
-    await this.#enter(key);
+    const { signal } = this.ui;
     const addressed = { ...message, ...parseKey(key) };
+    if (addressed.kind === KIND.room) await this.#enter(key);
     const result = client.send(addressed);
     const isStored = !('status' in message && message.status) && !('stored' in message && message.stored === false);
     if (isStored && typeof message.type === 'string' && message.content !== undefined) chat.follow({ ...addressed, result });
-    return result;
+    return new Promise((resolve, reject) => {
+      const ended = () => reject(Object.assign(new Error("the session has ended. A message that was not sent waits for the user's next one"), { code: 'closed' }));
+      signal.addEventListener('abort', ended);
+      result.then(resolve, reject).finally(() => signal.removeEventListener('abort', ended));
+    });
   }
 }

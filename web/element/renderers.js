@@ -8,6 +8,9 @@ import { h } from '../view/dom.js';
 
 /** @typedef {import('../model/types.js').Message} Message */
 
+/** Begins the name of each slot. */
+const SLOT = 'hongyan-message-';
+
 export class Renderers {
   /** @type {Record<string, import('./types.js').Renderer>} */
   #table = {};
@@ -20,8 +23,13 @@ export class Renderers {
     this.element = element;
     const observer = new MutationObserver(() => this.#remove((slot) => !frame.contains(slot)));
     observer.observe(frame, { childList: true, subtree: true });
+    // A copy of an element has the children of the original. Libraries that update a page from new HTML remove them.
+    for (const child of element.querySelectorAll(`:scope > [slot^="${SLOT}"]`)) child.remove();
+    const keeper = new MutationObserver(() => element.append(...[...this.#children.values()].filter((child) => child.parentNode !== element)));
+    keeper.observe(element, { childList: true });
     signal.addEventListener('abort', () => {
       observer.disconnect();
+      keeper.disconnect();
       this.#remove(() => true);
     });
   }
@@ -50,7 +58,7 @@ export class Renderers {
   draw(m) {
     const node = this.#call('render', m);
     if (!node) return null;
-    const name = `message-${++this.#count}`;
+    const name = SLOT + ++this.#count;
     const [slot, child] = [h('slot', { name }), h('div', { slot: name }, node)];
     this.#children.set(slot, child);
     this.element.append(child);

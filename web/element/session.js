@@ -10,7 +10,8 @@ import { code, needsNewToken } from '../errors.js';
  *
  * @typedef {object} Owner
  * @property {() => (() => string | Promise<string>) | null} getToken returns the application's callback
- * @property {(who: {user: string, name: string, portrait: string}, token: string) => void} connected
+ * @property {(who: {user: string, name: string, portrait: string}) => void} connected
+ * @property {(token: string) => void} replaced the callback has returned the token of another user
  * @property {(state: import('./types.js').State, failure: Failure | null) => void} changed
  */
 
@@ -21,6 +22,21 @@ const FIRST_PAUSE = 2000;
 const MAX_PAUSE = 60_000;
 /** Time for the application's callback, and for the question whether the origin is allowed, ms. */
 const TIMEOUT = 20_000;
+
+/**
+ * The app and the user of a token, in the format of crates/core/src/token.rs; '' if it has another one. It is not verified, so it only tells
+ * whether a chat can stay on the screen.
+ *
+ * @param {string} token
+ */
+export function ownerOf(token) {
+  try {
+    const bytes = atob(token.replaceAll('-', '+').replaceAll('_', '/'));
+    return bytes[0] === '\x01' ? bytes.slice(17, -32) : '';
+  } catch {
+    return '';
+  }
+}
 
 export class Session {
   /** The last token that was tried. */
@@ -46,24 +62,37 @@ export class Session {
     });
   }
 
-  /** @param {string} token '': asks the application for one @returns {Promise<boolean>} whether it has succeeded */
-  async connect(token) {
+  /** Whether a token is of this session's user. What one user has written must not be sent as another. @param {string} token */
+  accepts(token) {
+    return token === this.token || (ownerOf(token) !== '' && ownerOf(token) === ownerOf(this.token));
+  }
+
+  /**
+   * @param {string} token '': asks the application for one
+   * @param {boolean} [isFresh] the application has just returned it
+   * @returns {Promise<boolean>} whether it has succeeded
+   */
+  async connect(token, isFresh = false) {
     const turn = ++this.#turn;
     clearTimeout(this.#timer);
     this.owner.changed('connecting', null);
     try {
       const tried = token || (await this.#newToken());
       if (turn !== this.#turn) return false;
+      if (this.link.driver.session.user !== null && !this.accepts(tried)) {
+        this.owner.replaced(tried);
+        return false;
+      }
       this.token = tried;
       this.link.driver.disconnect(true);
       const who = await this.link.connect(tried);
       if (turn !== this.#turn) return false;
       this.#pause = FIRST_PAUSE;
-      this.owner.connected(who, tried);
+      this.owner.connected(who);
       return true;
     } catch (e) {
       if (turn !== this.#turn) return false;
-      if (token && needsNewToken(e) && this.owner.getToken()) return this.connect('');
+      if (token && !isFresh && needsNewToken(e) && this.owner.getToken()) return this.connect('');
       this.#fail(e);
       return false;
     }

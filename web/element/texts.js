@@ -9,6 +9,7 @@ const TEXTS = {
   retry: ['Try again', '重试'],
   connecting: ['Connecting…', '正在连接…'],
   no_token: ['You are not logged in.', '你尚未登录。'],
+  no_conversation: ['No chat is selected.', '尚未选择会话。'],
   bad_token: ['The chat does not accept your login.', '登录信息无效，无法使用聊天。'],
   token_expired: ['Your login has expired. Please reload the page.', '登录已过期，请刷新页面。'],
   token_failed: ['Could not log you in to the chat.', '登录聊天失败。'],

@@ -18,9 +18,13 @@ import { linkAt, linkParts } from './link-finder.js';
 
 const BACKTICK = '\x60';
 const MAX_OPEN = 12;
-const TOKEN = /\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
+/** TeX, whose stars, underscores and backslashes are not Markdown. Amounts such as `$5 or $10` are not formulas. */
+const FORMULA = /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s)\$(?!\d)|\\\(.{1,200}?\\\)|\\\[(?=[^\]]{0,100}[\\^_=*+]\w).{1,500}?\\\]/suy;
+/** @type {Record<string, string>} */
+const ENTITIES = { '&lt;': '<', '&gt;': '>', '&amp;': '&', '&quot;': '"', '&#39;': "'", '&nbsp;': '\u00a0' };
+const TOKEN = /\$\$?|&(?:lt|gt|amp|quot|#39|nbsp);|\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;
 /** The target of a link, with two levels of brackets, and a title. */
-const TARGET = /\( ?<?((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000})>?(?: "[^"\n]{0,500}")? ?\)/uy;
+const TARGET = /\( ?(?:<([^<>\n]{0,4000})>|((?:[^\s()<>]|\((?:[^\s()<>]|\([^\s()<>]*\))*\)){0,4000}))(?: "[^"\n]{0,500}")? ?\)/uy;
 const UNFINISHED_TARGET = /(?:\([^\s)]{0,4000})?$/uy;
 const WORD = /[\p{L}\p{N}]/u;
 
@@ -130,7 +134,12 @@ class InlineParser {
 
   /** @param {string} token @param {number} from */
   #token(token, from) {
-    if (token[0] === '\\') this.#add(token[1]);
+    FORMULA.lastIndex = from;
+    const formula = FORMULA.exec(this.text)?.[0];
+    if (formula) this.#at = from + formula.length;
+    if (formula || token[0] === '$') this.#add(formula ?? token);
+    else if (token[0] === '&') this.#add(ENTITIES[token] ?? token);
+    else if (token[0] === '\\') this.#add(token[1]);
     else if (token[0] === BACKTICK) this.#code(token);
     else if ('*_~'.includes(token[0])) this.#emphasis(token, from);
     else if (token.endsWith('[')) this.#begin(token, false);
@@ -153,7 +162,9 @@ class InlineParser {
     const link = linkAt(this.text, start, '*_~');
     const end = start + (link?.text.length ?? 0);
     if (!link || (token === '<' && this.text[end] !== '>')) return this.#add(token);
-    this.#add(bareLink(link));
+    const text = link.text.replace(/\\(?=[_*~])/gu, '');
+    const unescaped = linkAt(text, 0);
+    this.#add(bareLink(unescaped?.text === text ? unescaped : link));
     this.#at = token === '<' ? end + 1 : end;
   }
 
@@ -176,7 +187,7 @@ class InlineParser {
       pattern.lastIndex = this.#at;
       return pattern.exec(this.text);
     });
-    const href = webAddress(target?.[1]);
+    const href = webAddress(target?.[1] ?? target?.[2]);
     const isPending = this.isGrowing && !target && Boolean(unfinished?.[0]);
     while (this.#open.length > depth + 1) this.#abandon();
     if (!href && !isPending) {
@@ -194,7 +205,7 @@ class InlineParser {
     const before = this.text.charAt(from - 1);
     const after = this.text.charAt(this.#at);
     const isMark = run[0] === '~' ? run.length === 2 : run.length <= 3;
-    const canOpen = isMark && /\S/u.test(after) && !(run[0] === '_' && WORD.test(before));
+    const canOpen = isMark && /[^\s)\],;]/u.test(after) && !(run[0] === '_' && WORD.test(before));
     const canClose = isMark && /\S/u.test(before) && !(run[0] === '_' && WORD.test(after));
     // At the end of a growing text, it can be half of a mark. All that is open is closed there anyway.
     if (this.isGrowing && isMark && after === '' && !this.#top.isAmbiguous) return;

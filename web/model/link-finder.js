@@ -45,11 +45,12 @@ function continues(link, letters, hasSyntax, isInSentence) {
   return !isInSentence && !/[.?#]/u.test(path) && letters.length <= NAME_LENGTH && !SENTENCE.test(letters);
 }
 
-/** The end of a link that begins at `from`. @param {string} text @param {number} from */
-function endOf(text, from) {
+/** The end of a link that begins at `from`. @param {string} text @param {number} from @param {string} marks see `linkAt` */
+function endOf(text, from, marks) {
   /** The open brackets. @type {string[]} */
   const open = [];
   let at = from;
+  let hasQuery = false;
   while (at < text.length) {
     const character = String.fromCodePoint(text.codePointAt(at) ?? 0);
     const letters = character > '\u1000' && matchAt(UNSPACED_RUN, text, at);
@@ -63,6 +64,9 @@ function endOf(text, from) {
       continue;
     }
     if (STOP.test(character) || (CLOSING.has(character) && open.pop() !== CLOSING.get(character))) break;
+    if (character !== '_' && marks.includes(character) && text[at + 1] === character) break;
+    if (',;'.includes(character) && !hasQuery && matchAt(START, text, at + 1)) break;
+    hasQuery ||= character === '?' || character === '#';
     if ('([{'.includes(character)) open.push(character);
     at += character.length;
   }
@@ -74,14 +78,14 @@ function endOf(text, from) {
  *
  * @param {string} text
  * @param {number} from
- * @param {string} [marks] further characters that are not part of a link at its end
+ * @param {string} [marks] those of Markdown. They are not part of a link at its end, and `**` or `~~` ends it
  * @returns {{text: string, href: string} | null} `href` is '' if the address is invalid
  */
 export function linkAt(text, from, marks = '') {
   const start = matchAt(START, text, from);
   const isBare = start?.length === 4;
   if (!start || (isBare ? /[\w@./-]/u : /[a-z\d]/iu).test(text.charAt(from - 1))) return null;
-  let end = endOf(text, from);
+  let end = endOf(text, from, marks);
   while (`${TRAILING}([{${marks}`.includes(text[end - 1])) end--;
   const address = text.slice(from, end);
   return { text: address, href: webAddress(isBare ? `https://${address}` : address) };

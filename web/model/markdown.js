@@ -13,6 +13,8 @@ import { parseInline } from './inline.js';
 const MAX_DEPTH = 8;
 
 const FENCE = /^([ \t]*)(\x60{3,}(?!.*\x60)|~{3,})/u;
+/** The lines around a formula in TeX. */
+const FORMULA_ENDS = new Map([['$$', '$$'], ['\\[', '\\]']]);
 const HEADING = /^ {0,3}(#{1,6})(?: +|$)/u;
 const RULE = /^ {0,3}([-*_])(?: *\1){2,} *$/u;
 const QUOTE = /^ {0,3}> ?/u;
@@ -68,6 +70,7 @@ class BlockParser {
     const line = this.lines[this.#at];
     const canNest = this.depth < MAX_DEPTH;
     if (FENCE.test(line)) return this.#code;
+    if (FORMULA_ENDS.has(line.trim())) return this.#formula;
     if (HEADING.test(line)) return this.#heading;
     if (line.length < 200 && RULE.test(line)) return this.#rule;
     if (canNest && QUOTE.test(line)) return this.#quote;
@@ -118,6 +121,13 @@ class BlockParser {
     if (this.#isOpen && fence.startsWith(lines.at(-1)?.trim() ?? ' ')) lines.pop();
     this.#at++;
     return { tag: 'pre', children: [lines.map((line) => unindent(line, indentOf(indent))).join('\n')] };
+  }
+
+  /** It is shown as it was written, up to an empty line at most. @returns {Part} */
+  #formula() {
+    const first = this.lines[this.#at++].trim();
+    const lines = [first, ...this.#take((line) => line.trim() && line.trim() !== FORMULA_ENDS.get(first))];
+    return { tag: 'pre', children: [[...lines, this.lines[this.#at++] ?? ''].join('\n').trimEnd()] };
   }
 
   /** @returns {Part} */

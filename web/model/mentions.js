@@ -36,8 +36,27 @@ export function mentions(m, user) {
  * @returns {{from: number, query: string} | null} `from`: position of the `@`
  */
 export function mentionQuery(text, caret) {
-  const match = /(?:^|[^\p{Script=Latin}\p{N}._-])[@＠]([^\s@＠]{0,32})$/u.exec(text.slice(Math.max(0, caret - 70), caret));
+  const match = /(?:^|[^\p{Script=Latin}\p{N}._/=-])[@＠]([^\s@＠]{0,32})$/u.exec(text.slice(Math.max(0, caret - 70), caret));
   return match ? { from: caret - match[1].length - 1, query: match[1] } : null;
+}
+
+/**
+ * The member whose whole name the user has just typed after an `@`, followed by a space. There is none if another member has this name or a
+ * longer one that begins with it, or within code.
+ *
+ * @template {Named} T
+ * @param {string} text
+ * @param {number} caret
+ * @param {T[]} people
+ * @returns {{person: T, from: number} | null}
+ */
+export function typedMention(text, caret, people) {
+  const before = text.slice(0, caret);
+  const from = Math.max(before.lastIndexOf('@'), before.lastIndexOf('＠'));
+  if (from < 0 || mentionQuery(text, from + 1)?.from !== from || before.split('\x60').length % 2 === 0) return null;
+  const typed = before.slice(from + 1);
+  const [person, other] = people.filter(({ name }) => `${name} `.startsWith(typed));
+  return person && !other && `${person.name} ` === typed ? { person, from } : null;
 }
 
 /**

@@ -23,7 +23,7 @@ const NOTES = [[880, 0], [1175, 0.09]];
 export class Alerts {
   /** @type {AudioContext | undefined} */
   #audio;
-  /** By conversation. @type {Map<string, Notification>} */
+  /** By conversation. @type {Map<string, {notification: Notification, id: string}>} */
   #shown = new Map();
 
   /** @param {import('../model/types.js').Client} client @param {import('../view/ui.js').Ui} ui @param {Notifying} notifying */
@@ -112,12 +112,12 @@ export class Alerts {
   /**
    * Shows a notification. It replaces that of the same conversation, also from another tab or from Web Push.
    *
-   * @param {{key: string, kind: number, target: string}} conversation
+   * @param {{key: string, kind: number, target: string, last: {id: string} | null}} conversation
    * @param {string} title
    * @param {string} body
    * @param {() => void} clicked
    */
-  notify({ key, kind, target }, title, body, clicked) {
+  notify({ key, kind, target, last }, title, body, clicked) {
     if (!this.enabled) return;
     const { worker, scope } = this.notifying;
     const options = { body, tag: worker ? key : `${key}${scope} ${this.client.user}` };
@@ -128,7 +128,7 @@ export class Alerts {
         focus();
         clicked();
       };
-      this.#shown.set(key, notification);
+      this.#shown.set(key, { notification, id: last?.id ?? '' });
     } catch {
       // Phones allow it only to service workers. push-worker.js handles the click.
       const data = { hongyan: { user: this.client.user, kind, target } };
@@ -136,8 +136,8 @@ export class Alerts {
     }
   }
 
-  /** Removes the notifications of conversations that were read. @param {(key: string) => boolean} isRead */
-  withdraw(isRead) {
-    for (const [key, notification] of this.#shown) if (isRead(key) && this.#shown.delete(key)) notification.close();
+  /** Removes notifications. @param {(key: string, id: string) => boolean} isOver gets the conversation and the message of each */
+  withdraw(isOver) {
+    for (const [key, { notification, id }] of this.#shown) if (isOver(key, id) && this.#shown.delete(key)) notification.close();
   }
 }

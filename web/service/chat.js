@@ -59,6 +59,8 @@ export class Chat extends EventTarget {
   /** Number of the newest call of `reach`. */
   #reaches = 0;
   #started = false;
+  /** The only conversation is opened before its unread count is known. @type {Promise<void> | undefined} */
+  #counted;
   /** Key of the only conversation that is shown; '': all. */
   only = '';
   #sent = 0;
@@ -115,7 +117,9 @@ export class Chat extends EventTarget {
   async refresh() {
     const blocks = this.client.blocks();
     blocks.catch(() => {}); // awaited below, unless the list fails first
-    await (this.only ? this.#loadOnly() : this.loadConversations());
+    const listed = this.only ? this.#loadOnly() : this.loadConversations();
+    if (this.only) this.#counted = listed.catch(() => {});
+    await listed;
     this.store.dropCached();
     for (const user of await blocks) this.store.people.setBlocked(user, true);
     this.#started = true;
@@ -231,6 +235,7 @@ export class Chat extends EventTarget {
         this.store.setLoading(key, 'busy');
         /** @type {{messages: Message[], more: boolean}} */
         const { messages, more } = await this.client.history(c.kind, c.target, before ? { before, limit } : { limit });
+        if (this.#counted) await this.#counted;
         if (this.#loads.get(key) !== turn) return;
         loaded += messages.length;
         before = messages[0]?.id;

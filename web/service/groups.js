@@ -64,10 +64,11 @@ export class Groups {
     await this.names.load(users);
   }
 
-  /** Loads further members, up to `MOST`. @param {string} key */
+  /** Loads the members that are missing, up to `MOST`. @param {string} key */
   loadManyMembers(key) {
     const load = async () => {
       const incomplete = (group = this.store.people.group(key)) => group?.more && group.users.length < MOST;
+      if (!this.store.people.group(key)?.total) await this.loadMembers(key);
       while (incomplete()) await this.loadMembers(key, { next: true });
     };
     const loading = this.#loading.get(key) ?? load().finally(() => this.#loading.delete(key));

@@ -1,6 +1,6 @@
 /**
  * Loads what the server does not push: the members of a group, the readers of the user's newest message there, and the number of
- * people in a chatroom. Only for the open conversation, while the user looks at it.
+ * people in a chatroom. Only for the open conversation. The last two are loaded while the user looks at it.
  */
 
 import { code } from '../errors.js';
@@ -61,9 +61,10 @@ export class Refresher {
 
   async refresh() {
     const c = this.store.conversations.get(this.store.open);
-    if (!c || !this.visible()) return;
+    if (!c) return;
     try {
       if (hasMembers(c) && !this.store.people.isFormer(c) && !this.store.people.group(c.key)?.total) await this.groups.loadMembers(c.key);
+      if (!this.visible()) return;
       if (c.kind === KIND.room) await this.rooms.count(c.target);
       else if (hasMembers(c) && !this.#large.has(c.key)) await this.#readers(c.key);
     } catch (e) {

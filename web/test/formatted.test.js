@@ -30,6 +30,7 @@ test('a link ends before the sentence around it', () => {
     ['[https://example.com/a](b)', 'https://example.com/a'],
     ['https://example.com/a\u202egpj.exe', 'https://example.com/a'],
   ]) assert.deepEqual(linksIn(text), [link]);
+  assert.deepEqual(linksIn('http://a.example/1,http://b.example/?to=1,http://c.example'), ['http://a.example/1', 'http://b.example/?to=1,http://c.example']);
 });
 
 test('Markdown within a line', () => {
@@ -40,6 +41,10 @@ test('Markdown within a line', () => {
     ['snake_case_name, 2 * 3 * 4, a ~ b, *open, \\*literal\\*', 'snake_case_name, 2 * 3 * 4, a ~ b, *open, *literal*'],
     ['´*a*´ ´´ a´b ´´ ´open', 'code(*a*) code(a`b) `open'],
     ['[a **b**](https://x.example/(1) "title") <https://y.example> **https://z.example/a_b_**', 'a<https://x.example/(1)>(a strong(b)) a<https://y.example/>(https://y.example) strong(a<https://z.example/a_b>(https://z.example/a_b)_)'],
+    ['\\(x_1\\) \\[a*b*c\\] $x^*$ and $y^*$, $5 or **more** $10, \\[1\\]', '\\(x_1\\) \\[a*b*c\\] $x^*$ and $y^*$, $5 or strong(more) $10, [1]'],
+    ['COUNT(*), SUM(*) &lt;b&gt;', 'COUNT(*), SUM(*) <b>'],
+    ['**https://x.example/a**然后 https://x.example/a\\_b', 'strong(a<https://x.example/a>(https://x.example/a))然后 a<https://x.example/a_b>(https://x.example/a_b)'],
+    ['[t](<https://x.example/a b>)', 'a<https://x.example/a%20b>(t)'],
     ['[https://bank.example](https://evil.example)', 'a<https://evil.example/>(https://bank.example)'],
     ['[a](javascript:alert(1)) ![b](https://x.example/b.png) <b>c</b> list[0]', '[a](javascript:alert(1)) a<https://x.example/b.png>(b) <b>c</b> list[0]'],
   ]) assert.equal(markdown(text), `p(${expected})`);
@@ -53,6 +58,7 @@ test('the blocks of Markdown', () => {
     ['> a\n> > b\nc', 'blockquote(p(a)blockquote(p(b)))p(c)'],
     ['a | b\n:-|-:\n| 1 \\| 2 | x<br>y | extra |\nafter', 'table(tr(th(a)th(b))tr(td(1 | 2)td(xbr()y)td(extra)))p(after)'],
     ['´´´´\n´´´\n\tx\n´´´´\na | b', 'pre(```\n\tx)p(a | b)'],
+    ['$$\na \\\\ b\n- c\n$$\nd', 'pre($$\na \\\\ b\n- c\n$$)p(d)'],
     ['The year was\n2024. A good one', 'p(The year was\n2024. A good one)'],
   ]) assert.equal(markdown(text), expected);
 });
@@ -72,6 +78,7 @@ test('other texts have only code and links', () => {
 const PIECES = [
   '*', '**', '***', '_', '__', '~~', '`', '``', '```', '[', ']', '(', ')', '![', '](', '](https://a.example/)', '](javascript:x)', '<', '>', '\\', '|', '-', '- ', '> ', '# ', '---',
   '|-|-|', '\n', '\n', '\n\n', '\r', '\t', ' ', '  ', 'https://', 'http://a.example', 'www.a.example', '/', '.', '?', '=', "'", '@', '雁', '的', '😀', '\ud800', '\0', '\u202e', '<script>',
+  '$', '$$', '\\(', '\\)', '\\[', '\\]', '&lt;', ',',
 ];
 const TAGS = 'p heading pre blockquote ul ol li table tr th td hr br code em strong del a'.split(' ');
 
@@ -106,7 +113,7 @@ test('the formatter makes only known elements of any text and of its beginnings,
 }));
 
 test('the work for the largest message grows with its length alone', () => {
-  const patterns = [...PIECES, '*a ', '[a](', '[[a', '**a *', '` `` ', 'http://a(', 'http://a/b雁', 'http://[', '<http://a', '- a\n', '|a\n', 'a|b\n-|-\n', ' #', '\n- '];
+  const patterns = [...PIECES, '*a ', '[a](', '[[a', '**a *', '` `` ', 'http://a(', 'http://a/b雁', 'http://[', '<http://a', '- a\n', '|a\n', 'a|b\n-|-\n', ' #', '\n- ', '$a ', 'http://a**', 'http://a,'];
   for (const pattern of patterns) {
     const before = process.cpuUsage();
     for (const start of ['', 'http://a/', '# ']) {

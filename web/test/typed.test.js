@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { applyAmendment } from '../../sdk/js/amendments.js';
 import { describe, preview } from '../model/content.js';
 import { fold } from '../model/fold.js';
-import { afterChange, findMentions, matching, mentionQuery } from '../model/mentions.js';
+import { afterChange, findMentions, matching, mentionQuery, typedMention } from '../model/mentions.js';
 import { forwarded, referenceTo } from '../model/replies.js';
 import { excerpt } from '../view/search.js';
 import { annsStore, message, ui } from './support/client.js';
@@ -28,6 +28,13 @@ test('a chosen mention moves with its text, and ends when its name is changed', 
   assert.deepEqual(after('', 0), []);
   assert.deepEqual(findMentions('@王伟 @王伟', [{ id: 'wang2', name: '王伟' }, { id: 'wang1', name: '王伟' }]).map(({ id }) => id), ['wang2', 'wang1']);
   assert.deepEqual(mentionQuery('你好＠田', 4), { from: 2, query: '田' });
+});
+
+test('a typed name is a mention only if it is whole and unique, and not part of a link or of code', () => {
+  const people = ['Ann', 'Bo', 'Bo Li', '王伟', '王伟'].map((name, i) => ({ id: `u${i}`, name }));
+  const typed = (text) => typedMention(text, text.length, people)?.person.name;
+  assert.deepEqual(['hi @Ann ', '@Bo Li ', '＠Ann '].map(typed), ['Ann', 'Bo Li', 'Ann']);
+  assert.deepEqual(['@Bo ', '@An ', '@王伟 ', 'https://x.example/@Ann ', '`see @Ann ', 'mail@Ann '].filter(typed), []);
 });
 
 test('an emoji with and without its variation selector is one reaction, and an edit decides who is mentioned', () => {

@@ -59,6 +59,7 @@ export const en = {
   'devices.qr': 'QR code for the new device',
   'devices.scan': 'Scan the code with the new device, or open the link there.',
   'devices.valid': 'It works once, for two minutes. Do not send it to anybody else.',
+  'devices.link': 'Link for the new device',
   'devices.copy': 'Copy the link',
   'devices.request': '{name} wants to log in as you.',
   'devices.compare': 'Allow it only if your new device shows the same number.',

@@ -33,7 +33,7 @@ function announce(page, m, key) {
 function notify(page, c) {
   const { ui, store: { people } } = page;
   const m = c.last;
-  if (!m || m.mine || !c.unread || document.hasFocus() || ui.signal.aborted) return;
+  if (!m || m.mine || m.recalled || !c.unread || document.hasFocus() || ui.signal.aborted) return;
   const text = previewIn(ui, m, people);
   const body = m.from === c.target ? text : ui.t('list.from', { name: people.name(m.from), text });
   page.alerts.notify(c, people.peer(c).name, body, () => {

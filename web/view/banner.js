@@ -27,7 +27,7 @@ export class Banner {
     this.#element.hidden = !text;
     setText(byId('banner-text', HTMLElement), text);
     clearInterval(this.#ticker);
-    if (text) this.#ticker = setInterval(() => setText(byId('banner-text', HTMLElement), this.#text()), 500);
+    if (text && !this.ui.signal.aborted) this.#ticker = setInterval(() => setText(byId('banner-text', HTMLElement), this.#text()), 500);
     // Announced once, not with every second of the countdown.
     if (text && wasHidden) announce(text);
     else if (!text && !wasHidden) announce(t('state.back'));

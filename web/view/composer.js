@@ -158,8 +158,8 @@ export class Composer {
   resize() {
     const el = this.input;
     el.style.height = 'auto';
-    if (el.scrollHeight) el.style.height = `${Math.min(el.scrollHeight, 160)}px`;
-    el.style.overflowY = el.scrollHeight > 160 ? 'auto' : 'hidden';
+    if (el.value && el.scrollHeight) el.style.height = `${Math.min(el.scrollHeight, 160)}px`;
+    el.style.overflowY = el.value && el.scrollHeight > 160 ? 'auto' : 'hidden';
     const empty = !el.value.trim();
     this.record.hidden = !empty || !this.ui.has('voice');
     this.send.hidden = !this.record.hidden;

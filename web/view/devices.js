@@ -99,7 +99,8 @@ function addDevice(ui, ask) {
       const offer = await ask('offer', { url: `${home()}/` });
       code = offer.code;
       if (!opened.open) return cancel();
-      show(qrCode(ui, offer.qr), h('p', {}, t('devices.scan')), h('p', { class: 'hint' }, t('devices.valid')), button('devices.copy', () => copyText(ui, offer.link)));
+      show(qrCode(ui, offer.qr), h('p', {}, t('devices.scan')), h('p', { class: 'hint' }, t('devices.valid')),
+        h('input', { readonly: true, value: offer.link, 'aria-label': t('devices.link') }), button('devices.copy', () => copyText(ui, offer.link)));
       await watch(offer.code);
     } catch (e) {
       end(ui.explain(e));

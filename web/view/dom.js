@@ -94,3 +94,22 @@ export function reveal(el, list) {
   if (inner.top < outer.top) list.scrollTop -= outer.top - inner.top;
   else if (inner.bottom > outer.bottom) list.scrollTop += Math.min(inner.bottom - outer.bottom, inner.top - outer.top);
 }
+
+/**
+ * Makes the children of an element equal to those of another. What is equal stays, with its selection and its scroll position.
+ * Listeners are not copied.
+ *
+ * @param {Node} old
+ * @param {Node} wanted
+ */
+export function morph(old, wanted) {
+  const children = [...wanted.childNodes];
+  children.forEach((child, i) => {
+    const own = old.childNodes[i];
+    if (!own) old.appendChild(child);
+    else if (own instanceof Text && child instanceof Text && child.data.startsWith(own.data)) own.appendData(child.data.slice(own.length));
+    else if (own instanceof Element && own.cloneNode().isEqualNode(child.cloneNode())) morph(own, child);
+    else own.replaceWith(child);
+  });
+  while (old.childNodes.length > children.length) old.lastChild?.remove();
+}

@@ -74,7 +74,7 @@ function drawNotice(ui, { people }, c, actions) {
   const blocked = c.kind === KIND.private && people.blocked.has(c.target);
   const text = blocked ? t('thread.blocked', { name })
     : c.kind === KIND.system ? t('thread.readonly')
-      : people.isFormer(c) ? t('group.former') : '';
+      : people.isFormer(c) ? t(c.last ? 'group.former' : 'error.not_member') : '';
   notice.hidden = !text;
   const sign = `${c.key} ${text} ${texts.lang}`;
   if (notice.dataset.sign === sign) return;

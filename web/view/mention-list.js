@@ -5,7 +5,7 @@
  */
 
 import { distinctId } from '../format.js';
-import { afterChange, EVERYBODY, matching, mentionQuery } from '../model/mentions.js';
+import { afterChange, EVERYBODY, matching, mentionQuery, typedMention } from '../model/mentions.js';
 import { fill, h, reveal } from './dom.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
@@ -34,7 +34,8 @@ export class MentionList {
     this.ui = ui;
     this.input = input;
     this.members = members;
-    this.list = h('ul', { id: 'mentions', class: 'mentions', role: 'listbox', 'aria-label': t('mention.title'), hidden: true });
+    this.list = h('ul', { id: 'mentions', class: 'mentions', role: 'listbox', tabindex: 0, 'aria-label': t('mention.title'), hidden: true });
+    this.list.addEventListener('mousedown', (e) => e.preventDefault()); // the text field keeps the focus
     place.append(this.list);
     input.setAttribute('aria-autocomplete', 'list');
     input.setAttribute('aria-controls', 'mentions');
@@ -61,15 +62,13 @@ export class MentionList {
     this.#show([]);
   }
 
-  /** A space after a whole name that only one member has chooses that member. @param {string | null} typed */
+  /** @param {string | null} typed */
   #changed(typed) {
     const { value, selectionStart: caret } = this.input;
     this.chosen = afterChange(this.chosen, this.#text, value, caret);
     this.#text = value;
-    const query = typed === ' ' && mentionQuery(value, caret - 1);
-    if (!query || this.chosen.some(({ from }) => from === query.from)) return;
-    const [person, other] = this.members().filter(({ name }) => name === query.query);
-    if (person && !other) this.#choose(person, query.from);
+    const found = typed === ' ' && typedMention(value, caret, this.members());
+    if (found && !this.chosen.some(({ from }) => from === found.from)) this.#choose(found.person, found.from);
   }
 
   /** Shows the members that match the text before the cursor. */
@@ -100,7 +99,6 @@ export class MentionList {
     this.list.setAttribute('aria-label', t('mention.title'));
     fill(this.list, ...this.#people.map((p, i) => h('li', {
       id: `mention-${i}`, class: 'person', role: 'option', 'aria-selected': String(i === this.#selected),
-      onmousedown: (/** @type {Event} */ e) => e.preventDefault(), // the text field keeps the focus
       onclick: () => this.#choose(p),
     }, avatar(p, { size: 'small' }), h('span', { class: 'person-name' }, p.name),
     h('span', { class: 'person-id' }, p.id === EVERYBODY ? t('mention.all.hint') : distinctId(p)))));

@@ -34,15 +34,24 @@ export class SettingsView {
   }
 
   #actions() {
-    const { ui, alerts, profile, showDevices } = this;
+    const { ui, profile, showDevices } = this;
     const { t } = ui;
-    const { muted, enabled } = alerts;
     /** @type {import('./menu.js').Action[]} */
     const actions = [];
     if (profile.may('name') || profile.may('portrait')) {
       actions.push({ label: t('profile'), icon: 'person', run: () => ui.attempt(parts.dialogs().then(({ editProfile }) => editProfile(ui, profile))) });
     }
     if (showDevices) actions.push({ label: t('devices.title'), icon: 'device', run: showDevices });
+    return [...actions, ...this.alertActions()];
+  }
+
+  /** The switches for sound and notifications. */
+  alertActions() {
+    const { ui, alerts } = this;
+    const { t } = ui;
+    const { muted, enabled } = alerts;
+    /** @type {import('./menu.js').Action[]} */
+    const actions = [];
     if (ui.has('sound')) {
       actions.push({ label: t(muted ? 'sound.on' : 'sound.off'), icon: muted ? 'sound' : 'silent', run: () => {
         alerts.muted = !muted;

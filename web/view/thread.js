@@ -7,7 +7,7 @@
 import { countText, KIND } from '../model/conversation.js';
 import { around, rowsOf } from '../model/rows.js';
 import { firstUnread } from '../model/thread.js';
-import { fill, focusIn, h, icon } from './dom.js';
+import { fill, focusIn, h, icon, morph } from './dom.js';
 import { replyGestures } from './gestures.js';
 import { openMenu, pressed } from './menu.js';
 import { actionsOf, createRow, signature, stateOf, updateBubble } from './message.js';
@@ -51,6 +51,8 @@ export class ThreadView {
   /** Whether the thread has messages above and below those in the page. */
   #above = false;
   #below = false;
+  /** The last scroll position, px. */
+  #top = 0;
 
   /**
    * @param {Ui} ui
@@ -67,7 +69,9 @@ export class ThreadView {
     this.rows = byId('rows', HTMLElement);
     this.pill = byId('pill', HTMLButtonElement);
     this.log.addEventListener('scroll', () => this.#scrolled(), { passive: true });
-    this.log.addEventListener('keydown', (e) => this.#keydown(e));
+    this.log.addEventListener('wheel', (e) => e.deltaY < 0 && !e.ctrlKey && this.log.scrollTop > 0 && (this.stuck = false), { passive: true });
+    // Other targets are nodes of the application.
+    this.log.addEventListener('keydown', (e) => this.log.contains(/** @type {Node} */ (e.target)) && this.#keydown(e));
     replyGestures(this.rows, (li) => this.#action([...this.#drawn.values()].find((drawn) => drawn.li === li)?.row, 'reply')?.run());
     this.pill.addEventListener('click', () => {
       this.log.focus({ preventScroll: true }); // first, because it would end the scrolling
@@ -75,12 +79,31 @@ export class ThreadView {
     });
     // Stays at the end when pictures are loaded or the window changes its size.
     const observer = new ResizeObserver(() => {
-      if (!this.#placed) this.render(); // it may have been hidden
-      else if (this.stuck) this.toEnd();
+      if (this.isAtEnd) this.toEnd();
+      if (this.#placed) return;
+      this.render(); // it may have been hidden
+      actions.atEnd();
     });
     observer.observe(this.rows);
     observer.observe(this.log);
     ui.signal.addEventListener('abort', () => observer.disconnect());
+  }
+
+  /** Whether the user sees the newest message. */
+  get isAtEnd() {
+    return this.stuck && this.#placed;
+  }
+
+  /** Scrolls to the first new message, as when a conversation is opened. */
+  placeAgain() {
+    this.#placed = false;
+    this.render();
+  }
+
+  /** Browsers forget the position when an element is moved. */
+  restorePosition() {
+    if (this.stuck) this.toEnd();
+    else this.log.scrollTop = this.#top;
   }
 
   /** Renders everything again, in another language. */
@@ -167,6 +190,13 @@ export class ThreadView {
       return old;
     }
     const li = createRow(this.ui, row, people, this.actions);
+    const [oldText, text] = [old?.li, li].map((one) => one?.querySelector('.bubble-text > .markdown'));
+    // The reader may be selecting, scrolling or clicking in a text that grows. Only a long one has a listener.
+    if (old?.li.matches('.unfinished') && row.as === 'bubble' && oldText && text && !text.querySelector('button')) {
+      morph(oldText, text);
+      updateBubble(this.ui, old.li, row, people, this.actions);
+      return Object.assign(old, { sign, state, row, size: sizeOf(old.li) });
+    }
     this.#addMenu(li, row.key);
     const focused = old?.li.contains(this.ui.focused);
     old?.li.replaceWith(li);
@@ -286,16 +316,21 @@ export class ThreadView {
     }
     const calm = matchMedia('(prefers-reduced-motion: reduce)').matches;
     this.log.scrollTo({ top: this.log.scrollHeight, behavior: smooth && !calm && !this.#above ? 'smooth' : 'instant' });
-    if (!this.stuck && !smooth) this.#scrolled();
+    if (this.stuck) this.#top = this.log.scrollTop;
+    else if (!smooth) this.#scrolled();
   }
 
   #scrolled() {
     const { scrollTop, scrollHeight, clientHeight } = this.log;
     if (!clientHeight) return;
+    const moved = scrollTop - this.#top;
+    this.#top = scrollTop;
     const rest = scrollHeight - scrollTop - clientHeight;
     const detached = this.store.threads.get(this.#key)?.detached;
     if (detached && !this.#below && rest < EARLY) this.actions.newer();
-    const end = rest < NEAR && !this.#below && !detached;
+    // Small steps upwards leave the end, too. Otherwise, a growing message would pull the reader back after each.
+    const isNear = rest < 2 || (rest < NEAR && (moved > 0 || (moved === 0 && this.stuck)));
+    const end = isNear && !this.#below && !detached;
     const came = end && !this.stuck;
     this.stuck = end;
     this.#drawPill();

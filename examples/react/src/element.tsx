@@ -1,5 +1,5 @@
 import 'hongyan/chat.js';
-import type { Attributes, Events, HongyanChat } from 'hongyan/chat.js';
+import type { Attributes as ChatAttributes, Events, HongyanChat } from 'hongyan/chat.js';
 import { type HTMLAttributes, type Ref, StrictMode, useState } from 'react';
 import { createRoot } from 'react-dom/client';
 
@@ -10,7 +10,7 @@ type Properties = Partial<Pick<HongyanChat, 'getToken' | 'getUsers' | 'renderers
 declare module 'react' {
   namespace JSX {
     interface IntrinsicElements {
-      'hongyan-chat': HTMLAttributes<HongyanChat> & Attributes & Listeners & Properties & { ref?: Ref<HongyanChat> };
+      'hongyan-chat': HTMLAttributes<HongyanChat> & ChatAttributes & Listeners & Properties & { ref?: Ref<HongyanChat> };
     }
   }
 }
