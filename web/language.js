@@ -55,6 +55,11 @@ export class Texts extends EventTarget {
   /** A text in the current language. */
   t = (/** @type {string} */ key, /** @type {Record<string, string | number>} */ params = {}) => translate(this.lang, key, params);
 
+  /** A text in each language. @param {string} key */
+  inAll(key) {
+    return Object.values(tables).map((table) => table[key]);
+  }
+
   /** Explains an error. */
   errorText = (/** @type {string} */ code, detail = '') =>
     (tables.en[`error.${code}`] ? this.t(`error.${code}`) : this.t('error.unknown', { code: detail || code }));

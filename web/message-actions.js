@@ -47,7 +47,7 @@ export function messageActions(page) {
     edit(item) {
       const text = textOf(item) ?? '';
       const mentioned = mentionedUsers(item.content);
-      const mentions = findMentions(text, mentionable(mentioned, store.people));
+      const mentions = findMentions(text, mentionable(ui, mentioned, store.people));
       page.composer?.about({
         title: t('edit.title'),
         preview: previewOf(item),

@@ -40,7 +40,7 @@ export function bubbleBody(ui, row, people, actions) {
         forwardedFrom && h('p', { class: 'forwarded' }, icon('forward'), h('span', {}, ui.t('forward.from', { name: people.name(forwardedFrom) }))),
         quote && quoteOf(ui, quote, people, item, actions),
         body,
-        caption && formatted(caption, { mentioned: [] }, people),
+        caption && formatted(ui, caption, { mentioned: [] }, people),
       ],
     };
   } catch (error) {
@@ -82,8 +82,8 @@ function bodyOf(ui, { what, key, item }, people, actions) {
 /** @param {Ui} ui @param {Extract<Description, {as: 'text'}>} what @param {People} people @param {boolean} growing */
 function text(ui, { text: value, rest, quote, forwardedFrom, mentioned, markdown }, people, growing) {
   if (!quote && !forwardedFrom && isJumbo(value)) return { kind: 'jumbo', body: h('p', { class: 'text', dir: 'auto' }, value.trim()) };
-  const body = formatted(value, { markdown, mentioned, growing: growing || Boolean(rest) }, people);
-  const unfold = () => body.replaceWith(formatted(value + rest, { markdown, mentioned, growing }, people));
+  const body = formatted(ui, value, { markdown, mentioned, growing: growing || Boolean(rest) }, people);
+  const unfold = () => body.replaceWith(formatted(ui, value + rest, { markdown, mentioned, growing }, people));
   if (rest) body.append(h('button', { type: 'button', class: 'link', onclick: unfold }, `… ${ui.t('more')}`));
   return { kind: 'text', body };
 }

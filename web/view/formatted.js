@@ -4,24 +4,25 @@
  * The elements come from a fixed list, texts become text nodes, and the only attribute that a sender chooses is an http or https address.
  */
 
-import { tables } from '../i18n.js';
 import { parsePlain, plainText } from '../model/inline.js';
 import { parseMarkdown } from '../model/markdown.js';
 import { EVERYBODY, findMentions } from '../model/mentions.js';
 import { h } from './dom.js';
 import { outLink } from './links.js';
 
+/** @typedef {import('./ui.js').Ui} Ui */
 /** @typedef {import('../model/inline.js').Part} Part */
 /** @typedef {(text: string) => import('./dom.js').Simple[]} DrawText */
 
 /**
+ * @param {Ui} ui
  * @param {string} text
  * @param {{markdown?: boolean, growing?: boolean, mentioned: string[]}} options
  * @param {import('../model/people.js').People} people
  */
-export function formatted(text, { markdown, growing, mentioned }, people) {
+export function formatted(ui, text, { markdown, growing, mentioned }, people) {
   const parts = markdown ? parseMarkdown(text, growing) : parsePlain(text);
-  const drawText = withMentions(mentioned, people);
+  const drawText = withMentions(mentionable(ui, mentioned, people), people);
   return h('div', { class: markdown ? 'text markdown' : 'text', dir: 'auto' }, parts.flatMap((part) => draw(part, drawText)));
 }
 
@@ -51,16 +52,13 @@ function hostOf(link) {
   return shown !== host && h('span', { class: 'link-host' }, ' (', h('bdi', {}, host), ')');
 }
 
-/** The names that a text can have for these users. @param {string[]} users @param {import('../model/people.js').People} people */
-export function mentionable(users, people) {
-  return users.flatMap((id) => (id === EVERYBODY
-    ? Object.values(tables).map((table) => ({ id, name: table['mention.all'] }))
-    : [{ id, name: people.name(id) }]));
+/** The names that a text can have for these users. @param {Ui} ui @param {string[]} users @param {import('../model/people.js').People} people */
+export function mentionable(ui, users, people) {
+  return users.flatMap((id) => (id === EVERYBODY ? ui.texts.inAll('mention.all') : [people.name(id)]).map((name) => ({ id, name })));
 }
 
-/** Returns a function that highlights the mentions in a text. @param {string[]} mentioned @param {import('../model/people.js').People} people @returns {DrawText} */
-function withMentions(mentioned, people) {
-  const named = mentionable(mentioned, people);
+/** Returns a function that highlights the mentions in a text. @param {{id: string, name: string}[]} named @param {import('../model/people.js').People} people @returns {DrawText} */
+function withMentions(named, people) {
   return (text) => {
     /** @type {(Node | string)[]} */
     const parts = [];
