@@ -145,7 +145,7 @@ pub fn check(
 }
 
 /// Devices have the amendments of their private conversations since their first cursor, and those of groups or a gap. They need none of a
-/// message that their user has deleted.
+/// message that their user has deleted, even if the deletion was later lost with a disk.
 pub fn check_devices(world: &World, log: &[Stored], amendments: &[Stored]) -> Result<(), Failure> {
     for device in world.devices.iter().filter(|device| device.gets_amendments() && !world.retention) {
         for (item, of) in all(amendments).filter(|(item, _)| !device.amendments.contains(&item.id)) {
@@ -166,7 +166,9 @@ pub fn check_devices(world: &World, log: &[Stored], amendments: &[Stored]) -> Re
             let is_new =
                 device.since.is_some_and(|since| world.amended.get(&item.id).is_some_and(|at| *at > since));
             let has_gap = device.gaps.iter().any(|(group, since)| *group == conversation && *since <= of.id);
-            let is_deleted = !of.change.is_personal() && is_hidden(log, amendments, user, item);
+            let is_deleted = !of.change.is_personal()
+                && (is_hidden(log, amendments, user, item)
+                    || is_hidden(log, &world.replaced_deletions, user, item));
             if is_for_user && is_new && !has_gap && !is_deleted {
                 return Err(format!("{} never got the amendment {:?} of {}", device.name, item.id, of.id));
             }

@@ -90,7 +90,8 @@ fn clusters_satisfy_the_invariants() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_moderation() {
-    check_seeds(run_moderated, 3, &[]);
+    // In this run, a catch-up obeys a clear that is then lost with a disk.
+    check_seeds(run_moderated, 3, &[7_775]);
 }
 
 #[test]

@@ -13,7 +13,7 @@ use crate::{
     model::{Conversation, MessageId, NodeId, Timestamp, UserKey},
     read::{GroupLimits, View},
     replica::{Fault, Frame, Input, LEVEL, Lane, SessionId},
-    store::{MemoryStore, Space, Store},
+    store::{MemoryStore, Space, Store, Stored},
 };
 use std::{
     collections::{BTreeMap, BTreeSet, VecDeque},
@@ -80,6 +80,8 @@ pub struct World {
     pub dismissed: BTreeMap<Arc<str>, Timestamp>,
     /// When each amendment was accepted.
     pub amended: BTreeMap<ItemId, Timestamp>,
+    /// The hides and clears on disks that were replaced. Catch-ups have obeyed them, even if no other disk has them.
+    pub replaced_deletions: Vec<Stored>,
     /// Unanswered messages of muted users, by session and request.
     pub mutes: Map<(SessionId, u64), Mute>,
 }
@@ -128,6 +130,7 @@ impl World {
             known: map(),
             dismissed: BTreeMap::new(),
             amended: BTreeMap::new(),
+            replaced_deletions: Vec::new(),
             mutes: map(),
         };
         // Some nodes of a third of the clusters share a store.
@@ -281,7 +284,8 @@ impl World {
                 self.nodes[other].store = store.share();
             }
         }
-        self.nodes[at].store = store;
+        let replaced = std::mem::replace(&mut self.nodes[at].store, store);
+        self.replaced_deletions.extend(deletions(&replaced));
         self.nodes[at].append = None;
         let stored: Set<MessageId> = {
             let mut all = set();
@@ -564,6 +568,13 @@ impl World {
         let outbox: usize = self.devices.iter().map(|device| device.outbox.len()).sum();
         format!("{} unsent; {}", outbox, nodes.join("; "))
     }
+}
+
+/// The hides and clears on a disk.
+fn deletions(store: &MemoryStore) -> Vec<Stored> {
+    let mut items = store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap_or_default();
+    items.retain(|(_, item)| item.amendment().is_some_and(|of| of.change.is_personal()));
+    items
 }
 
 /// The ids of all messages on a disk.
