@@ -49,6 +49,7 @@ import { ThreadView } from './view/thread.js';
  * @property {(() => Promise<(import('./model/types.js').Person & {online: boolean})[]>) | undefined} [everybody] lists all users
  * @property {import('./service/names.js').Supply} [supply]
  * @property {() => Promise<boolean>} [renew] connects with a new token, if there is one
+ * @property {(reason: string) => void} [roomEnded] the user is no longer in the chatroom that is the only conversation
  * @property {() => void} [showDevices]
  */
 
@@ -271,7 +272,8 @@ export class Page {
     this.rooms.addEventListener('end', (e) => {
       const { target, reason } = /** @type {CustomEvent} */ (e).detail;
       ui.toast(t(reason === 'closed' || reason === 'banned' ? `room.${reason}` : 'room.ended', { name: target }));
-      if (!store.open) this.close();
+      if (this.only === keyOf(KIND.room, target)) this.host.roomEnded?.(reason);
+      else if (!store.open) this.close();
     });
     byId('new', HTMLElement).addEventListener('click', () => actions.create());
     byId('back', HTMLElement).addEventListener('click', () => this.close());

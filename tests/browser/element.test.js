@@ -103,6 +103,12 @@ describe('the element', () => {
     await cy.joinRoom('lobby');
     await cy.send({ ...text('In the room', 'lobby'), kind: 4 });
     await di.message('In the room').waitFor();
+    await Person.server.api('chatroom/destroy', { chatroomId: 'lobby' });
+    await di.event('error', { code: 'room_failed' });
+    assert.equal(await page.locator('#input').isVisible(), false);
+    await di.run((chat) => chat.open({ room: 'lobby' }));
+    await page.locator('#input').waitFor();
+    await cy.joinRoom('lobby');
     await di.run((chat) => chat.removeAttribute('room'));
     await di.item('Cy').waitFor();
     await until('the user has left the room', async () => (await cy.roomInfo('lobby')).total === 1);
@@ -224,6 +230,14 @@ describe('the element', () => {
     await quin.run((chat) => (chat.parentElement.style.opacity = 1));
     await until('the first new message is in view', () => isInView('late 0.'));
     assert.equal(await quin.run((chat) => chat.unread), 40);
+
+    await page.locator('#pill').click();
+    await quin.event('unread', { total: 0 });
+    await quin.run((chat) => chat.toggleAttribute('floating'));
+    await write('last');
+    await quin.event('unread', { total: 40 });
+    await quin.run((chat) => chat.open());
+    await until('the floating chat opens there, too', () => isInView('last 0.'));
 
     await quin.run((chat) => chat.setAttribute('with', ''));
     await quin.event('error', { code: 'no_conversation' });

@@ -173,12 +173,20 @@ export class HongyanChat extends Base {
   /** Shows a conversation, and opens a floating chat. @param {Address} [address] default: the one that is shown, or the list */
   async open(address) {
     const key = address ? this.#keyOf(address) : '';
-    if (key && this.#only) this.#only = key;
+    if (key && this.#only) this.#showOnly(key);
+    if (this.#fault) this.#retry();
     this.#expand(true);
     const chat = await this.#chat();
     await this.#update();
     if (key && !this.#only) await chat.open(key);
     if (this.#isFloating && this.#isExpanded) chat.focus();
+  }
+
+  /** @param {string} key */
+  #showOnly(key) {
+    const [[wanted, id]] = Object.entries(addressOf(key));
+    for (const name of ADDRESS_NAMES.filter((one) => one !== wanted)) this.removeAttribute(name);
+    this.setAttribute(wanted, id);
   }
 
   /** Closes a floating chat. */
@@ -355,6 +363,7 @@ export class HongyanChat extends Base {
       isVisible: () => this.#isOnScreen && this.#shell.place.checkVisibility?.({ opacityProperty: true, visibilityProperty: true }) !== false && !this.#shell.panel.hidden,
       reveal: () => this.#expand(true),
       drawn: (unread, open) => this.#drawn(run, unread, open),
+      roomEnded: (reason) => this.#reportFault(run, 'room_failed', errorOf(reason, 'the user is no longer in the chatroom')),
       renew: () => session.renew(),
       supply: (ids) => this.#getUsers?.(ids) ?? [],
     } });

@@ -18,7 +18,7 @@ const TEXTS = {
   network: ['Cannot reach the chat. Trying again…', '无法连接聊天服务，正在重试…'],
   origin_not_allowed: ['This site is not allowed to use the chat.', '此网站未获准使用聊天服务。'],
   load_failed: ['Could not load the chat.', '聊天加载失败。'],
-  room_failed: ['Could not join the chatroom.', '无法加入聊天室。'],
+  room_failed: ['You are not in the chatroom.', '你当前不在聊天室中。'],
   old_browser: ['This browser is too old for the chat. Please update it.', '浏览器版本过低，请升级后再使用聊天。'],
   unknown: ['The chat is not available ({n}).', '聊天暂不可用（{n}）。'],
 };

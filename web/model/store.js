@@ -135,7 +135,7 @@ export class Store extends EventTarget {
   removeConversation(key) {
     this.conversations.delete(key);
     this.threads.delete(key);
-    if (this.open === key) this.open = '';
+    if (this.open === key) this.setOpen('');
     this.#changed('list', key);
   }
 

@@ -53,6 +53,7 @@ export class ThreadView {
   #below = false;
   /** The last scroll position, px. */
   #top = 0;
+  #isHidden = false;
 
   /**
    * @param {Ui} ui
@@ -79,7 +80,10 @@ export class ThreadView {
     });
     // Stays at the end when pictures are loaded or the window changes its size.
     const observer = new ResizeObserver(() => {
-      if (this.isAtEnd) this.toEnd();
+      const wasHidden = this.#isHidden;
+      this.#isHidden = this.log.clientHeight === 0;
+      if (this.#isHidden) return;
+      if (this.isAtEnd || (wasHidden && this.#placed)) this.restorePosition();
       if (this.#placed) return;
       this.render(); // it may have been hidden
       actions.atEnd();
@@ -100,7 +104,7 @@ export class ThreadView {
     this.render();
   }
 
-  /** Browsers forget the position when an element is moved. */
+  /** Browsers forget the position when an element is moved or hidden. */
   restorePosition() {
     if (this.stuck) this.toEnd();
     else this.log.scrollTop = this.#top;
@@ -284,6 +288,7 @@ export class ThreadView {
 
   /** Scrolls to the end, or to the first new message if it would not be visible there. @param {string} divider */
   #place(divider) {
+    this.#isHidden = false;
     this.#placed = true;
     this.log.scrollTop = this.log.scrollHeight;
     const li = divider && this.#drawn.get('divider')?.li;
@@ -322,7 +327,7 @@ export class ThreadView {
 
   #scrolled() {
     const { scrollTop, scrollHeight, clientHeight } = this.log;
-    if (!clientHeight) return;
+    if (!clientHeight || this.#isHidden) return; // Firefox reports a scroll before the observer learns of the size
     const moved = scrollTop - this.#top;
     this.#top = scrollTop;
     const rest = scrollHeight - scrollTop - clientHeight;
