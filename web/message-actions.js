@@ -54,7 +54,7 @@ export function messageActions(page) {
         fields: { ...objectOf(item.content), mentionedInfo: undefined },
         text,
         mentions,
-        alerts: mentioned.filter((id) => !mentions.some((one) => one.id === id)),
+        alerts: mentioned.filter((id) => id === describe(item).quote?.from),
         send: (content) => (content.content === text && String(mentionedUsers(content).sort()) === String([...mentioned].sort())) || client.edit(item, content).catch((e) => {
           toast(explain(e));
           if (store.open === keyOf(item.kind, item.target)) page.composer?.insert(content.content); // so that the text is not lost

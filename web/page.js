@@ -9,6 +9,7 @@ import { messageActions } from './message-actions.js';
 import { keyOf, KIND, parseKey } from './model/conversation.js';
 import { Store } from './model/store.js';
 import { parts } from './parts.js';
+import { Reading } from './reading.js';
 import { Alerts } from './service/alerts.js';
 import { Changes } from './service/changes.js';
 import { Chat } from './service/chat.js';
@@ -57,17 +58,12 @@ import { ThreadView } from './view/thread.js';
 const RETRY = 3000;
 /** The names in the list are requested again after this time, ms. */
 const RENEW = 15_000;
-/** A hidden chat with unread messages looks this often whether it is visible, ms. */
-const LOOK = 500;
 
 export class Page {
   store = new Store();
+  reading = new Reading(this);
   #queued = false;
   #stopped = false;
-  /** Whether the open conversation has messages that have arrived while the host hid the chat. */
-  #wasHidden = false;
-  /** @type {ReturnType<typeof setTimeout> | undefined} */
-  #looking;
   /** Running calls of `#load`. */
   #loads = 0;
   /** The conversation to open as soon as the page has it: that of a notification, or the last one. */
@@ -90,7 +86,7 @@ export class Page {
     this.client = client;
     this.host = host;
     this.root = layout(ui.isPage, host.logo);
-    this.chat = new Chat(client, store, () => this.attention());
+    this.chat = new Chat(client, store, () => this.reading.attention());
     this.changes = new Changes(client, store);
     this.names = new Names(client, store, host.supply);
     this.groups = new Groups(client, store, this.names);
@@ -103,7 +99,7 @@ export class Page {
     this.profile = new Profile(client, store, this.uploads);
     this.search = new Search(client, store);
     this.actions = new Actions(this);
-    this.refresher = new Refresher({ ...this, visible: () => this.#isInView() });
+    this.refresher = new Refresher({ ...this, visible: () => this.reading.isInView() });
     client.addEventListener('unsent', (e) => this.#unsent(/** @type {CustomEvent} */ (e).detail));
     client.addEventListener('notificationclick', (e) => {
       const { kind, target } = /** @type {CustomEvent} */ (e).detail;
@@ -233,7 +229,7 @@ export class Page {
       older: () => chat.loadOlder(),
       newer: () => chat.loadNewer(),
       newest: () => chat.leavePast(),
-      atEnd: () => this.read(),
+      atEnd: () => this.reading.read(),
       ...messageActions(this),
     });
     this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices);
@@ -290,6 +286,7 @@ export class Page {
     this.profile.addEventListener('change', () => this.renderAll());
     ui.addEventListener('layout', () => this.#later({ part: 'list', key: '' }));
     ui.texts.addEventListener('change', () => this.renderAll());
+    this.reading.listen(signal);
     this.#listenToWindow(signal);
   }
 
@@ -298,12 +295,9 @@ export class Page {
     addEventListener('beforeunload', (e) => this.uploads.busy && !this.#stopped && e.preventDefault(), { signal });
     addEventListener('offline', () => this.connection.check(), { signal });
     addEventListener('focus', () => {
-      this.read();
       this.profile.load();
       this.#renewNames();
     }, { signal });
-    addEventListener('blur', () => this.#away(), { signal });
-    document.addEventListener('visibilitychange', () => (document.hidden ? this.#away() : this.read()), { signal });
     const timers = [
       setInterval(() => this.#later({ part: 'people', key: '' }), 60_000), // dates change at midnight
       setInterval(() => this.#renewNames(), RENEW),
@@ -313,47 +307,6 @@ export class Page {
 
   #renewNames() {
     if (!document.hidden && this.host.isVisible() && this.client.state === 'connected') this.names.renew({ listed: !this.only });
-  }
-
-  // ---- reading ----
-
-  /** Whether any part of the open conversation is on the screen. */
-  #isInView() {
-    return !document.hidden && this.host.isVisible() && (!this.ui.narrow || this.root.dataset.screen === 'thread');
-  }
-
-  /** @returns {import('./service/chat.js').Attention} */
-  attention() {
-    if (!this.#isInView() || !this.thread?.isAtEnd) return 'away';
-    return document.hasFocus() ? 'reading' : 'visible';
-  }
-
-  /** Marks the open conversation as read, if the user sees its end. */
-  read() {
-    const c = this.store.conversations.get(this.store.open);
-    if (c?.unread && !this.host.isVisible()) return this.#awaitVisible();
-    if (c?.unread && this.#wasHidden && this.thread?.isAtEnd) {
-      this.store.placeDivider(c.key);
-      this.thread.placeAgain();
-    }
-    this.#wasHidden = false;
-    if (!c || this.attention() !== 'reading') return;
-    // Messages that have arrived in the visible window need no divider, unless the user has to scroll up to them.
-    if (c.unread && !this.thread?.shows(c.unread)) this.store.placeDivider(c.key);
-    this.chat.markRead();
-  }
-
-  /** No event tells when a style of the page shows the chat again. */
-  #awaitVisible() {
-    this.#wasHidden = true;
-    clearTimeout(this.#looking);
-    if (!this.#stopped) this.#looking = setTimeout(() => this.read(), LOOK);
-  }
-
-  /** The user has read the messages below the divider. */
-  #away() {
-    const c = this.store.conversations.get(this.store.open);
-    if (c && !c.unread) this.store.clearDivider(c.key);
   }
 
   /** A message of an earlier page has failed. @param {{kind: number, target: string, error: Error}} message */
@@ -391,7 +344,7 @@ export class Page {
       this.thread?.render();
     }
     if (ui.isPage) this.#drawLandmarks();
-    this.read();
+    this.reading.read();
     this.alerts.withdraw((key, id) => {
       const { unread, last } = store.conversations.get(key) ?? {};
       return !unread || !last || last.id < id || (last.id === id && last.recalled === true);

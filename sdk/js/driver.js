@@ -10,6 +10,7 @@ import { measure } from './measure.js';
 import { Session } from './session.js';
 import { Tab } from './tab.js';
 import { TIMING } from './timing.js';
+import { appOf } from './token.js';
 import { PollTransport, WsTransport, toTransportMessages } from './transports.js';
 
 export { toTransportMessages };
@@ -141,6 +142,8 @@ export class Driver {
     call.promise = new Promise((resolve, reject) => Object.assign(call, { resolve, reject }));
     call.promise.catch(() => {}); // prevents an unhandled rejection: `state` events report the error, too
     this.#newestConnect = call;
+    this.#storeState(); // with the keys of the previous token
+    this.#tab.store.useApp(appOf(token));
     this.#inputs.push({ type: 'connect', token, call });
     if (!this.#claimingDevice) this.#claimed = this.#claimDevice();
     return call.promise;

@@ -31,8 +31,8 @@ export const VERSION = '0.3.0';
 export class Link extends Emitter {
   /** @type {{target: EventTarget, welcomed: () => void} | null} */
   #client = null;
-  /** Messages of earlier pages that have failed before there was a client to report them. @type {unknown[]} */
-  #unsent = [];
+  /** Events that a later client cannot learn otherwise: failed messages of earlier pages, and the newest text of each open stream. @type {Map<unknown, [string, unknown]>} */
+  #kept = new Map();
 
   /** @param {Options} [options] */
   constructor(options = {}) {
@@ -76,14 +76,16 @@ export class Link extends Emitter {
     const isWelcomed = this.driver.session.user !== null;
     queueMicrotask(() => {
       target.dispatchEvent(new CustomEvent('state', { detail: { state: this.driver.state } }));
-      for (const detail of this.#unsent.splice(0)) target.dispatchEvent(new CustomEvent('unsent', { detail }));
+      for (const [name, detail] of this.#kept.values()) target.dispatchEvent(new CustomEvent(name, { detail }));
+      this.#kept.clear();
       if (isWelcomed) welcomed();
     });
   }
 
-  /** @param {string} name @param {unknown} detail */
+  /** @param {string} name @param {any} detail */
   #emit(name, detail) {
-    if (name === 'unsent' && !this.#client) this.#unsent.push(detail);
+    if (!this.#client && (name === 'unsent' || name === 'stream')) this.#kept.set(detail.id ?? detail, [name, detail]);
+    if (name === 'message') this.#kept.delete(detail.id);
     for (const target of [this.#client?.target, this]) target?.dispatchEvent(new CustomEvent(name, { detail }));
   }
 }

@@ -69,6 +69,18 @@ export class Store {
     return this.#storage;
   }
 
+  /**
+   * Selects the state of an app, because apps can have users with the same id. The first app of a host has the keys without an app.
+   *
+   * @param {string} app '': not known
+   */
+  useApp(app) {
+    const { host } = new URL(this.#url);
+    const key = keyOf('app', [host]);
+    if (app && this.#read(key) === null) this.#write(key, app);
+    this.#host = !app || (this.#read(key) ?? app) === app ? host : `${host} ${app}`;
+  }
+
   /** The user, if the device last connected with this token. @param {string} token @param {string} device @returns {string | null} */
   userOf(token, device) {
     const value = this.#read(keyOf('user', [this.#host, device]));

@@ -4,11 +4,12 @@
  * This file and its imports are all that a closed floating button loads: the SDK's link, the session and the shell. interface.js has the chat.
  */
 
+import { ownerOf } from '../../sdk/js/token.js';
 import { isSupported } from '../browsers.js';
 import { code } from '../errors.js';
 import { parts } from '../parts.js';
 import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
-import { ownerOf, Session } from './session.js';
+import { Session } from './session.js';
 import { addStyle, Shell } from './shell.js';
 import { countUnread } from './unread.js';
 
@@ -100,7 +101,7 @@ export class HongyanChat extends Base {
     }
     new IntersectionObserver((entries) => {
       this.#isOnScreen = (entries.at(-1)?.intersectionRatio ?? 0) >= SEEN;
-      this.#run?.chat?.page.read();
+      this.#run?.chat?.page.reading.read();
     }, { threshold: SEEN }).observe(this.#shell.place);
   }
 
@@ -243,8 +244,8 @@ export class HongyanChat extends Base {
 
   /** @param {string} name @param {string | null} old @param {string | null} value */
   attributeChangedCallback(name, old, value) {
-    if (value === old) return;
     if (name === 'token') this.token = value;
+    if (value === old) return;
     if (name === 'url') this.#end();
     if (ADDRESS_NAMES.includes(name)) this.#only = keyFrom((one) => this.getAttribute(one));
     this.#later();
@@ -282,7 +283,7 @@ export class HongyanChat extends Base {
     try {
       const session = new Session(this.getAttribute('url') || undefined, {
         getToken: () => this.#getToken,
-        connected: (who) => this.#connected(run, who),
+        connected: (who, wasEnded) => this.#connected(run, who, wasEnded),
         replaced: (other) => {
           this.#end();
           this.#begin(other, true);
@@ -312,8 +313,9 @@ export class HongyanChat extends Base {
     this.#changed('idle', null);
   }
 
-  /** @param {Run} run @param {NonNullable<Run['who']>} who */
-  #connected(run, who) {
+  /** @param {Run} run @param {NonNullable<Run['who']>} who @param {boolean} wasEnded */
+  #connected(run, who, wasEnded) {
+    if (wasEnded) run.chat?.page.chat.reload(); // the user may have been erased
     if (run.who) return this.#enterRooms(run);
     run.who = who;
     if (this.#isFloating && !this.#isExpanded) run.recount = countUnread(run.session.link, () => this.#only, (total) => this.#count(total), run.counting.signal);
@@ -326,6 +328,7 @@ export class HongyanChat extends Base {
     const isNew = failure && failure.code !== this.#failure?.code;
     const old = this.#state;
     this.#state = state;
+    if (state === 'failed') this.#run?.chat?.hide();
     this.#failure = state === 'connected' ? null : failure ?? this.#failure;
     this.#draw();
     if (state !== old) this.#emit('state', { state });

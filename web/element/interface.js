@@ -101,7 +101,7 @@ export class Interface {
     this.page.open(this.page.actions.conversation(key).key, 'none');
   }
 
-  /** A floating chat was closed. It must neither record nor play unseen. */
+  /** The chat is closed, or a notice has replaced it. It must neither record nor play unseen. */
   hide() {
     this.ui.closeMenu?.();
     this.page.composer?.discardRecording();

@@ -3,6 +3,7 @@
  */
 
 import { Link } from '../../sdk/js/link.js';
+import { ownerOf } from '../../sdk/js/token.js';
 import { code, needsNewToken } from '../errors.js';
 
 /**
@@ -10,7 +11,7 @@ import { code, needsNewToken } from '../errors.js';
  *
  * @typedef {object} Owner
  * @property {() => (() => string | Promise<string>) | null} getToken returns the application's callback
- * @property {(who: {user: string, name: string, portrait: string}) => void} connected
+ * @property {(who: {user: string, name: string, portrait: string}, wasEnded: boolean) => void} connected `wasEnded`: the node has ended the last session
  * @property {(token: string) => void} replaced the callback has returned the token of another user
  * @property {(state: import('./types.js').State, failure: Failure | null) => void} changed
  */
@@ -23,21 +24,6 @@ const MAX_PAUSE = 60_000;
 /** Time for the application's callback, and for the question whether the origin is allowed, ms. */
 const TIMEOUT = 20_000;
 
-/**
- * The app and the user of a token, in the format of crates/core/src/token.rs; '' if it has another one. It is not verified, so it only tells
- * whether a chat can stay on the screen.
- *
- * @param {string} token
- */
-export function ownerOf(token) {
-  try {
-    const bytes = atob(token.replaceAll('-', '+').replaceAll('_', '/'));
-    return bytes[0] === '\x01' ? bytes.slice(17, -32) : '';
-  } catch {
-    return '';
-  }
-}
-
 export class Session {
   /** The last token that was tried. */
   token = '';
@@ -45,6 +31,7 @@ export class Session {
   #turn = 0;
   /** Attempts in a row that have not reached a node. */
   #misses = 0;
+  #wasEnded = false;
   #pause = FIRST_PAUSE;
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -53,7 +40,11 @@ export class Session {
   constructor(url, owner) {
     this.owner = owner;
     this.link = new Link({ url });
-    this.link.addEventListener('kick', ({ detail }) => (needsNewToken(detail) && owner.getToken() ? this.connect('') : this.#fail(detail)));
+    this.link.addEventListener('kick', ({ detail }) => {
+      this.#wasEnded = true;
+      if (needsNewToken(detail) && owner.getToken()) this.connect('');
+      else this.#fail(detail);
+    });
     this.link.addEventListener('state', ({ detail: { state } }) => {
       if (state === 'waiting') return this.#missed();
       if (state !== 'connected') return;
@@ -88,7 +79,8 @@ export class Session {
       const who = await this.link.connect(tried);
       if (turn !== this.#turn) return false;
       this.#pause = FIRST_PAUSE;
-      this.owner.connected(who);
+      this.owner.connected(who, this.#wasEnded);
+      this.#wasEnded = false;
       return true;
     } catch (e) {
       if (turn !== this.#turn) return false;

@@ -19,7 +19,7 @@ import { linkAt, linkParts } from './link-finder.js';
 const BACKTICK = '\x60';
 const MAX_OPEN = 12;
 /** TeX, whose stars, underscores and backslashes are not Markdown. Amounts such as `$5 or $10` are not formulas. */
-const FORMULA = /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s)\$(?!\d)|\\\(.{1,200}?\\\)|\\\[(?=[^\]]{0,100}[\\^_=*+]\w).{1,500}?\\\]/suy;
+const FORMULA = /\$\$[^$]{1,500}\$\$|\$(?!\s)[^$\n\x60]{1,200}(?<!\s)\$(?!\d)|\\\(.{1,200}?\\\)|\\\[(?![\p{L}\p{N} ,.]{0,200}\\\]).{1,500}?\\\]/suy;
 /** @type {Record<string, string>} */
 const ENTITIES = { '&lt;': '<', '&gt;': '>', '&amp;': '&', '&quot;': '"', '&#39;': "'", '&nbsp;': '\u00a0' };
 const TOKEN = /\$\$?|&(?:lt|gt|amp|quot|#39|nbsp);|\\[!-/:-@[-\x60{-~]|\x60+|\*+|_+|~+|!?\[|\]|<br ?\/?>|<(?=http)|https?:|www\./giu;

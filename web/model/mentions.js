@@ -6,7 +6,7 @@ import { readMentions } from './fields.js';
 import { fold } from './fold.js';
 
 /** @typedef {{id: string, name: string}} Named */
-/** @typedef {{from: number, to: number, id: string}} Mention the place of `@name` in a text, and the user */
+/** @typedef {{from: number, to: number, id: string, typed?: boolean}} Mention the place of `@name` in a text, and the user. `typed`: not chosen in the list */
 
 /** Stands for all members in lists of users. */
 export const EVERYBODY = '*';
@@ -41,8 +41,8 @@ export function mentionQuery(text, caret) {
 }
 
 /**
- * The member whose whole name the user has just typed after an `@`, followed by a space. There is none if another member has this name or a
- * longer one that begins with it, or within code.
+ * The member whose whole name the user has just typed after an `@`, followed by a space. There is none if another member has this name, or
+ * within code.
  *
  * @template {Named} T
  * @param {string} text
@@ -55,8 +55,8 @@ export function typedMention(text, caret, people) {
   const from = Math.max(before.lastIndexOf('@'), before.lastIndexOf('＠'));
   if (from < 0 || mentionQuery(text, from + 1)?.from !== from || before.split('\x60').length % 2 === 0) return null;
   const typed = before.slice(from + 1);
-  const [person, other] = people.filter(({ name }) => `${name} `.startsWith(typed));
-  return person && !other && `${person.name} ` === typed ? { person, from } : null;
+  const [person, other] = people.filter(({ name }) => `${name} ` === typed);
+  return person && !other ? { person, from } : null;
 }
 
 /**

@@ -42,6 +42,7 @@ test('Markdown within a line', () => {
     ['´*a*´ ´´ a´b ´´ ´open', 'code(*a*) code(a`b) `open'],
     ['[a **b**](https://x.example/(1) "title") <https://y.example> **https://z.example/a_b_**', 'a<https://x.example/(1)>(a strong(b)) a<https://y.example/>(https://y.example) strong(a<https://z.example/a_b>(https://z.example/a_b)_)'],
     ['\\(x_1\\) \\[a*b*c\\] $x^*$ and $y^*$, $5 or **more** $10, \\[1\\]', '\\(x_1\\) \\[a*b*c\\] $x^*$ and $y^*$, $5 or strong(more) $10, [1]'],
+    ['\\[ \\{x\\} \\]', '\\[ \\{x\\} \\]'],
     ['COUNT(*), SUM(*) &lt;b&gt;', 'COUNT(*), SUM(*) <b>'],
     ['**https://x.example/a**然后 https://x.example/a\\_b', 'strong(a<https://x.example/a>(https://x.example/a))然后 a<https://x.example/a_b>(https://x.example/a_b)'],
     ['[t](<https://x.example/a b>)', 'a<https://x.example/a%20b>(t)'],

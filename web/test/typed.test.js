@@ -8,8 +8,9 @@ import { describe, preview } from '../model/content.js';
 import { fold } from '../model/fold.js';
 import { afterChange, findMentions, matching, mentionQuery, typedMention } from '../model/mentions.js';
 import { forwarded, referenceTo } from '../model/replies.js';
+import { Changes } from '../service/changes.js';
 import { excerpt } from '../view/search.js';
-import { annsStore, message, ui } from './support/client.js';
+import { annsStore, FakeClient, message, ui } from './support/client.js';
 
 test('texts are folded as by the server', () => {
   for (const [text, folded] of JSON.parse(readFileSync(new URL('../../tests/fixtures/folding.json', import.meta.url), 'utf8'))) assert.equal(fold(text), folded, text);
@@ -33,8 +34,23 @@ test('a chosen mention moves with its text, and ends when its name is changed', 
 test('a typed name is a mention only if it is whole and unique, and not part of a link or of code', () => {
   const people = ['Ann', 'Bo', 'Bo Li', '王伟', '王伟'].map((name, i) => ({ id: `u${i}`, name }));
   const typed = (text) => typedMention(text, text.length, people)?.person.name;
-  assert.deepEqual(['hi @Ann ', '@Bo Li ', '＠Ann '].map(typed), ['Ann', 'Bo Li', 'Ann']);
-  assert.deepEqual(['@Bo ', '@An ', '@王伟 ', 'https://x.example/@Ann ', '`see @Ann ', 'mail@Ann '].filter(typed), []);
+  assert.deepEqual(['hi @Ann ', '@Bo Li ', '＠Ann ', '@Bo '].map(typed), ['Ann', 'Bo Li', 'Ann', 'Bo']);
+  assert.deepEqual(['@An ', '@王伟 ', 'https://x.example/@Ann ', '`see @Ann ', 'mail@Ann '].filter(typed), []);
+});
+
+test('a thread that is loaded during a stream shows the text so far, and a finished stream does not return', () => {
+  const [store, client] = [annsStore(), new FakeClient()];
+  const changes = new Changes(client, store);
+  const load = () => {
+    store.forgetThread(store.conversation(1, 'bo').key);
+    store.addHistory('1:bo', [message(1)], false, true);
+    return store.thread('1:bo').items.map(({ content }) => content.content);
+  };
+  client.emit('stream', message(2, { content: { content: 'so far' } }));
+  assert.deepEqual(load(), ['text 1', 'so far']);
+  client.emit('message', message(2));
+  assert.deepEqual(load(), ['text 1']);
+  changes.stop();
 });
 
 test('an emoji with and without its variation selector is one reaction, and an edit decides who is mentioned', () => {

@@ -65,7 +65,7 @@ export const en = {
   'devices.compare': 'Allow it only if your new device shows the same number.',
   'devices.allow': 'Allow',
   'devices.refuse': 'Refuse',
-  'devices.added': 'The device is logged in.',
+  'devices.added': 'The login is confirmed. The new device opens your chats.',
   'devices.done': 'Done',
   'devices.again': 'Show a new code',
   'profile': 'Name and picture',

@@ -65,7 +65,7 @@ export const zh = {
   'devices.compare': '请确认新设备上显示的是同一数字。',
   'devices.allow': '确认登录',
   'devices.refuse': '拒绝',
-  'devices.added': '新设备已登录。',
+  'devices.added': '已确认，新设备即将登录。',
   'devices.done': '完成',
   'devices.again': '重新生成二维码',
   'profile': '名字和头像',

@@ -23,7 +23,7 @@ function announce(page, m, key) {
   const { ui, store, alerts } = page;
   const c = store.conversations.get(key);
   if (!c || (c.dnd && c.mention !== m.id) || ui.signal.aborted) return;
-  if (ui.has('sound') && (key !== store.open || page.attention() !== 'reading')) alerts.sound();
+  if (ui.has('sound') && (key !== store.open || page.reading.attention() !== 'reading')) alerts.sound();
   const group = m.kind === KIND.private || m.kind === KIND.system ? '' : store.people.peer(c).name;
   ui.announce(ui.t(group ? 'arrived.group' : 'arrived', { name: store.people.name(m.from), group, text: previewIn(ui, m, store.people) }));
   if (ui.has('notifications') && !document.hasFocus()) setTimeout(() => notify(page, c), READ_WAIT);

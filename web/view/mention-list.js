@@ -5,7 +5,7 @@
  */
 
 import { distinctId } from '../format.js';
-import { afterChange, EVERYBODY, matching, mentionQuery, typedMention } from '../model/mentions.js';
+import { afterChange, EVERYBODY, findMentions, matching, mentionQuery, typedMention } from '../model/mentions.js';
 import { fill, h, reveal } from './dom.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
@@ -50,9 +50,11 @@ export class MentionList {
     input.addEventListener('blur', () => this.#show([]));
   }
 
-  /** The ids of the chosen members, in the order of the text. */
+  /** The ids of the chosen members, in the order of the text. A typed name can have become a longer one, such as Bo and Bo Li. */
   get users() {
-    return this.chosen.toSorted((a, b) => a.from - b.from).map(({ id }) => id);
+    const found = this.chosen.some(({ typed }) => typed) ? findMentions(this.#text, this.members()) : [];
+    const longer = (/** @type {import('../model/mentions.js').Mention} */ one) => (one.typed && found.find(({ from, to }) => from === one.from && to > one.to)) || one;
+    return this.chosen.toSorted((a, b) => a.from - b.from).map((one) => longer(one).id);
   }
 
   /** Replaces the text of the field. @param {string} text @param {import('../model/mentions.js').Mention[]} [chosen] */
@@ -68,7 +70,7 @@ export class MentionList {
     this.chosen = afterChange(this.chosen, this.#text, value, caret);
     this.#text = value;
     const found = typed === ' ' && typedMention(value, caret, this.members());
-    if (found && !this.chosen.some(({ from }) => from === found.from)) this.#choose(found.person, found.from);
+    if (found && !this.chosen.some(({ from }) => from === found.from)) this.#choose(found.person, found.from, true);
   }
 
   /** Shows the members that match the text before the cursor. */
@@ -107,14 +109,14 @@ export class MentionList {
     reveal(this.list.querySelector('[aria-selected="true"]'), this.list);
   }
 
-  /** @param {Person} person @param {number} [from] position of the `@` */
-  #choose(person, from = this.#query()?.from) {
+  /** @param {Person} person @param {number} [from] position of the `@` @param {boolean} [typed] */
+  #choose(person, from = this.#query()?.from, typed = false) {
     if (from === undefined) return;
     const { input } = this;
     const mention = `@${person.name}`;
     input.setRangeText(`${mention} `, from, input.selectionStart, 'end');
     const others = afterChange(this.chosen, this.#text, input.value, input.selectionStart).filter((one) => one.from !== from);
-    this.chosen = [...others, { from, to: from + mention.length, id: person.id }];
+    this.chosen = [...others, { from, to: from + mention.length, id: person.id, typed }];
     this.#text = input.value;
     input.dispatchEvent(new Event('input'));
   }

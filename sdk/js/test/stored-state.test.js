@@ -5,6 +5,7 @@ import { readFileSync } from 'node:fs';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { Hongyan } from '../hongyan.js';
 import { Tab } from '../tab.js';
+import { appOf } from '../token.js';
 import { client, text, until } from './support/clients.js';
 import { cursorText } from './support/cursors.js';
 import { FakeServer } from './support/fake-server.js';
@@ -238,4 +239,17 @@ test('a session that ends with keepUnsent leaves its messages, and the next page
   server.fault = () => false;
   assert.deepEqual((await Promise.all(pending.map(({ result }) => result))).map(({ content }) => content.content), ['one', 'two']);
   assert.deepEqual([delivered(), events(next, 'sent')], [['one', 'two'], []]);
+});
+
+test('users of two apps who have the same id have their own state, and the first app keeps the keys of earlier versions', () => {
+  const tokenOf = (app) => Buffer.concat([Buffer.of(1), Buffer.alloc(16, 0xfb), Buffer.of(app.length), Buffer.from(`${app}ann`), Buffer.alloc(32, 0xff)]).toString('base64url');
+  const storage = limitedStorage();
+  const storeOf = (token) => {
+    const { store } = new Tab({ url: 'https://im.example.com', storage }, () => {});
+    store.useApp(appOf(token));
+    return store;
+  };
+  const records = [{ key: 'k', frame: { t: 'send' } }];
+  storeOf('of another format').setUnsent('ann', 'phone', records);
+  assert.deepEqual(['one', 'two', 'one'].map((app) => storeOf(tokenOf(app)).unsentRecords('ann', 'phone')), [records, [], records]);
 });

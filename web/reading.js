@@ -1,0 +1,67 @@
+/**
+ * Decides when the user has seen the open conversation, and marks it as read.
+ */
+
+/** A hidden chat with unread messages looks this often whether it is visible, ms. */
+const LOOK = 500;
+
+export class Reading {
+  /** Whether the open conversation has messages that have arrived while the host hid the chat. */
+  #wasHidden = false;
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  #looking;
+
+  /** @param {import('./page.js').Page} page */
+  constructor(page) {
+    this.page = page;
+  }
+
+  /** @param {AbortSignal} signal */
+  listen(signal) {
+    addEventListener('focus', () => this.read(), { signal });
+    addEventListener('blur', () => this.#away(), { signal });
+    document.addEventListener('visibilitychange', () => (document.hidden ? this.#away() : this.read()), { signal });
+  }
+
+  /** Whether any part of the open conversation is on the screen. */
+  isInView() {
+    const { ui, host, root } = this.page;
+    return !document.hidden && host.isVisible() && (!ui.narrow || root.dataset.screen === 'thread');
+  }
+
+  /** @returns {import('./service/chat.js').Attention} */
+  attention() {
+    if (!this.isInView() || !this.page.thread?.isAtEnd) return 'away';
+    return document.hasFocus() ? 'reading' : 'visible';
+  }
+
+  /** Marks the open conversation as read, if the user sees its end. */
+  read() {
+    const { store, host, thread, chat } = this.page;
+    const c = store.conversations.get(store.open);
+    if (c?.unread && !host.isVisible()) return this.#awaitVisible();
+    if (c?.unread && this.#wasHidden && thread?.isAtEnd) {
+      store.placeDivider(c.key);
+      thread.placeAgain();
+    }
+    this.#wasHidden = false;
+    if (!c || this.attention() !== 'reading') return;
+    // Messages that have arrived in the visible window need no divider, unless the user has to scroll up to them.
+    if (c.unread && !thread?.shows(c.unread)) store.placeDivider(c.key);
+    chat.markRead();
+  }
+
+  /** No event tells when a style of the page shows the chat again. */
+  #awaitVisible() {
+    this.#wasHidden = true;
+    clearTimeout(this.#looking);
+    if (!this.page.ui.signal.aborted) this.#looking = setTimeout(() => this.read(), LOOK);
+  }
+
+  /** The user has read the messages below the divider. */
+  #away() {
+    const { store } = this.page;
+    const c = store.conversations.get(store.open);
+    if (c && !c.unread) store.clearDivider(c.key);
+  }
+}
