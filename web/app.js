@@ -3,6 +3,7 @@
  */
 
 import { Link } from '../sdk/js/link.js';
+import { ownerOf } from '../sdk/js/token.js';
 import { Back } from './back.js';
 import { isSupported } from './browsers.js';
 import { code, isPassing } from './errors.js';
@@ -139,11 +140,18 @@ function refused(e) {
 function admit({ userId, token }, via) {
   const [old, account] = [savedLogin(), { token, dev: false, user: userId, via }];
   if (old && old.token !== token) signOut(old);
-  if (old && old.user !== userId) forgetStored(keepingOf(old));
+  forgetOther(account);
   saveLogin(account); // at once, because the token cannot be requested again
   clearAddress();
   login.show('');
   return logIn(account);
+}
+
+/** Removes what the stored login has left, unless a new one is of the same user in the same app. @param {import('./service/login.js').Login} account */
+function forgetOther({ token, dev }) {
+  const old = savedLogin();
+  const isSame = old?.token === token || (ownerOf(token) !== '' && ownerOf(token) === ownerOf(old?.token ?? ''));
+  if (old && !isSame && (old.dev || !dev)) forgetStored(keepingOf(old));
 }
 
 /** An installed page has no address bar, so its field also takes the link of an invitation or of another device. @param {string} text */
@@ -198,7 +206,11 @@ async function logIn(account) {
 async function showChat(own, account) {
   const { user } = account;
   const connected = own.connect(account.token);
-  connected.then((who) => current === account && saveLogin(Object.assign(account, { user: who.user })), () => {});
+  connected.then((who) => {
+    if (current !== account) return;
+    forgetOther(account);
+    saveLogin(Object.assign(account, { user: who.user }));
+  }, () => {});
   const { Page } = await parts.page();
   page = new Page(ui, own, {
     connected,

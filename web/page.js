@@ -64,6 +64,8 @@ export class Page {
   reading = new Reading(this);
   #queued = false;
   #stopped = false;
+  /** How often a conversation was opened or closed. What opens one after a wait gives way to a later choice. */
+  moves = 0;
   /** Running calls of `#load`. */
   #loads = 0;
   /** The conversation to open as soon as the page has it: that of a notification, or the last one. */
@@ -181,7 +183,9 @@ export class Page {
     const old = parseKey(this.only);
     this.chat.only = key;
     if (!this.list) return;
+    this.memory.keepUnsent();
     if (old.kind === KIND.room) this.rooms.leave(old.target).catch(() => {});
+    this.ui.closeAll();
     this.#leaveThread();
     this.#load();
     this.#openWanted();
@@ -197,6 +201,7 @@ export class Page {
   /** Ends the timers and uploads. The session belongs to the host. */
   stop() {
     this.#stopped = true;
+    this.memory.keepUnsent();
     for (const service of [this.refresher, this.presence, this.changes, this.uploads, this.chat]) service.stop();
     this.alerts.withdraw(() => true);
   }
@@ -265,6 +270,7 @@ export class Page {
     chat.addEventListener('slow', () => connection.check());
     this.names.addEventListener('erased', () => chat.reload());
     announceArrivals(this);
+    this.rooms.addEventListener('ending', () => this.memory.keepUnsent());
     this.rooms.addEventListener('end', (e) => {
       const { target, reason } = /** @type {CustomEvent} */ (e).detail;
       ui.toast(t(reason === 'closed' || reason === 'banned' ? `room.${reason}` : 'room.ended', { name: target }));
@@ -293,6 +299,7 @@ export class Page {
   /** @param {AbortSignal} signal */
   #listenToWindow(signal) {
     addEventListener('beforeunload', (e) => this.uploads.busy && !this.#stopped && e.preventDefault(), { signal });
+    addEventListener('pagehide', () => this.memory.keepUnsent(), { signal });
     addEventListener('offline', () => this.connection.check(), { signal });
     addEventListener('focus', () => {
       this.profile.load();
@@ -340,7 +347,7 @@ export class Page {
     if (stale.has('thread') || stale.has('people')) {
       drawHeader(ui, store, { info: () => actions.info(store.open), unblock: (user) => actions.block(user, false) });
       const c = store.conversations.get(store.open);
-      if (c) this.composer?.open(c.key, store.people.peer(c).name, c.draft);
+      this.composer?.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
       this.thread?.render();
     }
     if (ui.isPage) this.#drawLandmarks();
@@ -400,6 +407,8 @@ export class Page {
     const { ui } = this;
     const c = this.store.conversations.get(key);
     if (!c) return;
+    this.moves++;
+    if (c.kind === KIND.room) this.memory.restoreDrafts(key);
     player(ui).stop();
     if (!searching) this.list?.clearSearch();
     this.chat.openConversation(key);
@@ -447,6 +456,7 @@ export class Page {
   }
 
   #leaveThread() {
+    this.moves++;
     this.composer?.discardRecording();
     this.root.dataset.screen = 'list';
     this.memory.setOpen('');

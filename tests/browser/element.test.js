@@ -106,6 +106,7 @@ describe('the element', () => {
     await Person.server.api('chatroom/destroy', { chatroomId: 'lobby' });
     await di.event('error', { code: 'room_failed' });
     assert.equal(await page.locator('#input').isVisible(), false);
+    assert.equal(await di.run((chat) => chat.send('to nobody').catch((e) => e.code)), 'room_failed');
     await di.run((chat) => chat.open({ room: 'lobby' }));
     await page.locator('#input').waitFor();
     await cy.joinRoom('lobby');
@@ -207,6 +208,18 @@ describe('the element', () => {
     await sleep(PATIENCE + 100);
     assert.equal(await page.evaluate('intervals'), 0, 'no timer keeps the element in memory');
     await visitor.leave();
+  });
+
+  it('shows and writes to the conversation that was chosen last, also if a chatroom takes longer', async (t) => {
+    const rex = await Visitor.of(t, `<hongyan-chat token="${await token('rex')}"></hongyan-chat>`);
+    const targets = await rex.run(async (chat) => {
+      await customElements.whenDefined('hongyan-chat');
+      await chat.open({ with: 'first' });
+      const calls = [chat.open({ room: 'hall' }), chat.send('for the hall'), chat.open({ with: 'sam' }), chat.send('for Sam')];
+      return (await Promise.all(calls)).filter(Boolean).map(({ target }) => target);
+    });
+    assert.deepEqual([targets, await rex.page.textContent('#peer-name')], [['hall', 'sam'], 'sam']);
+    await rex.leave();
   });
 
   it('opens at the first unread message, and reads nothing while a style of the page hides it', async (t) => {

@@ -33,6 +33,7 @@ import { countUnread } from './unread.js';
  * @property {() => void} [recount]
  * @property {Promise<void>} [loading]
  * @property {import('./interface.js').Interface} [chat] once it is shown
+ * @property {Promise<unknown>} [entering] joins the chatrooms
  * @property {string} [entered] the only conversation for which chatrooms were last joined
  */
 
@@ -83,6 +84,8 @@ export class HongyanChat extends Base {
   /** Keys of the only conversation, and of the open one. */
   #only = '';
   #open = '';
+  /** The newest call of `open`, while it runs. @type {{key: string} | null} */
+  #opening = null;
   /** null: not known yet. @type {number | null} */
   #unread = null;
   #isExpanded = false;
@@ -177,9 +180,17 @@ export class HongyanChat extends Base {
     if (key && this.#only) this.#showOnly(key);
     if (this.#fault) this.#retry();
     this.#expand(true);
-    const chat = await this.#chat();
-    await this.#update();
-    if (key && !this.#only) await chat.open(key);
+    const opening = (this.#opening = { key: key || this.#opening?.key || '' });
+    let chat;
+    try {
+      chat = await this.#chat();
+      this.#update();
+      if (key && !this.#only) await chat.open(key);
+      await this.#run?.entering;
+    } finally {
+      if (this.#opening === opening) this.#opening = null;
+    }
+    this.#throwFault();
     if (this.#isFloating && this.#isExpanded) chat.focus();
   }
 
@@ -202,8 +213,10 @@ export class HongyanChat extends Base {
    */
   async send(message, address) {
     if (typeof message === 'string' && !message.trim()) throw new TypeError('the text is empty');
+    const named = address ? this.#keyOf(address) : this.#only || this.#opening?.key;
     const chat = (this.#state !== 'failed' && this.#run?.chat) || (await this.#chat());
-    const key = address ? this.#keyOf(address) : this.#only || chat.page.store.open;
+    const key = named || chat.page.store.open;
+    if (key === this.#only && key === this.#run?.entered) this.#throwFault();
     if (!key) throw new TypeError('no conversation is open. Name one, such as { with: "bo" }');
     return /** @type {Promise<any>} */ (chat.send(key, typeof message === 'string' ? { type: 'RC:TxtMsg', content: { content: message } } : message));
   }
@@ -211,6 +224,10 @@ export class HongyanChat extends Base {
   /** The element's session as an object of the SDK, for what the element has no method. */
   async getClient() {
     return (await this.#chat()).page.sdk;
+  }
+
+  #throwFault() {
+    if (this.#fault) throw errorOf(this.#fault.code, this.#fault.message);
   }
 
   /** @param {Address} address */
@@ -257,7 +274,7 @@ export class HongyanChat extends Base {
     this.#isQueued = true;
   }
 
-  async #update() {
+  #update() {
     this.#isQueued = false;
     // A variable of a template was empty. The whole list could show what the page should not.
     const lacksId = !this.#only && ADDRESS_NAMES.some((name) => this.hasAttribute(name));
@@ -273,7 +290,7 @@ export class HongyanChat extends Base {
     run?.chat?.configure(this.#settings);
     if (isOther) this.#fault = null;
     this.#draw();
-    if (isOther) await this.#enterRooms(run);
+    if (isOther) this.#enterRooms(run);
   }
 
   /** @param {string} token '': asks the application @param {boolean} [isFresh] see `Session.connect` */
@@ -377,14 +394,14 @@ export class HongyanChat extends Base {
     chat.configure(this.#settings);
     this.#draw();
     run.entered = '';
-    if (this.#only) await this.#enterRooms(run);
+    if (this.#only) this.#enterRooms(run);
   }
 
   /** @param {Run} run */
-  async #enterRooms(run) {
+  #enterRooms(run) {
     const only = this.#only;
     if (run.chat) run.entered = only;
-    await run.chat?.enterRooms().catch((e) => only === this.#only && this.#reportFault(run, 'room_failed', e));
+    run.entering = run.chat?.enterRooms().catch((e) => only === this.#only && this.#reportFault(run, 'room_failed', e));
   }
 
   /** @param {Run} run @param {number | null} unread @param {string} open */

@@ -97,8 +97,12 @@ export class Interface {
 
   /** @param {string} key */
   async open(key) {
+    const { page } = this;
+    const move = ++page.moves;
     await this.#enter(key);
-    this.page.open(this.page.actions.conversation(key).key, 'none');
+    if (move !== page.moves) return;
+    if (key !== page.store.open) this.ui.closeAll();
+    page.open(page.actions.conversation(key).key, 'none');
   }
 
   /** The chat is closed, or a notice has replaced it. It must neither record nor play unseen. */

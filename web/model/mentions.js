@@ -127,7 +127,7 @@ export function afterChange(chosen, before, after, caret) {
   const shift = after.length - before.length;
   return chosen.flatMap((one) => {
     if (one.from >= before.length - same) return [{ ...one, from: one.from + shift, to: one.to + shift }];
-    return one.to <= start ? [one] : [];
+    return one.to <= start && isNameAt(after, one.from, before.slice(one.from, one.to)) ? [one] : [];
   });
 }
 

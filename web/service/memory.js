@@ -5,6 +5,7 @@
  */
 
 import { KIND, parseKey } from '../model/conversation.js';
+import { textOf } from '../model/replies.js';
 import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { DRAFTS, MENTIONS, OPEN, REPLIES, SNAPSHOT } from './stored.js';
 
@@ -15,6 +16,8 @@ export class Memory {
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
   #keepsSnapshot;
+  /** Conversations whose stored draft has had unsent texts. @type {Set<string>} */
+  #kept = new Set();
 
   /** @param {import('../model/store.js').Store} store @param {import('./stored.js').Keeping} keeping */
   constructor(store, keeping) {
@@ -36,8 +39,29 @@ export class Memory {
     return Boolean(user) && snapshot?.me?.id === user && restoreSnapshot(this.store, snapshot);
   }
 
-  restoreDrafts() {
-    for (const [key, draft] of Object.entries(this.#drafts())) if (this.#create(key)) this.store.setDraft(key, String(draft));
+  /** @param {string} [only] the key of one conversation */
+  restoreDrafts(only) {
+    for (const [key, draft] of Object.entries(this.#drafts())) {
+      // A stored draft can contain the failed texts that the thread still shows.
+      const isWanted = (!only || key === only) && !this.#unsent(key).length;
+      if (isWanted && this.#create(key)) this.store.setDraft(key, String(draft));
+    }
+  }
+
+  /** The texts of a conversation that the SDK does not keep: refused ones, and those to a chatroom. @param {string} key */
+  #unsent(key) {
+    const items = this.store.threads.get(key)?.items ?? [];
+    return items.filter(({ state, kind }) => state === 'failed' || (state === 'sending' && kind === KIND.room)).flatMap((item) => textOf(item) ?? []);
+  }
+
+  /** Stores these texts as drafts, because their threads are about to end. */
+  keepUnsent() {
+    for (const { key, draft } of this.store.conversations.values()) {
+      const texts = this.#unsent(key);
+      if (texts.length) this.#kept.add(key);
+      // One that was kept before can have been sent or deleted since.
+      if (this.#kept.has(key)) this.#set(DRAFTS, key, [...texts, draft].filter(Boolean).join('\n') || undefined);
+    }
   }
 
   /** Restores the drafts, and saves changes from then on. @returns {string} key of the conversation that was open, or '' */

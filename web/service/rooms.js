@@ -72,6 +72,7 @@ export class Rooms extends EventTarget {
 
   /** The server has closed the room or removed the user. @param {string} target @param {string} reason */
   #ended(target, reason) {
+    this.dispatchEvent(new Event('ending'));
     this.#store(target, false);
     this.store.removeConversation(keyOf(KIND.room, target));
     this.dispatchEvent(new CustomEvent('end', { detail: { target, reason } }));

@@ -9,6 +9,8 @@ import { fold } from '../model/fold.js';
 import { afterChange, findMentions, matching, mentionQuery, typedMention } from '../model/mentions.js';
 import { forwarded, referenceTo } from '../model/replies.js';
 import { Changes } from '../service/changes.js';
+import { Memory } from '../service/memory.js';
+import { SafeStorage } from '../storage.js';
 import { excerpt } from '../view/search.js';
 import { annsStore, FakeClient, message, ui } from './support/client.js';
 
@@ -27,6 +29,7 @@ test('a chosen mention moves with its text, and ends when its name is changed', 
   assert.deepEqual(after('@王伟 ', 4), ['wang1 0']);
   assert.deepEqual(after('@王 @王伟 ', 2), ['wang2 3']);
   assert.deepEqual(after('', 0), []);
+  assert.deepEqual(afterChange([{ from: 0, to: 3, id: 'bo' }], '@Bo hi', '@Boris hi', 6), []);
   assert.deepEqual(findMentions('@王伟 @王伟', [{ id: 'wang2', name: '王伟' }, { id: 'wang1', name: '王伟' }]).map(({ id }) => id), ['wang2', 'wang1']);
   assert.deepEqual(mentionQuery('你好＠田', 4), { from: 2, query: '田' });
 });
@@ -51,6 +54,22 @@ test('a thread that is loaded during a stream shows the text so far, and a finis
   client.emit('message', message(2));
   assert.deepEqual(load(), ['text 1']);
   changes.stop();
+});
+
+test('a refused text, and one that waits for a chatroom, come back as drafts', () => {
+  const storage = new SafeStorage(() => null); // blocked, so it keeps the values in memory
+  const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
+  const [first, next] = [open(), open()];
+  for (const [kind, local] of [[1, 'refused'], [1, 'kept by the SDK'], [4, 'to the room']]) {
+    first.store.addPending({ kind, target: 'x', type: 'RC:TxtMsg', content: { content: local }, local, time: 1 });
+  }
+  first.store.setSending('1:x', 'refused', 'failed', 'muted');
+  first.setDraft('1:x', 'typed');
+  first.keepUnsent();
+  first.keepUnsent();
+  next.store.conversation(4, 'x');
+  next.restoreDrafts();
+  assert.deepEqual(['1:x', '4:x'].map((key) => next.store.conversations.get(key).draft), ['refused\ntyped', 'to the room']);
 });
 
 test('an emoji with and without its variation selector is one reaction, and an edit decides who is mentioned', () => {

@@ -127,7 +127,7 @@ export const en = {
   'error.not_allowed': 'You do not have permission to do this.',
   'error.not_found': 'This no longer exists.',
   'error.not_member': 'You are not a member of this group.',
-  'error.muted': 'You are muted in this group.',
+  'error.muted': 'You are muted here.',
   'error.full': 'This group is full.',
   'error.not_supported': 'The server does not support this.',
   'error.bad_frame': 'The server does not support this.',

@@ -150,6 +150,7 @@ function choosePeople(ui, { source, title, before, exclude, button, done }) {
     submit.disabled = true;
     try {
       const then = await done(picker.chosen);
+      if (!el.open) return; // the user has gone elsewhere
       el.close();
       then?.();
     } catch (e2) {
@@ -178,6 +179,7 @@ export function joinRoom(ui, join) {
     submit.disabled = true;
     try {
       const then = await join(name);
+      if (!el.open) return; // the user has gone elsewhere
       el.close();
       then?.();
     } catch (e2) {

@@ -77,6 +77,12 @@ export class Ui extends EventTarget {
     this.layoutChanged();
   }
 
+  /** Closes menu and dialogs, because the application shows another conversation. */
+  closeAll() {
+    this.closeMenu?.();
+    for (const dialog of this.dialogs.toReversed()) dialog.close();
+  }
+
   layoutChanged() {
     this.dispatchEvent(new Event('layout'));
   }
