@@ -27,10 +27,9 @@ export class Actions {
     this.search = page.search;
   }
 
-  /** Loads the dialogs, and opens one. A second click meanwhile opens nothing. @param {(dialogs: Awaited<ReturnType<typeof parts.dialogs>>) => unknown} open */
+  /** Loads the dialogs, and opens one. @param {(dialogs: Awaited<ReturnType<typeof parts.dialogs>>) => unknown} open */
   withDialogs(open) {
-    const depth = this.ui.dialogs.length;
-    return this.ui.attempt(parts.dialogs().then((dialogs) => this.ui.dialogs.length <= depth && open(dialogs)));
+    return this.page.whenLoaded(parts.dialogs(), open);
   }
 
   // ---- starting conversations ----
@@ -134,21 +133,25 @@ export class Actions {
   }
 
   /** Shows who has read a message. @param {import('./model/types.js').Item} item */
-  async readers(item) {
+  readers(item) {
     const key = keyOf(item.kind, item.target);
-    await Promise.all([this.chat.loadReaders(item), this.groups.loadMembers(key)]);
-    await this.groups.loadManyMembers(key);
     const { people } = this.store;
-    const readers = item.readers ?? { users: [], total: 0 };
-    await this.names.load(readers.users);
-    const others = (people.group(key)?.users ?? []).filter((id) => id !== people.me.id && !readers.users.includes(id));
-    await this.withDialogs(({ showReaders }) => showReaders(this.ui, people, readers, others));
+    const load = async () => {
+      await Promise.all([this.chat.loadReaders(item), this.groups.loadMembers(key)]);
+      await this.groups.loadManyMembers(key);
+      await this.names.load(item.readers?.users ?? []);
+    };
+    this.page.whenLoaded(Promise.all([parts.dialogs(), load()]), ([{ showReaders }]) => {
+      const readers = item.readers ?? { users: [], total: 0 };
+      const others = (people.group(key)?.users ?? []).filter((id) => id !== people.me.id && !readers.users.includes(id));
+      showReaders(this.ui, people, readers, others);
+    });
   }
 
   /** Shows who has reacted to a message. @param {import('./model/types.js').Item} item */
   reactors({ reactions = [] }) {
     const named = this.names.load(reactions.flatMap(({ users }) => users).slice(0, NAMED_REACTORS));
-    this.withDialogs(({ showReactors }) => named.then(() => showReactors(this.ui, this.store.people, reactions)));
+    this.page.whenLoaded(Promise.all([parts.dialogs(), named]), ([{ showReactors }]) => showReactors(this.ui, this.store.people, reactions));
   }
 
   /** Shows the members and settings of a group or chatroom. @param {string} key */
@@ -180,7 +183,7 @@ export class Actions {
     const actions = [];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
     if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
-    actions.push({ label: t('gallery.title'), icon: 'image', run: () => ui.attempt(this.#gallery(c)) });
+    actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
     if (only) actions.push(...(this.page.settings?.alertActions() ?? []));
     if (c.kind === KIND.room) return only ? actions : [...actions, { label: t('room.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) }];
     if (!only) actions.push({ label: t(c.pinned ? 'setting.unpin' : 'setting.pin'), icon: 'pushpin', run: () => this.ui.attempt(chat.setSettings(key, { pinned: !c.pinned })) });
@@ -196,13 +199,12 @@ export class Actions {
   }
 
   /** @param {Conversation} c */
-  async #gallery(c) {
-    const { Gallery } = await parts.pictures();
-    new Gallery(this.ui, async (types, before) => {
+  #gallery(c) {
+    this.page.whenLoaded(parts.pictures(), ({ Gallery }) => new Gallery(this.ui, async (types, before) => {
       const page = await this.search.ofTypes(c, types, before);
       await this.names.load(page.messages.map((m) => m.from));
       return page;
-    }, this.store.people);
+    }, this.store.people));
   }
 
   /** Leaves a group or chatroom. @param {Conversation} c */

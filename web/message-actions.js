@@ -33,7 +33,7 @@ export function messageActions(page) {
     recall: (item) => ui.attempt(chat.recall(item)),
     retry: (item) => uploads.retry(item),
     drop: (item) => uploads.drop(item),
-    readers: (item) => ui.attempt(actions.readers(item)),
+    readers: (item) => actions.readers(item),
     again(text) {
       page.composer?.insert(text);
       page.composer?.focus();
@@ -57,7 +57,10 @@ export function messageActions(page) {
         alerts: mentioned.filter((id) => id === describe(item).quote?.from),
         send: (content) => (content.content === text && String(mentionedUsers(content).sort()) === String([...mentioned].sort())) || client.edit(item, content).catch((e) => {
           toast(explain(e));
-          if (store.open === keyOf(item.kind, item.target)) page.composer?.insert(content.content); // so that the text is not lost
+          // The text is not lost.
+          const c = actions.conversation(keyOf(item.kind, item.target));
+          if (store.open === c.key) page.composer?.insert(content.content);
+          else page.memory.setDraft(c.key, [c.draft, content.content].filter(Boolean).join('\n'));
         }),
       });
     },
@@ -82,7 +85,7 @@ export function messageActions(page) {
       });
       const index = shown.findIndex((one) => one.isChosen);
       player(ui).stop();
-      if (index >= 0) ui.attempt(parts.pictures().then(({ Viewer }) => ui.dialogs.length || new Viewer(ui, shown.map((one) => one.what), index)));
+      if (index >= 0) page.whenLoaded(parts.pictures(), ({ Viewer }) => new Viewer(ui, shown.map((one) => one.what), index));
     },
   };
 }

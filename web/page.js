@@ -316,9 +316,11 @@ export class Page {
     if (!document.hidden && this.host.isVisible() && this.client.state === 'connected') this.names.renew({ listed: !this.only });
   }
 
-  /** A message of an earlier page has failed. @param {{kind: number, target: string, error: Error}} message */
-  async #unsent({ kind, target, error }) {
+  /** A message of an earlier page has failed. @param {{kind: number, target: string, type: string, content?: unknown, error: Error}} message */
+  async #unsent({ kind, target, type, content, error }) {
     const { t, toast, explain } = this.ui;
+    await this.host.connected.catch(() => {}); // the thread needs the user, whom `start` sets
+    if (content !== undefined) this.chat.follow({ kind, target, type, content, result: Promise.reject(error) });
     if (kind === KIND.private) await this.names.load([target]);
     toast(t('unsent', { name: this.store.people.peer({ kind, target }).name, why: explain(error) }));
   }
@@ -428,7 +430,20 @@ export class Page {
 
   /** Opens the dialog of the search. @param {{text?: string, key?: string}} start */
   searchMessages(start) {
-    this.ui.attempt(this.#loadSearch().then((view) => view.open(start)));
+    this.whenLoaded(this.#loadSearch(), (view) => view.open(start));
+  }
+
+  /**
+   * Opens a dialog when what it needs is loaded, unless the user has gone to another conversation or dialog meanwhile.
+   *
+   * @template T
+   * @param {Promise<T>} loading
+   * @param {(loaded: T) => unknown} open
+   */
+  whenLoaded(loading, open) {
+    const { moves, ui } = this;
+    const depth = ui.dialogs.length;
+    return ui.attempt(loading.then((loaded) => moves === this.moves && ui.dialogs.length <= depth && open(loaded)));
   }
 
   /** Opens the conversation of a message at its place. @param {import('./model/types.js').Message} m */

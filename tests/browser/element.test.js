@@ -294,6 +294,24 @@ describe('the element', () => {
     await lu.leave();
   });
 
+  it('keeps a text that was written offline and is refused in the next session, also behind a closed button', async (t) => {
+    const uma = await Visitor.of(t, `<hongyan-chat token="${await token('uma')}" with="vic" floating></hongyan-chat>`);
+    await uma.event('ready');
+    await uma.run((chat) => chat.open());
+    await Person.server.api('user/blacklist/add', { userId: 'vic', blackUserId: 'uma' });
+    await Person.server.kill();
+    await uma.say('written offline');
+    await uma.marked('written offline', 'Sending');
+    await uma.run((chat) => chat.remove());
+    await Person.server.up();
+    await uma.page.reload();
+    await uma.page.locator('.message.failed').waitFor({ state: 'attached' });
+    await uma.page.reload();
+    await uma.event('ready');
+    await uma.run((chat) => chat.open());
+    assert.equal(await uma.page.inputValue('#input'), 'written offline');
+  });
+
   it('tells a refused origin from an unreachable node, and connects when that is back', async (t) => {
     const node = await Server.start(['--set', 'origins=https://other.example']);
     t.after(() => node.remove());

@@ -312,6 +312,8 @@ export class HongyanChat extends Base {
       this.#run = run;
       this.#failure = null;
       session.link.addEventListener('message', ({ detail }) => detail.status || this.#emit('message', detail));
+      // Only the chat can keep a refused text.
+      session.link.addEventListener('unsent', () => this.#chat().catch(() => {}));
       session.connect(token, isFresh);
     } catch (e) {
       this.#changed('failed', { code: 'no_url', message: `The attribute url needs the address of a node: ${e instanceof Error ? e.message : e}` });

@@ -214,6 +214,9 @@ export class Store extends EventTarget {
     const last = messages.at(-1);
     if (c && last && !t.detached && isShown(last) && (!c.last || c.last.id <= last.id)) c.last = last;
     if (newest) {
+      // What has failed before the thread had messages belongs below them.
+      for (const item of t.items) if (item.state === 'failed' && !t.detached) item.after ||= newestId(t);
+      sortThread(t);
       t.loaded = true;
       if (c?.unread) t.divider = dividerOf(t, c);
     }

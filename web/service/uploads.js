@@ -110,6 +110,7 @@ export class Uploads {
 
   /** Continues the upload of a failed message, or sends it again. @param {Item} item */
   retry(item) {
+    if (item.state !== 'failed') return; // the second click of a double click
     if (this.#jobs.has(item.local ?? '')) this.#enqueue(item);
     else this.chat.retry(item);
   }
