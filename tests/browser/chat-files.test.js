@@ -81,7 +81,7 @@ describe('files in the chat page', () => {
 
     await bo.page.locator('.photo').first().tap();
     const shown = bo.page.locator('.viewer img');
-    await holds(bo.page, "document.querySelector('.viewer img').naturalWidth === 1920");
+    await holds(bo.page, "document.querySelector('.viewer img')?.naturalWidth === 1920");
     await ann.context.route('**/original.png', (route) => route.fulfill({ body: screenshot }));
     assert.equal(await bo.page.evaluate(pixels, await shown.getAttribute('src')), await ann.page.evaluate(pixels, 'original.png'));
     await inspect(bo, 'viewer-phone');
