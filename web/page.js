@@ -321,7 +321,7 @@ export class Page {
     const { t, toast, explain } = this.ui;
     await this.host.connected.catch(() => {}); // the thread needs the user, whom `start` sets
     if (content !== undefined) this.chat.follow({ kind, target, type, content, result: Promise.reject(error) });
-    if (kind === KIND.private) await this.names.load([target]);
+    await (kind === KIND.private ? this.names.load([target]) : this.names.loadGroups());
     toast(t('unsent', { name: this.store.people.peer({ kind, target }).name, why: explain(error) }));
   }
 
@@ -434,16 +434,18 @@ export class Page {
   }
 
   /**
-   * Opens a dialog when what it needs is loaded, unless the user has gone to another conversation or dialog meanwhile.
+   * Opens a dialog when what it needs is loaded, unless the user has typed, or gone to another conversation or dialog, meanwhile.
    *
    * @template T
    * @param {Promise<T>} loading
    * @param {(loaded: T) => unknown} open
    */
   whenLoaded(loading, open) {
-    const { moves, ui } = this;
+    const { moves, ui, store } = this;
     const depth = ui.dialogs.length;
-    return ui.attempt(loading.then((loaded) => moves === this.moves && ui.dialogs.length <= depth && open(loaded)));
+    const c = store.conversations.get(store.open);
+    const draft = c?.draft;
+    return ui.attempt(loading.then((loaded) => moves === this.moves && c?.draft === draft && ui.dialogs.length <= depth && open(loaded)));
   }
 
   /** Opens the conversation of a message at its place. @param {import('./model/types.js').Message} m */

@@ -312,6 +312,18 @@ describe('the element', () => {
     assert.equal(await uma.page.inputValue('#input'), 'written offline');
   });
 
+  it('lets a user write as soon as a message shows that the back end has added them to the group', async (t) => {
+    const [guest] = await Promise.all([token('late'), token('early')]);
+    await Person.server.api('group/create', { userId: 'early', groupId: 'club', groupName: 'Club' });
+    const late = await Visitor.of(t, `<hongyan-chat token="${guest}" group="club"></hongyan-chat>`);
+    await late.event('ready');
+    await late.page.getByText(/not a member/).first().waitFor();
+    await Person.server.api('group/join', { userId: 'late', groupId: 'club', groupName: 'Club' });
+    await Person.server.api('message/group/publish', { fromUserId: 'early', toGroupId: 'club', objectName: 'RC:TxtMsg', content: '{"content":"welcome"}' });
+    await late.say('thanks');
+    await late.marked('thanks', 'Sent');
+  });
+
   it('tells a refused origin from an unreachable node, and connects when that is back', async (t) => {
     const node = await Server.start(['--set', 'origins=https://other.example']);
     t.after(() => node.remove());

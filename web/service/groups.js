@@ -27,8 +27,9 @@ export class Groups {
 
   /** A message can announce a change of a group. @param {import('../model/types.js').Message} m */
   #announced(m) {
-    if (m.type !== 'RC:DizNtf' && m.type !== 'RC:GrpNtf') return;
     const key = keyOf(m.kind, m.target);
+    // The server API adds members without a notice. Any message of a former group is a sign of that.
+    if (m.type !== 'RC:DizNtf' && m.type !== 'RC:GrpNtf' && !this.store.people.isFormer({ key, kind: m.kind })) return;
     this.names.loadGroups(); // the name, and whether the user is still a member
     if (this.store.people.group(key)?.total) this.loadMembers(key).catch(() => {});
   }

@@ -43,7 +43,7 @@ export class Memory {
   restoreDrafts(only) {
     for (const [key, draft] of Object.entries(this.#drafts())) {
       // A stored draft can contain the failed texts that the thread still shows.
-      const isWanted = (!only || key === only) && !this.#unsent(key).length;
+      const isWanted = (!only || key === only) && !(this.#kept.has(key) && this.#unsent(key).length);
       if (isWanted && this.#create(key)) this.store.setDraft(key, String(draft));
     }
   }
@@ -56,11 +56,14 @@ export class Memory {
 
   /** Stores these texts as drafts, because their threads are about to end. */
   keepUnsent() {
-    for (const { key, draft } of this.store.conversations.values()) {
+    for (const c of this.store.conversations.values()) {
+      const { key } = c;
       const texts = this.#unsent(key);
+      // A text of an earlier page can be refused before the drafts are restored.
+      if (texts.length && !c.draft) this.restoreDrafts(key);
       if (texts.length) this.#kept.add(key);
       // One that was kept before can have been sent or deleted since.
-      if (this.#kept.has(key)) this.#set(DRAFTS, key, [...texts, draft].filter(Boolean).join('\n') || undefined);
+      if (this.#kept.has(key)) this.#set(DRAFTS, key, [...texts, c.draft].filter(Boolean).join('\n') || undefined);
     }
   }
 

@@ -72,6 +72,25 @@ test('a refused text, and one that waits for a chatroom, come back as drafts', (
   assert.deepEqual(['1:x', '4:x'].map((key) => next.store.conversations.get(key).draft), ['refused\ntyped', 'to the room']);
 });
 
+test('a draft survives when a text of an earlier page is refused before the drafts are restored', () => {
+  const storage = new SafeStorage(() => null);
+  const open = () => new Memory(annsStore(), { login: storage, tab: storage, isValid: () => true, snapshot: false });
+  const restored = (memory) => {
+    memory.restoreDrafts();
+    return memory.store.conversations.get('1:x').draft;
+  };
+  open().setDraft('1:x', 'typed');
+  const [shown, hidden] = [open(), open()];
+  for (const { store } of [shown, hidden]) {
+    store.addPending({ kind: 1, target: 'x', type: 'RC:TxtMsg', content: { content: 'refused' }, local: 'a', time: 1 });
+    store.setSending('1:x', 'a', 'failed', 'muted');
+  }
+  assert.equal(restored(shown), 'typed');
+  hidden.keepUnsent();
+  hidden.keepUnsent();
+  assert.equal(restored(open()), 'refused\ntyped');
+});
+
 test('an emoji with and without its variation selector is one reaction, and an edit decides who is mentioned', () => {
   const amend = (m, fields) => applyAmendment(m, { kind: 1, target: 'bo', id: m.id, at: 9, ...fields });
   const liked = amend(amend(message(1), { what: 'react', emoji: '👍', by: 'bo', on: true }), { what: 'react', emoji: '👍\ufe0f', by: 'cy', on: true });
