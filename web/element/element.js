@@ -1,5 +1,5 @@
 /**
- * `<hongyan-chat>`: the chat in any page. docs/element.md is its manual.
+ * `<hongyan-chat>`, a custom element that embeds the chat in any page. See docs/element.md.
  *
  * This file and its imports are all that a closed floating button loads: the SDK's link, the session and the shell. interface.js has the chat.
  */

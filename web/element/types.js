@@ -26,7 +26,7 @@
  *
  * @typedef {object} Renderer
  * @property {(message: Message) => Node | string | null} render null: the chat draws it
- * @property {(message: Message) => string} [preview] one line, for the list, quotes and notifications
+ * @property {(message: Message) => string} [preview] returns a one-line summary for the list of chats, quotes and notifications
  */
 
 /** @typedef {'idle' | 'connecting' | 'connected' | 'waiting' | 'failed'} State */

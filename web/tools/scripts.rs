@@ -59,7 +59,7 @@ fn compact(mut line: &str) -> String {
     code[..end.map_or(code.len(), |at| at + 1)].trim_start().to_owned()
 }
 
-/// The name and the module in a line such as `name: () => import('./module.js'),`.
+/// Parses the name and the module path of a line such as `name: () => import('./module.js'),`.
 fn part(line: &str) -> Option<(&str, &str)> {
     line.trim().strip_suffix("'),")?.split_once(": () => import('./")
 }

@@ -34,7 +34,7 @@ import { drawReactions, OFFERED } from './reactions.js';
  * @property {(item: Item) => void} drop deletes a message that was not sent
  * @property {(text: string) => void} again edits the text of a recalled message
  * @property {(item: Item) => void} readers shows who has read a message
- * @property {(item: Item) => void} reactors shows who has reacted to it
+ * @property {(item: Item) => void} reactors shows who has reacted to a message
  * @property {() => boolean} canForward
  */
 

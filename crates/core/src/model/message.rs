@@ -174,7 +174,7 @@ impl Message {
         self.content.json().starts_with(INTERRUPTED.as_bytes())
     }
 
-    /// Whether it has ended a stream. Release 0.2 has marked only interrupted ones.
+    /// Whether this is the final message of a stream. For messages stored by release 0.2, only interrupted streams are detected.
     #[must_use]
     pub fn is_streamed(&self) -> bool {
         self.marks.streamed || self.is_interrupted()

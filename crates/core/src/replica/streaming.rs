@@ -204,7 +204,7 @@ impl Streams {
         }
     }
 
-    /// Whether a message ends an open stream. Refuses it if it has another class or other receivers.
+    /// Returns `true` if the message ends an open stream. Fails if its class or its receivers differ from those of that stream.
     pub fn check_end(&self, id: MessageId, out: &Outgoing) -> Result<bool, Refused> {
         let head = self
             .open

@@ -11,7 +11,7 @@ use hongyan_oidc::Kind;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-/// Nodes send it to each other, so new variants go at the end.
+/// Why a request has failed. It is sent between nodes, so add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub(super) enum Reason {
     BadRequest,

@@ -16,7 +16,6 @@ use crate::{
 };
 use hongyan_config::BaseUrl;
 use hongyan_core::{
-    account::denies_token,
     log::Table,
     model::{NodeId, Timestamp, UserKey},
     read, token,
@@ -53,7 +52,7 @@ pub(crate) struct Offered {
     expires_in: u64,
 }
 
-/// Nodes send it to each other, so new variants go at the end.
+/// An operation on an offer. It is sent between nodes, so add new variants at the end.
 #[derive(Serialize, Deserialize)]
 enum Step {
     Status,
@@ -161,8 +160,8 @@ impl SignIn {
         label: String,
     ) -> Result<(UserKey, Progress), Failure> {
         let code = self.code(text)?;
-        let browser =
-            Browser { key: hash(&[key.as_bytes()]), label, check: format!("{:04}", random() % 10_000) };
+        let check = format!("{:04}", random() % 10_000);
+        let browser = Browser { key: hash(&[key.as_bytes()]), label, check };
         let Outcome { status, token } = self.step(&code, Step::Request(browser)).await?;
         if let Some(token) = token {
             return Ok((code.user, Progress::Granted { token }));
@@ -287,13 +286,9 @@ impl SignIn {
 
     /// Refuses a code if the user's token with this time of issue is no longer admitted.
     async fn require_admitted(&self, user: &UserKey, issued: Timestamp) -> Result<(), Failure> {
-        let user = user.clone();
-        let now = self.hub.now();
-        match self.hub.read(move |view| denies_token(view, &user, issued, now)).await? {
-            None => Ok(()),
-            Some(_) => {
-                Err(Failure::new(Reason::CodeRefused, "the login that belongs to this code has ended"))
-            }
+        if !self.admits(user, issued).await? {
+            return Err(Failure::new(Reason::CodeRefused, "the login that belongs to this code has ended"));
         }
+        Ok(())
     }
 }

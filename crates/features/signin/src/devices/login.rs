@@ -81,7 +81,7 @@ pub(crate) fn id(user: &UserKey, issued: Timestamp) -> String {
 /// * `valid_from`: the user's earlier tokens are revoked.
 /// * `latest`: the expiry of a token that is issued now.
 /// * `random`: keeps nodes from choosing the same time.
-/// * `is_taken`: whether another token of the user has this time of issue.
+/// * `is_taken`: returns `true` if another token of the user already has the given time of issue.
 pub(crate) fn added_claims(
     first: &Claims,
     valid_from: Timestamp,

@@ -18,7 +18,7 @@ use crate::{
     failure::{Failure, Reason},
 };
 use hongyan_core::{
-    account::Account,
+    account::{Account, denies_token},
     log::Table,
     model::{Timestamp, UserKey},
     read::records::{self, Record},
@@ -126,12 +126,19 @@ impl SignIn {
         let verified = self.apps.now().verify(token, self.hub.now());
         let (claims, secret) = verified.map_err(|why| Failure::new(Reason::TokenInvalid, why.to_string()))?;
         let valid_from = self.account(&claims.user).await?.valid_from;
-        if claims.issued < valid_from || self.sign_outs.contains(&claims.user, claims.issued) {
+        if !self.admits(&claims.user, claims.issued).await? {
             return Err(Failure::new(Reason::TokenInvalid, "the token was revoked"));
         }
         let id = login::id(&claims.user, claims.issued);
         let login = self.hub.record::<Login>(Table::LOGINS, &claims.user, &id).await?;
         Ok(Caller { claims, secret, valid_from, via: login.map(|login| login.via) })
+    }
+
+    /// Whether a session would accept the user's token with this time of issue.
+    async fn admits(&self, user: &UserKey, issued: Timestamp) -> Result<bool, StoreError> {
+        let (user, now) = (user.clone(), self.hub.now());
+        let denied = self.hub.read(move |view| denies_token(view, &user, issued, now)).await?;
+        Ok(denied.is_none())
     }
 
     /// The devices that a caller sees, and the number of older ones that do not fit into a response.
@@ -206,7 +213,7 @@ impl SignIn {
         }
     }
 
-    /// Gives the linked nodes a moment to store a change, because the next request can reach one of them.
+    /// Waits up to [`SPREAD_TIME`] for the peers to store a change, because the client's next request can reach one of them.
     async fn spread(&self) {
         // A node that is slower gets the change later.
         let _ = tokio::time::timeout(SPREAD_TIME, self.hub.settle()).await;

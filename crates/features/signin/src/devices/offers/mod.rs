@@ -65,7 +65,7 @@ enum State {
     Refused,
 }
 
-/// The state of an offer as the first device sees it. Nodes send it to each other, so new variants go at the end.
+/// The state of an offer as the first device sees it. It is sent between nodes, so add new variants at the end.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "lowercase")]
 pub(crate) enum Stage {
