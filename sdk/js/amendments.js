@@ -30,7 +30,7 @@ import { messageKey } from './message.js';
 const REMEMBERED = 1000;
 
 /** An emoji is the same with and without its variation selector. @param {string} emoji */
-const plain = (emoji) => emoji.replaceAll('\ufe0f', '');
+const plain = (emoji) => emoji.replace(/\ufe0f/g, '');
 
 /** @param {string} a @param {string} b */
 export const sameEmoji = (a, b) => plain(a) === plain(b);

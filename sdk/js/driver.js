@@ -34,6 +34,7 @@ export { toTransportMessages };
  * @property {import('./storage.js').StorageLike} [storage]
  * @property {any} [WebSocket]
  * @property {typeof fetch} [fetch]
+ * @property {import('./link.js').Options['lifecycle']} [lifecycle]
  * @property {() => number} [random]
  * @property {boolean} [secure]
  * @property {any} [times]
@@ -420,13 +421,18 @@ export class Driver {
 
   // ── Events of the browser ───────────────────────────────────────────────────
 
+  get #page() {
+    return this.#options.lifecycle ?? (typeof document === 'undefined' ? undefined : document);
+  }
+
   /** Adds or removes the event listeners. @param {boolean} on */
   #listenToBrowser(on) {
     const method = on ? 'addEventListener' : 'removeEventListener';
     globalThis[method]?.('online', this.#online);
     globalThis[method]?.('pageshow', this.#shown);
-    if (typeof document !== 'undefined') document[method]('visibilitychange', this.#wake);
-    if (on) this.#inputs.push(visibility());
+    this.#options.lifecycle?.[method]('online', this.#online);
+    this.#page?.[method]('visibilitychange', this.#wake);
+    if (on) this.#inputs.push(visibility(this.#page));
     networkInformation()?.[method]?.('change', this.#online);
     this.#network = networkInformation()?.type;
   }
@@ -442,7 +448,7 @@ export class Driver {
 
   /** Reports the page's visibility. If it is visible, the session tests its connection or reconnects. */
   #wake = () => {
-    const input = visibility();
+    const input = visibility(this.#page);
     this.#run(input);
     if (!input.hidden) this.#run({ type: 'wake' });
   };
@@ -456,9 +462,9 @@ export class Driver {
   };
 }
 
-/** @returns {Input} */
-function visibility() {
-  return { type: 'visibility', hidden: typeof document !== 'undefined' && document.visibilityState === 'hidden' };
+/** @param {{visibilityState: string}} [page] @returns {Input} */
+function visibility(page) {
+  return { type: 'visibility', hidden: page?.visibilityState === 'hidden' };
 }
 
 /** Whether the input can end or open a connection. @param {Input} input */

@@ -29,7 +29,7 @@ const LINK = /\/v1\/files\/[0-9a-f]{32}(\?[^#]*)?$/;
 /** Parts in flight, over all uploads of a client. Browsers open six connections to a host, and polling needs two of them. */
 const PARALLEL = 3;
 /** All times are in ms. */
-const TIMEOUT = 120_000;
+export const TIMEOUT = 120_000;
 const REQUEST_TIMEOUT = 100_000;
 /** A part fails after this time without progress. Where progress is unknown, it gets another second for each 4 KiB. */
 const STALLED = 45_000;
@@ -118,7 +118,7 @@ export class Files {
 
   /** The request outlives a cancelled upload, to learn what has to be deleted. @param {string} name @param {number} size @param {AbortSignal} [signal] */
   #begin(name, size, signal) {
-    const begun = this.#request('POST', '/v1/uploads', { body: { name: name.replace(/\p{Surrogate}/gu, '\ufffd'), size } });
+    const begun = this.#request('POST', '/v1/uploads', { body: { name: name.replace(/[\ud800-\udfff]/gu, '\ufffd'), size } });
     return abortable(begun, signal).catch((error) => {
       begun.then(({ id }) => this.#discard(id), () => {});
       throw error;
@@ -233,7 +233,7 @@ export class Files {
 }
 
 /** @param {number} status @param {string} text the body @returns {HongyanError} */
-function refusal(status, text) {
+export function refusal(status, text) {
   try {
     const { code, msg } = JSON.parse(text);
     if (typeof code === 'string') return new HongyanError(code, msg);
@@ -319,7 +319,7 @@ function put(url, body, custom, signal, onProgress) {
 }
 
 /** @template T @param {Promise<T>} promise @param {AbortSignal} [signal] @returns {Promise<T>} */
-function abortable(promise, signal) {
+export function abortable(promise, signal) {
   return new Promise((resolve, reject) => {
     const abort = () => reject(signal?.reason);
     if (signal?.aborted) abort();

@@ -23,6 +23,7 @@ export const VERSION = '0.3.0';
  * @property {boolean} [reconnect] default: true; false: one attempt with each transport, then `closed`
  * @property {any} [WebSocket] default: the global one
  * @property {typeof fetch} [fetch] default: the global one
+ * @property {EventTarget & {visibilityState: string}} [lifecycle] replaces `document` and the event `online`; for the adapters in `platforms/`
  * @property {any} [times] values that replace those of timing.js; for tests
  * @property {() => number} [random] 0 to 1; for tests
  * @property {boolean} [secure] use only https nodes; default: true if the page or `url` uses https

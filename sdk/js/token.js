@@ -9,7 +9,7 @@ const SIGNATURE = 32;
 /** The app and the user, as bytes; '' if the token has another format. @param {string} token */
 export function ownerOf(token) {
   try {
-    const bytes = atob(token.replaceAll('-', '+').replaceAll('_', '/'));
+    const bytes = atob(token.replace(/-/g, '+').replace(/_/g, '/'));
     return bytes[0] === '\x01' ? bytes.slice(HEADER, -SIGNATURE) : '';
   } catch {
     return '';
