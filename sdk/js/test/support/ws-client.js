@@ -7,11 +7,11 @@ import { request } from 'node:http';
 import { encodeFrame, frameReader } from './fake-server.js';
 
 export class TinyWebSocket {
-  constructor(url) {
+  constructor(url, protocols, options) {
     this.readyState = 0;
     this.onopen = this.onmessage = this.onclose = this.onerror = () => {};
     const key = randomBytes(16).toString('base64');
-    const headers = { Connection: 'Upgrade', Upgrade: 'websocket', 'Sec-WebSocket-Version': '13', 'Sec-WebSocket-Key': key };
+    const headers = { ...options?.headers, Connection: 'Upgrade', Upgrade: 'websocket', 'Sec-WebSocket-Version': '13', 'Sec-WebSocket-Key': key };
     this.request = request(url.replace(/^ws/, 'http'), { headers, agent: false });
     this.request.on('upgrade', (response, socket, head) => {
       socket.unshift(head);

@@ -1,0 +1,19 @@
+/** What the adapters use of their platforms. The platforms' own declarations conflict with those of the DOM, which the SDK needs. */
+
+declare const wx: import('./mini-program.js').Api & {
+  getFileSystemManager(): Record<'stat' | 'readFile', (options: object) => void>;
+};
+
+declare const uni: import('./mini-program.js').Api & {
+  uploadFile(options: object): {
+    abort(): void;
+    onProgressUpdate(listener: (progress: { totalBytesSent: number; totalBytesExpectedToSend: number }) => void): void;
+  };
+};
+
+declare module 'react-native' {
+  export const AppState: {
+    currentState: string | null;
+    addEventListener(type: 'change', listener: (state: string) => void): unknown;
+  };
+}

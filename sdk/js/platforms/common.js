@@ -1,0 +1,17 @@
+/** What the entry point of each platform exports besides its client. */
+
+export { HongyanError, VERSION, applyAmendment, smallestUlid, ulidTime } from '../hongyan.js';
+export { AbortController } from './globals.js';
+
+/** @typedef {import('./client.js').Options} Options */
+/** @typedef {import('./uploads.js').UploadOptions} UploadOptions */
+/** @typedef {import('../hongyan.js').Message} Message */
+/** @typedef {import('../hongyan.js').Conversation} Conversation */
+/** @typedef {import('../hongyan.js').Amendment} Amendment */
+/** @typedef {import('../hongyan.js').MessageRef} MessageRef */
+/** @typedef {import('../hongyan.js').Welcome} Welcome */
+/** @typedef {import('../hongyan.js').Events} Events */
+/** @typedef {import('../hongyan.js').State} State */
+/** @typedef {import('../hongyan.js').Attribute} Attribute */
+/** @typedef {import('../hongyan.js').Profile} Profile */
+/** @typedef {import('../hongyan.js').MessageQuery} MessageQuery */

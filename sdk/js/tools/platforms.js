@@ -1,0 +1,53 @@
+/**
+ * Bundles the SDK for mini programs, uni-app and React Native.
+ *
+ * In these bundles, each module of the SDK imports the web globals from platforms/globals.js. Browsers therefore load no replacement, and
+ * an app keeps its own globals.
+ */
+
+import { readFile } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { build } from 'esbuild';
+import * as globals from '../platforms/globals.js';
+
+const ROOT = resolve(fileURLToPath(new URL('..', import.meta.url)));
+
+/** By their path in the package. package.json names them. @type {Record<string, {entry: string, format: 'cjs' | 'esm'}>} */
+export const BUNDLES = {
+  // WeChat's "build npm" copies this directory as it is. Bundlers take the ES module.
+  'dist/miniprogram/wechat.js': { entry: 'platforms/wechat.js', format: 'cjs' },
+  'dist/wechat.js': { entry: 'platforms/wechat.js', format: 'esm' },
+  'dist/uni-app.js': { entry: 'platforms/uni-app.js', format: 'esm' },
+  'dist/react-native.cjs': { entry: 'platforms/react-native.js', format: 'cjs' },
+};
+
+const IMPORT = `import { ${Object.keys(globals).join(', ')}, realm as globalThis } from './platforms/globals.js';`;
+
+/** @type {import('esbuild').Plugin} */
+const importGlobals = {
+  name: 'import-globals',
+  setup(bundler) {
+    bundler.onLoad({ filter: /\.js$/ }, async ({ path }) => {
+      return dirname(path) === ROOT ? { contents: IMPORT + (await readFile(path, 'utf8')) } : undefined;
+    });
+  },
+};
+
+/** @param {string} name a key of `BUNDLES` @returns {Promise<string>} the text of that file */
+export async function bundlePlatform(name) {
+  const { entry, format } = BUNDLES[name];
+  const { outputFiles } = await build({
+    absWorkingDir: ROOT,
+    entryPoints: [entry],
+    bundle: true,
+    minify: true,
+    format,
+    target: 'es2017',
+    external: ['react-native'],
+    define: { 'import.meta.url': 'undefined' },
+    plugins: [importGlobals],
+    write: false,
+  });
+  return outputFiles[0].text;
+}
