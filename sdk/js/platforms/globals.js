@@ -12,8 +12,8 @@ import { SimpleQuery, SimpleUrl } from './url.js';
 /** The global object. Some mini programs hide it. @type {any} */
 export const realm = typeof globalThis === 'object' && globalThis ? globalThis : {};
 
-/** Frameworks for mini programs can have a `document` that is not a global. */
-export const isBrowser = typeof document !== 'undefined' && realm.document === document;
+/** Frameworks for apps and mini programs can have a `document` of their own. */
+export const isBrowser = typeof document !== 'undefined' && realm.document === document && typeof realm.CustomEvent === 'function';
 
 /** Follows the system's clock, but does not go back when it is set. */
 function steadyClock() {

@@ -271,6 +271,12 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
     assert.deepEqual(visibility(phone), [false]);
   });
 
+  test('the `document` of a framework does not make an app a browser', async (t) => {
+    const { connected } = await setUp(t, startUniApp);
+    const { one } = await connected({}, { globals: { document: {} } });
+    assert.match(one.device, /^app-/);
+  });
+
   test('in a browser, each tab of uni-app is a device', async (t) => {
     const { phone, connected } = await setUp(t, startUniApp);
     const globals = { ...new FakePage().window, window: undefined };
