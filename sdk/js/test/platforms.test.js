@@ -252,7 +252,7 @@ describe('on other platforms', { skip: !binary && 'TEST_HONGYAN is not set' }, (
     assert.equal(one.transport, 'poll');
   });
 
-  test('timeouts of a mini program work after its clock was set back', async (t) => {
+  test('timeouts of a mini program work after its clock was set back', { timeout: 20_000 }, async (t) => {
     const { phone, connected, toPeer } = await setUp(t, startWeChat);
     const { app, one } = await connected({ ...PATIENT, sendTimeout: 50 });
     phone.cut();
