@@ -118,6 +118,15 @@ def level_2_reads(to, kept):
         to.exchange(path, {"userId": "gus"})
 
 
+def level_3_reads(to):
+    for user, other in ("jo", "kim"), ("kim", "jo"):
+        to.connect(user, BEGINNING)
+        to.ask(user, "conversations")
+        to.ask(user, "history", kind=PRIVATE, target=other)
+        to.ask(user, "history", kind=GROUP, target="moved")
+    to.exchange("message/expansion/query", {"msgUID": "OLD-1"})
+
+
 def api_reads(to):
     calls = [(path, {"userId": user}) for user in ("ann", "bo", "小明", "nobody") for path in (
         "user/info", "user/checkOnline", "user/blacklist/query", "user/group/query")]
@@ -198,6 +207,8 @@ def record(node, kept):
         level_1_reads(to)
     if kept.level >= 2:
         level_2_reads(to, kept)
+    if kept.level >= 3:
+        level_3_reads(to)
     reads = to.take()
     writes(to, kept)
     return {"headers": [f"{name}: {value}" for name, value in to.headers.items()], "reads": reads, "writes": to.take()}

@@ -3,10 +3,11 @@
 When a release adds a kind of item or fact, use it here and read it in `exchanges.py`.
 """
 
+import json
 import socket
 import types
 
-from .clients import DISCUSSION, GROUP, PRIVATE, ROOM, SYSTEM, Backend, Device, fetch, text
+from .clients import DISCUSSION, GROUP, KEY, PRIVATE, ROOM, SYSTEM, Backend, Device, fetch, text
 from .processes import Node, free_port, until
 
 USERS = ["ann", "bo", "cy", "di", "小明", "busy", "banned", "revoked"]
@@ -259,6 +260,26 @@ class Story:
         status, answer = fetch(self.east.port, "POST", "/file/upload.json?name=a.txt&userId=gus", "a file", {**api.headers, "Content-Type": "text/plain"})
         assert status == 200, answer
 
+    def level_3(self):
+        """Imported users, tokens, members, messages and recalls."""
+        def migrate(kind, rows):
+            (self.east.directory / "input").write_text("\n".join(map(json.dumps, rows)))
+            self.east.run("migrate", kind, "--app", KEY, "input")
+
+        def line(number, words, **fields):
+            return {"fromUserId": "jo", "targetId": "kim", "targetType": PRIVATE, "classname": "RC:TxtMsg", "content": {"content": words},
+                    "dateTime": f"2019-06-01 08:00:0{number}", "msgUID": f"OLD-{number}", **fields}
+
+        self.kept.tokens.update({user: f"an+old/token+of+{user}=@nav.example.com" for user in ("jo", "kim")})
+        migrate("users", [{"userId": user, "name": user.title(), "token": self.kept.tokens[user]} for user in ("jo", "kim")])
+        migrate("groups", [{"groupId": "moved", "userId": "jo", "groupName": "Moved"},
+                           {"groupId": "moved", "userId": "kim", "joinTime": "2019-06-01 08:00:04"}])
+        group = {"targetType": GROUP, "targetId": "moved"}
+        migrate("messages", [line(1, "old"), line(2, "recalled"), line(3, "before kim", **group), line(5, "with kim", **group)])
+        migrate("messages", [line(6, "", classname="RC:RcCmd", content={"messageUId": "OLD-2"})])
+        self.api("message/expansion/set", msgUID="OLD-1", userId="jo", conversationType=PRIVATE, targetId="kim", extraKeyVal='{"state":"paid"}')
+        self.api("message/private/publish", fromUserId="jo", toUserId="kim", **text("new"))
+
     def end(self):
         for number in range(25):
             self.api("message/group/publish", fromUserId="bo", toGroupId="archive", **text(f"causes a gap {number}"))
@@ -306,6 +327,8 @@ def write(program, directory, clock, url):
             story.level_1()
         if level >= 2:
             story.level_2()
+        if level >= 3:
+            story.level_3()
         story.end()
         west.stop()
         if level >= 1:

@@ -181,6 +181,11 @@ impl Why {
             format!("  {} from {} to the {kind} {}", message.class, message.from.id(), message.to),
             format!("  accepted by {} at {}", name(&answers, item.id.series.node), time(message.at)),
         ];
+        if item.is_imported() {
+            let node = name(&answers, item.id.series.node);
+            lines[2] =
+                format!("  sent through another service at {}, and imported by {node}", time(message.at));
+        }
         lines.extend(is_recalled.then(|| "  recalled".to_owned()));
         lines.extend(answers.iter().map(|(node, answer)| match answer {
             Ok(answer) => format!(
@@ -190,6 +195,13 @@ impl Why {
             ),
             Err(why) => format!("  {node} does not answer: {why}"),
         }));
+        if item.is_imported() {
+            lines.push(
+                "An imported message is only in the history. It causes no delivery, notification or webhook."
+                    .into(),
+            );
+            return Ok(lines);
+        }
         lines
             .push(format!("  webhook: {}", self.services.webhooks.outcome(message.from.app(), &item).await?));
         let Some(user) = user else {

@@ -28,6 +28,10 @@ pub(super) struct Found {
 
 /// Searches the log from the time in the id on.
 pub(super) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
+    let imported = read::imported(view, id.old_id().as_slice())?.pop().flatten();
+    if let Some(item) = imported.filter(|item| item.concerned().message == id) {
+        return Ok(Found { messages: vec![item], is_cut: false });
+    }
     let mut after = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?.seq;
     let (mut found, mut count) = (Found::default(), 0);
     while count < SEARCHED {

@@ -57,4 +57,6 @@ pub enum Fault {
     NoFactStream,
     /// A node that cannot store a revocation continues to serve.
     NeverSuspend,
+    /// Sends imported messages to sessions.
+    DeliverImported,
 }

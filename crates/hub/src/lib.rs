@@ -11,6 +11,7 @@ mod clock;
 mod driver;
 pub mod follow;
 mod groups;
+pub mod imported;
 pub mod metrics;
 mod observers;
 pub mod peer_calls;

@@ -10,7 +10,7 @@ use crate::{
 use hongyan_core::{
     log::{Body, Recall, RecallMarks, Vector},
     model::{ConversationId, NodeId},
-    read::View,
+    read::{self, View},
     replica::{Refused, Request},
     store::{Result, Seq},
 };
@@ -60,7 +60,7 @@ fn page(view: View<'_>, Wanted { have, after }: Wanted) -> Result<Page> {
 
 fn has_message(view: View<'_>, Recall { from, kind, to, id, .. }: &Recall) -> Result<bool> {
     let conversation = ConversationId::of(*kind, from.app(), from.id(), to);
-    Ok(!view.store.messages(conversation, *id..=*id, false, view.end.seq, 1)?.is_empty())
+    Ok(read::message(view, conversation, *id, |_| true)?.is_some())
 }
 
 /// Answers the calls of full nodes.

@@ -24,6 +24,8 @@ const UPGRADES: &[Upgrade] = &[
     request_rebuild,
     // Format 3 can contain records and amendments. Those that an older version has stored are indexed like all unreadable items.
     |_| Ok(()),
+    // Format 4 can contain imported messages. An older version would take them for new ones.
+    |_| Ok(()),
 ];
 
 /// The store will rebuild its derived rows when it is opened next.
@@ -96,18 +98,18 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (path, version) = (directory.path(), || fs::read_to_string(directory.path().join(FILE)).unwrap());
         upgrade(path).unwrap();
-        assert_eq!(version(), "3\n");
+        assert_eq!(version(), "4\n");
         let second: Upgrade = |path| fs::write(path.join("second"), "").map_err(io_error(path));
         let fails: Upgrade = |_| Err(StoreError::Full);
         let later = [UPGRADES, &[second, fails]].concat();
         assert!(matches!(upgrade_with(path, &later), Err(StoreError::Full)));
         // The next attempt continues with the step that has failed.
-        assert_eq!((version().as_str(), path.join("second").exists()), ("4\n", true));
+        assert_eq!((version().as_str(), path.join("second").exists()), ("5\n", true));
         let error = upgrade(path).unwrap_err().to_string();
         assert!(
-            error.contains("has format 4, but this version of Hongyan supports only formats up to 3"),
+            error.contains("has format 5, but this version of Hongyan supports only formats up to 4"),
             "{error}"
         );
-        assert_eq!(version(), "4\n");
+        assert_eq!(version(), "5\n");
     }
 }

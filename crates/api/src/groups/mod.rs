@@ -15,7 +15,7 @@ use hongyan_core::{
 use hongyan_server::api::{
     call::{Outcome, ParameterDoc, Parameters, call},
     error::ApiError,
-    parameter::{Number, Only, Parameter, Schema, Text, Users},
+    parameter::{MAX_GROUP_NAME, Number, Only, Parameter, Schema, Text, Users},
     params::Params,
     reply::Fields,
     sending::batch::Message,
@@ -23,7 +23,7 @@ use hongyan_server::api::{
 use serde_json::{Value, json};
 use std::sync::Arc;
 
-type GroupName = Text<256>;
+type GroupName = Text<MAX_GROUP_NAME>;
 /// A limit for the number of members. 0: none.
 type MaxMembers = Number<0, { u32::MAX as u64 }>;
 

@@ -104,6 +104,7 @@ impl Scan {
     fn belongs(&mut self, item: &Item) -> bool {
         let is_wanted = item.message().is_some_and(|message| {
             self.period.contains(&message.at)
+                && !message.is_imported()
                 && message.from.app() == &*self.app
                 && !message.flags.has(Flags::RECALLED)
         });

@@ -14,7 +14,7 @@ use hongyan_server::api::{
     parameter::{Number, Parameter, Schema},
     params::Params,
     reply::Fields,
-    sending::message_parameters::{Class, ConversationType, MessageContent, MessageUid},
+    sending::message_parameters::{Class, ConversationType, MessageContent, StoredUid},
 };
 use serde_json::{Map, json};
 use std::time::Duration;
@@ -30,11 +30,11 @@ impl Context {
         &self,
         by: &UserKey,
         conversation: &Conversation,
-        id: MessageUid,
+        id: StoredUid,
     ) -> Result<(MessageId, Target), ApiError> {
         let unknown =
             || ApiError::parameter("msgUID", "is not a message of this conversation, or was recalled");
-        let id = id.0.ok_or_else(unknown)?;
+        let id = self.hub.message_id(by.app(), &id.0).await?.ok_or_else(unknown)?;
         for _ in 0..WAITS {
             let (by, conversation) = (by.clone(), conversation.clone());
             if let Some(target) = self
@@ -64,7 +64,7 @@ parameters! {
         /// The sender of the message.
         from: UserKey = "fromUserId",
         /// The id of the message: `messageUID` from the response to the call that has sent it.
-        id: MessageUid = "msgUID",
+        id: StoredUid = "msgUID",
         /// The class of the message. It cannot change.
         class: Option<Class> = "objectName",
         /// The new content.
@@ -156,7 +156,7 @@ parameters! {
     /// A message and the user who changes its expansion.
     pub(crate) Expanded {
         /// The id of the message.
-        id: MessageUid = "msgUID",
+        id: StoredUid = "msgUID",
         /// The user who makes the change.
         by: UserKey = "userId",
         /// The kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom.
@@ -216,7 +216,7 @@ call! {
     /// Returns the keys of a message, with their values (`v`) and the times when they were set (`ts`, in milliseconds).
     Expansion("message/expansion/query") {
         /// The id of the message.
-        id: MessageUid = "msgUID",
+        id: StoredUid = "msgUID",
         /// The page of 300 keys. Default: 1.
         page: Option<Number<1, 1_000>> = "pageNo",
         /// A user of the message's conversation. Its sender can use the same id in other conversations, so name the conversation if the
@@ -233,7 +233,8 @@ call! {
 impl Expansion {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         const PAGE: usize = 300;
-        let (app, id) = (context.app.key.clone(), self.id.0.unwrap_or_default());
+        let app = context.app.key.clone();
+        let id = context.hub.message_id(&app, &self.id.0).await?.unwrap_or_default();
         let conversation = match (self.user, self.kind.and_then(|kind| kind.0), self.to) {
             (Some(user), Some(kind), Some(to)) => {
                 Some(Conversation { kind, target: to.id().into() }.id(&user))

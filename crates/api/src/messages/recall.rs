@@ -4,6 +4,7 @@ use crate::context::Context;
 use hongyan_core::{
     log::RecallMarks,
     model::{Conversation, Kind, Timestamp, UserId, UserKey},
+    read,
     replica::Request,
 };
 use hongyan_server::api::{
@@ -11,7 +12,7 @@ use hongyan_server::api::{
     error::ApiError,
     parameter::{Number, Text},
     reply::Fields,
-    sending::message_parameters::{ConversationType, MessageUid},
+    sending::message_parameters::{ConversationType, StoredUid},
 };
 
 call! {
@@ -22,8 +23,8 @@ call! {
         from: UserKey = "fromUserId",
         /// The receiver of the message.
         to: UserKey = "targetId",
-        /// The id of the message: `messageUID` from the response to the call that has sent it.
-        id: MessageUid = "messageUID",
+        /// The id of the message: `messageUID` from the response to the call that has sent it. An imported message also has its old id.
+        id: StoredUid = "messageUID",
         /// `sentTime` from the same response.
         _sent: Number<0, { Timestamp::MAX.millis() }> = "sentTime",
         /// The kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom, 6 system. There are no messages of kind 10, so nothing
@@ -41,16 +42,15 @@ call! {
 
 impl Recall {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let (Some(kind), Some(id)) = (self.kind.0, self.id.0) else { return Ok(Fields::none()) };
+        let id = context.hub.message_id(self.from.app(), &self.id.0).await?;
+        let (Some(kind), Some(id)) = (self.kind.0, id) else { return Ok(Fields::none()) };
         let conversation = match kind {
             // System messages are stored in the conversation of the receiver, whose target is the sender.
             Kind::System => Conversation { kind, target: self.from.id().into() }.id(&self.to),
             _ => Conversation { kind, target: self.to.id().into() }.id(&self.from),
         };
-        let rows =
-            context.hub.read(move |view| view.store.history(conversation, id..=id, false, view.end.seq, 1));
-        let sender = UserId::of(&self.from).short();
-        if rows.await?.first().is_some_and(|(_, row)| row.sender != sender) {
+        let item = context.hub.read(move |view| read::message(view, conversation, id, |_| true)).await?;
+        if item.is_some_and(|item| item.concerned().user != UserId::of(&self.from)) {
             return Err(ApiError::parameter("messageUID", "is not a message of fromUserId"));
         }
         // This node may not have the message yet. The recall then applies as soon as it arrives.
@@ -78,9 +78,9 @@ mod tests {
 
     #[test]
     fn recalls_with_unknown_ids_or_unsupported_kinds_are_accepted() {
-        assert!(parse::<Recall>(RECALL).unwrap().id.0.is_some());
+        assert_eq!(&*parse::<Recall>(RECALL).unwrap().id.0, "00000000000000000000000007");
         let strange = RECALL.replace("00000000000000000000000007", "5GSB-RPM1-KP8H-9JHF");
-        assert_eq!(parse::<Recall>(&strange).unwrap().id.0, None);
+        assert_eq!(&*parse::<Recall>(&strange).unwrap().id.0, "5GSB-RPM1-KP8H-9JHF");
         let ultra = RECALL.replace("Type=1", "Type=10");
         assert_eq!(parse::<Recall>(&ultra).unwrap().kind.0, None);
         for kind in ["0", "5", "7", "11", "undefined"] {

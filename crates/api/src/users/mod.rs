@@ -19,13 +19,13 @@ use hongyan_core::{
 use hongyan_server::api::{
     call::{Outcome, call},
     error::{ApiError, Code},
-    parameter::{Number, Text, Users},
+    parameter::{MAX_PORTRAIT, MAX_USER_NAME, Number, Text, Users},
     reply::Fields,
     time::datetime,
 };
 
-type Name = Text<128>;
-type Portrait = Text<1_024>;
+type Name = Text<MAX_USER_NAME>;
+type Portrait = Text<MAX_PORTRAIT>;
 
 call! {
     /// Registers a user, or updates the profile of a registered one, and returns a new token.

@@ -174,7 +174,8 @@ fn next_after(view: View<'_>, id: ItemId) -> Result<Option<Timestamp>> {
                 && item.id.number > id.number
                 && !matches!(item.body, Body::Unreadable)
             {
-                return Ok(Some(item.at().min(stored_by(view, seq, view.end.seq)?)));
+                let accepted = if item.is_imported() { view.store.checkpoint(seq)?.at } else { item.at() };
+                return Ok(Some(accepted.min(stored_by(view, seq, view.end.seq)?)));
             }
             after = seq;
         }

@@ -27,7 +27,7 @@ pub struct Scan {
 #[derive(Clone, Debug)]
 pub struct Page {
     pub(super) items: Vec<Arc<Item>>,
-    /// Covers the items, and those that were deleted or cannot be read.
+    /// Covers the items, and those that were deleted, were imported or cannot be read.
     pub(super) covered: Vector,
     /// The position up to which the log was read.
     pub(super) upto: Seq,
@@ -77,7 +77,7 @@ impl Scan {
                     return Ok(Page { next: Some(item.at().plus(self.delay)), ..page });
                 }
                 page.covered.add(item.id);
-                if !matches!(item.body, Body::Unreadable) {
+                if !matches!(item.body, Body::Unreadable) && !item.is_imported() {
                     page.items.push(item);
                 }
             }
@@ -89,6 +89,7 @@ impl Scan {
     /// An item from a wrong clock does not wait, because it would hold back all later ones.
     fn is_due(&self, item: &Item) -> bool {
         self.delay == 0
+            || item.is_imported()
             || item.at().plus(self.delay) <= self.now
             || item.at().since(self.now) > Clock::MAX_SKEW
     }

@@ -232,6 +232,9 @@ pub struct Fact {
 }
 
 impl Fact {
+    /// Imported facts have times up to this one, so that every other fact with the same key replaces them.
+    pub const IMPORTED_UNTIL: Timestamp = Timestamp(999);
+
     /// The value, if it is a point in time.
     #[must_use]
     pub const fn time(&self) -> Option<Timestamp> {

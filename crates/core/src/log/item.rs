@@ -231,6 +231,12 @@ impl Item {
         }
     }
 
+    /// Whether it is an [imported](Message::is_imported) message. Sessions and the readers of the log do not get it.
+    #[must_use]
+    pub const fn is_imported(&self) -> bool {
+        matches!(&self.body, Body::Message(message) if message.is_imported())
+    }
+
     /// The amendment, if it is one.
     #[must_use]
     pub fn amendment(&self) -> Option<&Amendment> {
@@ -330,7 +336,7 @@ impl Item {
         only.is_empty() || from == user.id() || is_directed_at(only, user.id())
     }
 
-    /// When its author accepted it.
+    /// When its author accepted it. For an imported message, when it was sent.
     #[must_use]
     pub const fn at(&self) -> Timestamp {
         match &self.body {
@@ -446,7 +452,7 @@ fn concerned(body: &Body) -> Concerned {
         |from: &UserKey, kind: Kind, to: &str| kind.is_between_two().then(|| UserId::in_app(from.app(), to));
     match body {
         Body::Message(message) => Concerned {
-            message: MessageId::of(&message.from, message.cid),
+            message: MessageId::of_stored(&message.from, message.cid),
             ..Concerned::messages(&message.from, message.kind, &message.to)
         },
         Body::Recall(recall) => {

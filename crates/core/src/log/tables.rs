@@ -91,6 +91,10 @@ tables! {
     SIGN_OUTS = 121, Data::Shared;
     /// A user's logins from invitations, providers and other devices, by the hash that names a token in [`Self::SIGN_OUTS`].
     LOGINS = 122, Data::Personal("logins");
+    /// The tokens of another service, by their hashes. The owner is the cluster. Only the token itself decrypts the value.
+    OLD_TOKENS = 130, Data::Shared;
+    /// The files of a user's imported messages that were copied, by the hash of their old link.
+    COPIED_FILES = 131, Data::Personal("copiedFiles");
 }
 
 impl Table {

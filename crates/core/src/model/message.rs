@@ -97,7 +97,7 @@ fn is_notice(class: &str) -> bool {
 /// A message.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Message {
-    /// The ULID that the sender's client has chosen. [`MessageId::of`] derives the message id from it.
+    /// The ULID that the sender's client has chosen. [`MessageId::of_stored`] derives the message id from it.
     pub cid: MessageId,
     /// Kind of the conversation.
     pub kind: Kind,

@@ -128,7 +128,7 @@ impl Lacks {
                 && row.sender != self.own
                 && read.get(&row.conversation).is_none_or(|read| !read.covers(row.item))
         };
-        !self.known.covers(row.item) && self.read.as_ref().is_none_or(is_unread)
+        row.what != What::Imported && !self.known.covers(row.item) && self.read.as_ref().is_none_or(is_unread)
     }
 }
 

@@ -7,14 +7,14 @@ use super::{
     Direction, MAX_UNREAD, Settings, Unread, View, access,
     amendments::Amendments,
     history::{self, Newest, is_shown},
-    memberships, settings,
+    imported, memberships, settings,
     summaries::Summaries,
     unread::{count_unread, unread},
 };
 use crate::{
     access::{Access, Reader},
     log::{GroupKey, Item, Vector},
-    model::{Conversation, ConversationId, Flags, MessageId, UserKey},
+    model::{Conversation, ConversationId, Flags, Kind, MessageId, UserKey},
     store::{Result, Summary},
 };
 use std::{cmp::Reverse, collections::BinaryHeap, sync::Arc};
@@ -119,6 +119,11 @@ struct Candidate {
     access: Option<Access>,
 }
 
+/// Whether the user has removed the conversation with this newest message from the list. An imported message does not add it again.
+fn is_removed(summary: &Summary, newest: &Item) -> bool {
+    summary.removed.covers(newest.id) || newest.is_imported() && !summary.removed.is_empty()
+}
+
 impl<'a> Lister<'a> {
     fn new(view: View<'a>, user: &'a UserKey) -> Result<Self> {
         Ok(Self { view, user, reader: view.reader(user)?, summaries: Summaries::read(view, user)? })
@@ -132,10 +137,12 @@ impl<'a> Lister<'a> {
             }
         })?;
         for groups in memberships::current(self.view, self.user)?.chunks(ROWS) {
-            let ids: Vec<_> = groups.iter().map(|group| group.id).collect();
-            for (group, (row, _)) in groups.iter().zip(self.view.store.newest(&ids, self.view.end.seq)?) {
+            let ids: Vec<_> = groups.iter().flat_map(|group| [group.id, group.id.imported()]).collect();
+            let rows = self.view.store.newest(&ids, self.view.end.seq)?;
+            for (group, rows) in groups.iter().zip(rows.chunks(2)) {
+                let row = rows.iter().filter_map(|(row, _)| row.as_ref()).max_by_key(|row| row.message);
                 let (Some(row), reader) = (row, self.reader.in_group(&group.access)) else { continue };
-                let newest = if is_shown(reader, &row) && !row.flags.has(Flags::DIRECTED) {
+                let newest = if is_shown(reader, row) && !row.flags.has(Flags::DIRECTED) {
                     row.message
                 } else {
                     match history::newest(self.view, group.id, reader)? {
@@ -191,14 +198,16 @@ impl<'a> Lister<'a> {
         });
         let Conversation { kind, target } = &summary.conversation;
         if kind.is_between_two() {
-            let newest = summary.newest.filter(|newest| !summary.removed.covers(newest.item));
-            return Ok(newest.map(|of| Candidate {
-                id,
-                summary,
-                newest: of.message,
-                last: None,
-                access: None,
-            }));
+            let Some(newest) = summary.newest else { return Ok(None) };
+            // The item matters only if it can be an imported one.
+            let item = match newest.message.old_id() {
+                Some(_) if !summary.removed.is_empty() => self.view.item(newest.seq)?,
+                _ => None,
+            };
+            if summary.removed.covers(newest.item) || item.is_some_and(|item| is_removed(&summary, &item)) {
+                return Ok(None);
+            }
+            return Ok(Some(Candidate { id, summary, newest: newest.message, last: None, access: None }));
         }
         let Ok(key) = self.user.sibling(target) else { return Ok(None) };
         let access = access(self.view, &GroupKey::new(*kind, key), self.user.id())?;
@@ -206,9 +215,7 @@ impl<'a> Lister<'a> {
             return Ok(None);
         }
         let (newest, last) = match history::newest(self.view, id, self.reader.in_group(&access))? {
-            Newest::Message(item) if !summary.removed.covers(item.id) => {
-                (item.concerned().message, Some(item))
-            }
+            Newest::Message(item) if !is_removed(&summary, &item) => (item.concerned().message, Some(item)),
             Newest::Before(id) => (id, None),
             Newest::Message(_) | Newest::Nothing => return Ok(None),
         };
@@ -237,7 +244,10 @@ impl<'a> Lister<'a> {
     fn list(&self, of: Candidate, settings: &Settings) -> Result<Listed> {
         let unread = self.unread(&of)?;
         let last = self.last(&of)?;
-        let Summary { conversation, receipt, .. } = of.summary;
+        let Summary { conversation, mut receipt, .. } = of.summary;
+        if conversation.kind == Kind::Private && receipt == MessageId::default() {
+            receipt = imported::read_upto(self.view, of.id)?.unwrap_or_default();
+        }
         Ok(Listed {
             last,
             preview: false,

@@ -71,7 +71,8 @@ fn read_page(
         Direction::After(id) if id == MessageId::MAX => return Ok(HistoryPage::default()),
         Direction::After(id) => (first.max(MessageId(id.0 + 1))..=last, false),
     };
-    let mut rows = Rows::new(view, conversation, ids, reverse).expecting(limit.saturating_add(1));
+    let mut rows =
+        Rows::new(view, conversation, ids, reverse).with_imported().expecting(limit.saturating_add(1));
     let (mut page, mut total, mut count) = (HistoryPage::default(), 0, 0);
     'pages: while let Some(found) = rows.next()? {
         count += found.len();

@@ -12,6 +12,7 @@ mod groups;
 mod history;
 #[cfg(test)]
 mod hostile;
+mod imported;
 #[cfg(test)]
 mod limits;
 mod memberships;
@@ -43,6 +44,7 @@ pub use groups::{
     readers, settings, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
+pub use imported::{imported, message_id};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable, room_access,
 };
@@ -109,8 +111,12 @@ impl View<'_> {
 
     /// All rows with one id.
     fn rows_of(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let rows = self.store.messages(conversation, id..=id, false, self.end.seq, i32::MAX as usize)?;
-        Ok(rows.into_iter().map(|(_, row)| row).collect())
+        let read = |home| self.store.messages(home, id..=id, false, self.end.seq, i32::MAX as usize);
+        let mut rows = read(conversation)?;
+        if id.old_id().is_some() {
+            rows.extend(read(conversation.imported())?);
+        }
+        Ok(rows.into_iter().map(|(_, row)| Row { conversation, ..row }).collect())
     }
 
     /// Whether `reader` sees the message or recall of a row. Loads the item if it is directed at some members.

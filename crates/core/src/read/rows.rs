@@ -17,11 +17,21 @@ pub(super) fn oldest_after(checkpoint: &Checkpoint) -> MessageId {
     MessageId::at(checkpoint.at.minus(LATE_AFTER))
 }
 
+/// Which rows a scan returns.
+#[derive(Clone, Copy)]
+enum Source {
+    /// Those of messages that were not imported.
+    Messages,
+    /// Those of all messages.
+    WithImported,
+    SecondRows,
+}
+
 /// A scan over a range of ids.
 pub(super) struct Rows<'a> {
     view: View<'a>,
     conversation: ConversationId,
-    second: bool,
+    source: Source,
     reverse: bool,
     /// The ids that remain.
     ids: Option<(MessageId, MessageId)>,
@@ -31,7 +41,7 @@ pub(super) struct Rows<'a> {
 }
 
 impl<'a> Rows<'a> {
-    /// Scans the messages with these ids.
+    /// Scans the messages with these ids, except for imported ones.
     pub fn new(
         view: View<'a>,
         conversation: ConversationId,
@@ -39,7 +49,12 @@ impl<'a> Rows<'a> {
         reverse: bool,
     ) -> Self {
         let ids = (!ids.is_empty()).then(|| ids.into_inner());
-        Self { view, conversation, second: false, reverse, ids, size: ROWS[0], needs_copies: true }
+        Self { view, conversation, source: Source::Messages, reverse, ids, size: ROWS[0], needs_copies: true }
+    }
+
+    /// Includes imported messages.
+    pub const fn with_imported(self) -> Self {
+        Self { source: Source::WithImported, ..self }
     }
 
     /// The caller expects to need this many rows.
@@ -57,18 +72,35 @@ impl<'a> Rows<'a> {
         self.ids.map(|(from, upto)| if self.reverse { upto } else { from })
     }
 
+    fn read(&self, ids: RangeInclusive<MessageId>, size: usize) -> Result<Vec<HistoryRow>> {
+        let (View { store, end }, conversation) = (self.view, self.conversation);
+        let messages = |home| store.messages(home, ids.clone(), self.reverse, end.seq, size);
+        match self.source {
+            Source::Messages => messages(conversation),
+            Source::SecondRows => store.second_rows(conversation, ids.clone(), self.reverse, end.seq, size),
+            Source::WithImported => {
+                let mut rows = messages(conversation)?;
+                let imported = messages(conversation.imported())?;
+                if !imported.is_empty() {
+                    rows.extend(imported.into_iter().map(|(id, row)| (id, Row { conversation, ..row })));
+                    rows.sort_by_key(|(id, row)| (*id, row.seq));
+                    if self.reverse {
+                        rows.reverse();
+                    }
+                    rows.truncate(size);
+                }
+                Ok(rows)
+            }
+        }
+    }
+
     /// The next page. `None` at the end.
     pub fn next(&mut self) -> Result<Option<Vec<HistoryRow>>> {
         let Some((from, upto)) = self.ids.take() else { return Ok(None) };
-        let View { store, end } = self.view;
         let mut size = self.size;
         self.size = (size * 4).min(ROWS[1]);
         loop {
-            let mut rows = if self.second {
-                store.second_rows(self.conversation, from..=upto, self.reverse, end.seq, size)?
-            } else {
-                store.messages(self.conversation, from..=upto, self.reverse, end.seq, size)?
-            };
+            let mut rows = self.read(from..=upto, size)?;
             let Some((last, _)) = rows.last().filter(|_| rows.len() == size) else { return Ok(Some(rows)) };
             let last = *last;
             if !self.needs_copies {
@@ -116,7 +148,8 @@ impl<'a> StoredAfter<'a> {
     ) -> Result<Self> {
         let mut stop = oldest_after(start);
         let (mut late, mut recalls, mut count, mut overflows) = (BTreeSet::new(), Vec::new(), 0, false);
-        let mut second = Rows { second: true, ..Rows::new(view, conversation, stop..=MessageId::MAX, true) };
+        let mut second =
+            Rows { source: Source::SecondRows, ..Rows::new(view, conversation, stop..=MessageId::MAX, true) };
         while let Some(wanted) = wanted.filter(|_| !overflows)
             && let Some(page) = second.next()?
         {

@@ -113,7 +113,7 @@ fn update(
     row: &Row,
 ) -> Result<()> {
     if matches!(row.what, What::Recall | What::Amendment)
-        || row.what == What::Message && !is_shown(reader, row)
+        || matches!(row.what, What::Message | What::Imported) && !is_shown(reader, row)
     {
         return Ok(());
     }

@@ -28,7 +28,7 @@ pub fn direction_at(
     let earlier = MessageId::at(time.minus(2 * MAX_ID_AGE))..=next;
     let later = next..=MessageId::at(time.plus(2 * MAX_ID_AHEAD));
     for (ids, reverse) in [(earlier, true), (later, false)] {
-        let (mut rows, mut count) = (Rows::new(view, conversation, ids, reverse), 0);
+        let (mut rows, mut count) = (Rows::new(view, conversation, ids, reverse).with_imported(), 0);
         while count < MAX_ROWS
             && let Some(page) = rows.next()?
         {

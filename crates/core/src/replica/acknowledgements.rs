@@ -15,7 +15,7 @@ struct Waiting {
     item: ItemId,
     caller: Caller,
     answer: Answer,
-    /// Until when it waits for all linked nodes. Only facts do.
+    /// Until when it waits for all linked nodes. Only facts and imported messages do.
     deadline: Option<Timestamp>,
     /// Whether the item ends somebody's access, as a ban does. If so, the answer also waits for nodes whose store is full.
     ends_access: bool,
@@ -51,7 +51,8 @@ impl Acknowledgements {
 
     /// `caller` gets `answer` once the item is on disk, and on other nodes if that is required.
     pub fn wait(&mut self, turn: &Turn, item: &Item, caller: Caller, answer: Answer) {
-        let deadline = item.body.is_fact().then(|| turn.steady.plus(FACT_TIMEOUT));
+        // An import must not outrun the links, because new messages would wait behind it.
+        let deadline = (item.body.is_fact() || item.is_imported()).then(|| turn.steady.plus(FACT_TIMEOUT));
         self.storing.push_back(Waiting {
             item: item.id,
             caller,

@@ -274,6 +274,10 @@ pub enum Request {
     },
     /// Leave a group as of an earlier time: that of the user's erasure.
     LeaveAt(GroupKey, Timestamp),
+    /// Join a group as of an earlier time: that of a membership in another service.
+    JoinAt(GroupKey, Timestamp),
+    /// Store an [imported](Message::is_imported) message of the user. The caller has looked for it. Blocks and mutes do not apply.
+    Import(Box<Message>),
     /// Append text to a streamed message.
     Piece(Box<NewPiece>),
     /// The text so far of one of the user's streams. [`Answer::Done`]: its writer has just finished it. [`Refused::OutOfOrder`]: it is not known here.

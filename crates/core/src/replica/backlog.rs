@@ -4,7 +4,7 @@
 
 use super::{Replica, recent::Recent};
 use crate::{
-    log::{Body, FactKey, Item, ItemId, Membership, Table, Vector},
+    log::{Body, Fact, FactKey, Item, ItemId, Table, Vector},
     model::{NodeId, Timestamp},
 };
 use std::sync::Arc;
@@ -26,14 +26,13 @@ pub struct Backlog {
 }
 
 /// When an item was accepted, if it tells. A revocation of tokens, the leave of an erased user and the revised record of a file are
-/// dated earlier.
+/// dated earlier, and so is what was imported. A join does not tell whether it was imported.
 pub(super) fn accepted(item: &Item) -> Option<Timestamp> {
     let may_be_earlier = matches!(
         item.body,
-        Body::Fact(FactKey::TokensBefore(_) | FactKey::Record(Table::FILES, ..), _)
-            | Body::Membership(Membership { joined: false, .. })
+        Body::Fact(FactKey::TokensBefore(_) | FactKey::Record(Table::FILES, ..), _) | Body::Membership(_)
     );
-    Some(item.at()).filter(|at| *at != Timestamp::ZERO && !may_be_earlier)
+    Some(item.at()).filter(|at| *at > Fact::IMPORTED_UNTIL && !may_be_earlier && !item.is_imported())
 }
 
 /// What the log contained at some times, oldest first.

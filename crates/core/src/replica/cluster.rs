@@ -18,7 +18,10 @@ use std::{collections::BTreeMap, time::Duration};
 /// | --- | --- |
 /// | 1 | facts for levels, forgotten nodes, dismissed groups and invitations |
 /// | 2 | records, amendments, streamed messages, and calls between nodes |
-pub const LEVEL: u32 = 2;
+/// | 3 | imported messages and tokens |
+pub const LEVEL: u32 = 3;
+/// The level that imports need.
+pub const IMPORT_LEVEL: u32 = 3;
 
 #[derive(Debug, Default)]
 pub(super) struct Cluster {

@@ -54,7 +54,7 @@ pub use crate::{fault::Fault, refused::Refused};
 pub use amending::{Target, target};
 pub use api::*;
 pub use backlog::Backlog;
-pub use cluster::LEVEL;
+pub use cluster::{IMPORT_LEVEL, LEVEL};
 pub(crate) use presence::select;
 pub use query::{Admission, Found, MessageState, Opened, Query, Resume, RoomsPage, StreamPage};
 pub use room_events::{RoomEvent, RoomEventKind};
@@ -446,6 +446,9 @@ impl Replica {
 
     /// Applies a newly stored item to facts, chatrooms and streams.
     fn stored(&mut self, turn: &mut Turn, item: &Arc<Item>, sender: Option<SessionId>) {
+        if item.is_imported() {
+            return self.recent.push(item.clone());
+        }
         // The ids of this node's sessions were recorded when their requests arrived.
         if let Some(message) = item.message().filter(|_| sender.is_none()) {
             self.sent.add(item.concerned().user, message.cid);

@@ -8,8 +8,8 @@
 //! must not overtake it. Each message therefore names its predecessor, and is refused unless that was the last one served.
 
 use super::{
-    Answer, Caller, Effect, Frame, MessageState, Query, Refused, Replica, Request, RoomEventKind, SessionId,
-    Turn, rooms,
+    Answer, Caller, Effect, Frame, IMPORT_LEVEL, MessageState, Query, Refused, Replica, Request,
+    RoomEventKind, SessionId, Turn, rooms,
     sessions::Lookup,
     user::{MAX_GROUPS, User},
 };
@@ -18,7 +18,7 @@ use crate::{
     log::{
         Amend, Body, Draft, Fact, FactKey, FactValue, GroupKey, GroupSetting, Membership, ReadMark, Recall,
     },
-    model::{Flags, Kind, UserId, UserKey},
+    model::{Clock, Flags, Kind, Message, UserId, UserKey},
     store::Result as StoreResult,
 };
 use std::{
@@ -315,13 +315,20 @@ impl Replica {
                     Membership { kind: *kind, user: user.clone(), group: group.clone(), at, joined: *joined };
                 return Ok(self.accept(turn, caller, Body::Membership(change), Answer::Done));
             }
-            Request::LeaveAt(GroupKey { kind, key }, at) => {
+            Request::Import(message) => {
+                if !message.is_imported() || message.at.since(turn.now) > Clock::MAX_SKEW {
+                    return Err(Refused::BadTime { now: turn.now });
+                }
+                self.require_level(turn, IMPORT_LEVEL, &[])?;
+                return Ok(self.accept(turn, caller, Body::Message(Message::clone(message)), Answer::Done));
+            }
+            Request::JoinAt(GroupKey { kind, key }, at) | Request::LeaveAt(GroupKey { kind, key }, at) => {
                 let change = Membership {
                     kind: *kind,
                     user: user.clone(),
                     group: key.id().into(),
                     at: *at,
-                    joined: false,
+                    joined: matches!(request, Request::JoinAt(..)),
                 };
                 return Ok(self.accept(turn, caller, Body::Membership(change), Answer::Done));
             }

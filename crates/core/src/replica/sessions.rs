@@ -322,6 +322,9 @@ impl Sessions {
         let about = item.concerned();
         let users: Vec<_> = match &item.body {
             Body::Fact(..) | Body::Membership(_) => Vec::new(),
+            Body::Message(_) if run.iter().all(|(item, _)| item.is_imported()) && self.fault.is_none() => {
+                Vec::new()
+            }
             Body::Message(_) | Body::Recall(_) if about.other.is_none() => {
                 self.members(about.conversation).collect()
             }

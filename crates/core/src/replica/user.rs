@@ -174,6 +174,7 @@ impl User {
         let about = item.concerned();
         let takes_part = about.user == id || about.other == Some(id);
         match &item.body {
+            Body::Message(message) if message.is_imported() && fault != Some(Fault::DeliverImported) => false,
             Body::Message(_) | Body::Recall(_) if about.other.is_none() => {
                 match self.in_group(id, about.conversation) {
                     Some(reader) if fault == Some(Fault::DirectedToAll) => {

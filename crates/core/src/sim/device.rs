@@ -148,6 +148,9 @@ impl Device {
             return Err(format!("{:?} gets {:?} after {highest}", self.name, item.id));
         }
         *highest = number;
+        if item.is_imported() {
+            return Err(format!("{} gets an imported message", self.name));
+        }
         if !item.is_for(&self.user) {
             return Err(format!("{} gets a message that is directed at others", self.name));
         }

@@ -5,6 +5,7 @@
 //!
 //! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
 //! Every fourth seed also has one with `readers` of the log, and every fifth a *troubled* one, with the events of `trouble`.
+//! Every seventh has one with `imports`.
 //!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
@@ -12,6 +13,7 @@
 mod amendments;
 mod device;
 mod files;
+mod imports;
 mod mallory;
 mod moderation;
 mod node;
@@ -49,6 +51,14 @@ fn run_troubled(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     world.moderated = seed.is_multiple_of(2);
     world.readers = (!world.moderated).then(|| readers::Readers::new(seed, fault));
     run_in(world).map_err(|why| format!("troubled: {why}"))
+}
+
+fn run_with_imports(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
+    let mut world = World::new(seed, fault);
+    world.importing = true;
+    world.moderated = !seed.is_multiple_of(3);
+    world.readers = (!world.moderated).then(|| readers::Readers::new(seed, fault));
+    run_in(world).map_err(|why| format!("with imports: {why}"))
 }
 
 fn run_in(mut world: World) -> Result<(), Failure> {
@@ -102,6 +112,16 @@ fn clusters_satisfy_the_invariants_with_readers() {
 #[test]
 fn clusters_satisfy_the_invariants_in_trouble() {
     check_seeds(run_troubled, 5, &[195]);
+}
+
+#[test]
+fn clusters_satisfy_the_invariants_with_imports() {
+    check_seeds(run_with_imports, 7, &[]);
+}
+
+#[test]
+fn a_planted_fault_of_imports_is_found() {
+    assert!((0..1_000).any(|seed| run_with_imports(seed, Some(Fault::DeliverImported)).is_err()));
 }
 
 #[test]

@@ -115,6 +115,9 @@ impl World {
                 if reader.got.covers(item.id) {
                     return Err("a reader hands out an item twice or out of order");
                 }
+                if item.is_imported() {
+                    return Err("a reader hands out an imported message");
+                }
                 if item.at() <= now && now.since(item.at()) < readers.delay {
                     return Err("a reader hands out an item before it is due");
                 }
@@ -141,7 +144,9 @@ impl World {
         let (Some(readers), Some(batch)) = (&mut self.readers, &node.append) else { return };
         if node.store.fact(&position_key(node.id, NAME)).unwrap().is_some() {
             let new = batch.items.iter().filter(|item| !self.numbers.contains_key(&item.id));
-            readers.owed.extend(new.filter(|item| item.message().is_some()).map(|item| item.id));
+            readers.owed.extend(
+                new.filter(|item| item.message().is_some() && !item.is_imported()).map(|item| item.id),
+            );
         }
     }
 

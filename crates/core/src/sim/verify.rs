@@ -7,7 +7,7 @@ use super::{
 use crate::{
     hash::{Map, Set, map, set},
     log::{Body, Changes, FactKey, GroupKey, GroupSetting, Item, ItemId, RecallKey, Vector},
-    model::{Conversation, Kind, Message, MessageId, Timestamp, UserKey},
+    model::{Conversation, Flags, Kind, Message, MessageId, Timestamp, UserKey},
     read::{
         Direction, ListRequest, Listed, Position, RECENTLY_LEFT, View, access, conversation_page, history,
         unread,
@@ -42,6 +42,9 @@ impl Log {
         for (_, item) in &log.items {
             match &item.body {
                 Body::Recall(_) => drop(log.recalled.insert(item.concerned().recall_key())),
+                Body::Message(message) if message.is_imported() && message.flags.has(Flags::RECALLED) => {
+                    log.recalled.insert(item.concerned().recall_key());
+                }
                 Body::Read(mark) => {
                     log.reads
                         .entry((mark.user.clone(), mark.conversation.clone()))
@@ -106,6 +109,7 @@ impl Log {
             copies.iter().all(|item| {
                 !self.recalled.contains(&item.concerned().recall_key())
                     && !read.covers(item.id)
+                    && !item.is_imported()
                     && item.message().is_some_and(|message| message.from != *user)
             })
         };
@@ -288,6 +292,7 @@ fn devices(world: &World) -> Result<(), Failure> {
             let (id, Some(message)) = (item.concerned().message, item.message()) else { continue };
             let key = item.concerned().recall_key();
             if device.shown.contains(&id)
+                || item.is_imported()
                 || world.is_old(id)
                 || !log.sees(&device.user, item)
                 || log.recalled.contains(&key)

@@ -21,7 +21,7 @@ use std::{
 };
 
 /// When the simulation begins.
-const BEGIN: Timestamp = Timestamp(1_800_000_000_000_000);
+pub const BEGIN: Timestamp = Timestamp(1_800_000_000_000_000);
 pub const LIMITS: GroupLimits = GroupLimits { each: 4, all: 9, counted: 10_000, newest_checkpoint: false };
 
 /// A user joins or leaves a group. Two nodes can accept both at the same time.
@@ -70,6 +70,8 @@ pub struct World {
     pub limits: GroupLimits,
     /// Whether the events of `moderation` happen.
     pub moderated: bool,
+    /// Whether the events of `imports` happen.
+    pub importing: bool,
     /// Whether the events of `trouble` happen.
     pub troubled: bool,
     /// The readers of the log, in runs that have them.
@@ -125,6 +127,7 @@ impl World {
             fault,
             limits,
             moderated: false,
+            importing: false,
             troubled: false,
             readers: None,
             known: map(),
@@ -460,6 +463,7 @@ impl World {
                 64..67 => self.room(device),
                 67..73 => self.inject_failure(),
                 73..78 => self.mallory(),
+                78..90 if self.importing => self.import(),
                 _ if self.moderated => self.moderate(device),
                 _ => {}
             }

@@ -8,6 +8,7 @@
 //! [`MemoryStore`], and compares all reads.
 
 mod deletion;
+mod imported;
 mod items;
 mod lists;
 mod random;
@@ -21,6 +22,7 @@ pub use deletion::{
     checkpoints_are_written_by_time, delayed_messages_expire_on_time, superseded_facts_are_deleted,
     trimming_keeps_unknown_facts, unknown,
 };
+pub use imported::imported_messages_have_rows_of_their_own;
 pub use items::{Author, cid, user};
 pub use lists::{
     groups_are_current_or_former, messages_are_read_without_second_rows, summaries_are_read_in_pages,
@@ -99,6 +101,7 @@ macro_rules! store_conformance {
             delayed_messages_expire_on_time,
             superseded_facts_are_deleted,
             trimming_keeps_unknown_facts,
+            imported_messages_have_rows_of_their_own,
             same_as_memory
         );
     };

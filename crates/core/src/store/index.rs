@@ -4,11 +4,12 @@ use super::{Batch, Checkpoint, Note, Result, Row, Seq, State, Stored, What};
 use crate::{
     hash::{Map, Set, map, set},
     log::{Body, Concerned, Fact, FactKey, FactValue, GroupKey, Item, Membership, ReadMark, RecallKey},
-    model::{ConversationId, Flags, MessageId, Timestamp, UserId},
+    model::{ConversationId, Flags, Message, MessageId, Timestamp, UserId},
 };
 use std::sync::Arc;
 
 mod amendments;
+mod imported;
 mod kinds;
 
 pub use kinds::{is_kept, is_placeholder, is_recent_kind, is_superseded, placeholder};
@@ -78,6 +79,8 @@ const DELAYED_AFTER: u64 = 1_000_000;
 /// Limits of the items that one such note covers: their number, and their size in bytes.
 const DELAYED_ITEMS: u64 = 256;
 const DELAYED_BYTES: usize = 1 << 20;
+/// Imported messages share a note if they were sent within this time, in microseconds. Otherwise, most would have one of their own.
+const IMPORTED_SPAN: u64 = 3_600_000_000;
 
 /// Settings of the index. They are part of the data: a store keeps those with which it was created.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -178,6 +181,7 @@ impl Indexer {
         let second = about.message.with_time(checkpoint.at);
         let mut changes = vec![Change::LogDeleted(seq)];
         match &item.body {
+            Body::Message(message) if message.is_imported() => changes.extend(imported::deletion(seq, about)),
             Body::Message(_) => {
                 changes.push(Change::HistoryDeleted(about.conversation, about.message, seq));
                 if self.is_late(about.message, checkpoint) {
@@ -220,8 +224,10 @@ fn note_delayed(items: &[Arc<Item>], end: Seq, now: Timestamp, changes: &mut Vec
         (end + 1 - items.len() as Seq..).zip(items).filter(|(_, item)| is_delayed(item)).peekable();
     while let Some((first, oldest)) = items.next() {
         let (mut last, mut newest, mut bytes) = (first, oldest.at(), 0);
+        let span = if oldest.is_imported() { IMPORTED_SPAN } else { DELAYED_AFTER };
         while let Some((seq, item)) = items.next_if(|(seq, item)| {
-            item.at().0.abs_diff(oldest.at().0) <= DELAYED_AFTER
+            item.is_imported() == oldest.is_imported()
+                && item.at().0.abs_diff(oldest.at().0) <= span
                 && seq - first < DELAYED_ITEMS
                 && bytes < DELAYED_BYTES
         }) {
@@ -236,7 +242,9 @@ impl<'a> Planner<'a> {
         Self {
             tables,
             changes: Vec::with_capacity(items.len() * 4),
-            messages: items.any(|item| matches!(item.body, Body::Recall(_))).then(map),
+            messages: items
+                .any(|item| matches!(item.body, Body::Recall(_)) || imported::is_recall(item))
+                .then(map),
             facts: map(),
             recalled: set(),
         }
@@ -270,6 +278,7 @@ impl<'a> Planner<'a> {
         };
         let second = about.message.with_time(checkpoint.at);
         match &item.body {
+            Body::Message(message) if message.is_imported() => self.imported(message, about, row)?,
             Body::Message(message) => {
                 row.flags = message.flags.with(Flags::RECALLED, recalled);
                 if indexer.is_late(about.message, checkpoint) {
@@ -280,16 +289,10 @@ impl<'a> Planner<'a> {
                     messages.entry(about.message).or_default().push(row.clone());
                 }
                 self.changes.push(Change::History(about.message, row.clone()));
-                let sender = !message.flags.has(Flags::NO_SENDER_COPY) || about.other == Some(about.user);
-                if message.kind.is_between_two() {
-                    self.inbox(sender.then_some(about.user), about.other, row);
-                }
+                self.message_in_inboxes(message, about, row);
             }
             Body::Recall(recall) => {
-                self.erase(about)?;
-                self.erase_amendments(about)?;
-                self.recalled.insert(about.recall_key());
-                self.changes.push(Change::Recalled(about.recall_key()));
+                self.recall(about)?;
                 row.what = What::Recall;
                 row.flags = Flags::default().with(Flags::DIRECTED, !recall.only.is_empty());
                 self.changes.push(Change::History(second, row.clone()));
@@ -351,6 +354,13 @@ impl<'a> Planner<'a> {
         Ok(())
     }
 
+    fn message_in_inboxes(&mut self, message: &Message, about: &Concerned, row: Row) {
+        let sender = !message.flags.has(Flags::NO_SENDER_COPY) || about.other == Some(about.user);
+        if message.kind.is_between_two() {
+            self.inbox(sender.then_some(about.user), about.other, row);
+        }
+    }
+
     fn inbox(&mut self, user: Option<UserId>, other: Option<UserId>, row: Row) {
         if let Some(other) = other.filter(|other| Some(*other) != user) {
             self.changes.push(Change::Inbox(other, row.clone()));
@@ -377,10 +387,22 @@ impl<'a> Planner<'a> {
         found.map_or_else(|| self.tables.item(seq), |item| Ok(Some(item)))
     }
 
-    /// Erases the content of the recalled message and of its duplicates.
-    fn erase(&mut self, recall: &Concerned) -> Result<()> {
+    /// Records that a message is recalled, and erases what is stored of it.
+    fn recall(&mut self, about: &Concerned) -> Result<()> {
+        self.erase(about.conversation, about)?;
+        if about.message.old_id().is_some() {
+            self.erase(about.conversation.imported(), about)?;
+        }
+        self.erase_amendments(about)?;
+        self.recalled.insert(about.recall_key());
+        self.changes.push(Change::Recalled(about.recall_key()));
+        Ok(())
+    }
+
+    /// Erases the content of the recalled message and of its duplicates, as far as their rows are under `home`.
+    fn erase(&mut self, home: ConversationId, recall: &Concerned) -> Result<()> {
         let id = recall.message;
-        for row in self.rows(recall.conversation, id)? {
+        for row in self.rows(home, id)? {
             if row.sender != recall.user.short() {
                 continue;
             }

@@ -3,7 +3,7 @@
 use super::Seq;
 use crate::{
     log::FactKey,
-    model::{Timestamp, UserId},
+    model::{OldId, Timestamp, UserId},
 };
 use std::ops::RangeInclusive;
 
@@ -61,5 +61,11 @@ impl Note {
     #[must_use]
     pub fn purged() -> [Self; 2] {
         [Self(vec![6, 0]), Self(vec![6, 1])]
+    }
+
+    /// The position of the message with this old id that was imported last.
+    #[must_use]
+    pub fn imported(id: OldId) -> Self {
+        Self([&[7][..], &id.to_bytes()].concat())
     }
 }

@@ -44,6 +44,8 @@ pub enum What {
     Receipt,
     /// It amends a message. In `history`, this row is sorted by the time of storage, too.
     Amendment,
+    /// It is an imported message. Only rows of `inbox` have this value.
+    Imported,
 }
 
 /// A conversation in a user's list. All summaries of a user are up to date up to one `seq`, which is stored with them.

@@ -220,8 +220,8 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             if extra.len() > MAX_PUSH {
                 return Err(ClientError::field("extra", format_args!("exceeds {MAX_PUSH} bytes")));
             }
-            // The id contains a hash of the sender, so nobody can recall the messages of others.
-            Request::Recall { kind, to, id: MessageId::of(&session.client.user, cid), extra, marks }
+            // A recall names its sender, so nobody can recall the messages of others.
+            Request::Recall { kind, to, id: MessageId::of_stored(&session.client.user, cid), extra, marks }
         }
         ClientRequest::Amend(conversation, id, change) => {
             match amending::amend(session, supported(conversation)?, id, change)? {

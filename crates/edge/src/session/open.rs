@@ -61,7 +61,7 @@ pub async fn open_with(
     };
     let Hello { token, device, cursor, delivered, cursor_deltas, parts, amendments, streams, .. } = hello;
     let apps = edge.apps.now();
-    let (claims, secret) = apps.verify(&token, edge.hub.now()).map_err(|error| match error {
+    let (claims, secret) = edge.hub.verify_token(&apps, &token).await?.map_err(|error| match error {
         TokenError::Expired { .. } => ClientError::new(Code::TokenExpired, error.to_string()),
         _ => ClientError::new(Code::BadToken, error.to_string()),
     })?;

@@ -41,7 +41,7 @@ impl Files {
 
     /// The claims of a user token.
     pub(super) async fn claims(&self, token: &str) -> Result<Claims> {
-        let claims = self.apps.now().verify(token, self.hub.now());
+        let claims = self.hub.verify_token(&self.apps.now(), token).await?;
         self.admitted(claims.map(|(claims, _)| claims)).await
     }
 

@@ -1,6 +1,6 @@
 //! What the edge and the server API use.
 
-use super::Files;
+use super::{Files, source::Source};
 use async_trait::async_trait;
 use hongyan_core::model::{Timestamp, UserKey};
 use hongyan_interfaces::files::{FileError, FileId, FileInfo, FilePage, FileStore, UploadToken};
@@ -10,6 +10,17 @@ use std::net::IpAddr;
 impl FileStore for Files {
     fn link(&self, id: FileId, base: &str) -> String {
         Self::link(self, id, base)
+    }
+
+    async fn add(
+        &self,
+        owner: &UserKey,
+        name: &str,
+        size: Option<u64>,
+        mut bytes: Source<'static>,
+    ) -> Result<FileInfo, FileError> {
+        let spool = self.receive_all(owner, size, &mut bytes).await?;
+        self.store(owner.clone(), None, name, spool).await
     }
 
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError> {

@@ -153,7 +153,7 @@ async fn finish(State(this): Shared, headers: HeaderMap, body: Bytes) -> Reply {
 /// A token that is not valid needs no revocation.
 async fn sign_out(State(this): Shared, body: Bytes) -> Reply {
     let Token { token } = this.parse(&body, "token")?;
-    let verified = this.apps.now().verify(&token, this.hub.now());
+    let verified = this.hub.verify_token(&this.apps.now(), &token).await?;
     if let Ok((claims, _)) = verified {
         this.sign_out(&claims.user, claims.issued).await?;
     }

@@ -155,7 +155,7 @@ pub(super) fn check(
     now: Timestamp,
     with_title: bool,
 ) -> Payload {
-    let (id, mut form) = (MessageId::of(from, message.cid), Serializer::new(String::new()));
+    let (id, mut form) = (MessageId::of_stored(from, message.cid), Serializer::new(String::new()));
     form.append_pair("appKey", from.app())
         .append_pair("fromUserId", from.id())
         .append_pair("targetId", &message.to)

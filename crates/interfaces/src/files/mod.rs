@@ -7,6 +7,8 @@ pub use error::{Code, FileError};
 pub use id::{FileId, PREFIX};
 
 use async_trait::async_trait;
+use bytes::Bytes;
+use futures_util::stream::BoxStream;
 use hongyan_core::model::{Timestamp, UserKey};
 use std::net::IpAddr;
 
@@ -15,6 +17,15 @@ use std::net::IpAddr;
 pub trait FileStore: Send + Sync {
     /// The link to a file. `base` is the public address at which the caller has reached this node.
     fn link(&self, id: FileId, base: &str) -> String;
+
+    /// Stores a file of `owner`, within the limits of uploads. `size` is its announced size. `bytes` can be polled after its end.
+    async fn add(
+        &self,
+        owner: &UserKey,
+        name: &str,
+        size: Option<u64>,
+        bytes: BoxStream<'static, Result<Bytes, FileError>>,
+    ) -> Result<FileInfo, FileError>;
 
     /// A complete file.
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError>;

@@ -4,6 +4,13 @@ use super::{error::ApiError, params::Params};
 use hongyan_core::model::{MAX_ID, UserKey};
 use std::sync::Arc;
 
+/// Longest name of a user, in characters.
+pub const MAX_USER_NAME: usize = 128;
+/// Longest address of a user's picture, in characters.
+pub const MAX_PORTRAIT: usize = 1_024;
+/// Longest name of a group, in characters.
+pub const MAX_GROUP_NAME: usize = 256;
+
 /// A parameter.
 pub trait Parameter: Sized {
     /// Whether a call without it is refused.

@@ -42,6 +42,7 @@ fn put_header(out: &mut Vec<u8>, row: &Row, bits: u8) {
         What::Read => 3,
         What::Receipt => 4,
         What::Amendment => 5,
+        What::Imported => 6,
     };
     out.clear();
     out.push(what | if row.item.series.facts { IS_FACT } else { 0 } | bits);
@@ -67,6 +68,7 @@ fn read_header(reader: &mut Reader<'_>) -> Decoded<(u8, What, Flags)> {
         3 => What::Read,
         4 => What::Receipt,
         5 => What::Amendment,
+        6 => What::Imported,
         _ => return Err(Malformed("a row of an unknown kind")),
     };
     if header >> 6 != 0 {

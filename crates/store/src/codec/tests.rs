@@ -9,7 +9,8 @@ use hongyan_core::{
 };
 use proptest::{collection::vec, prelude::*, sample::select};
 
-const WHATS: [What; 5] = [What::Message, What::Late, What::Recall, What::Read, What::Receipt];
+const WHATS: [What; 7] =
+    [What::Message, What::Late, What::Recall, What::Read, What::Receipt, What::Amendment, What::Imported];
 
 fn row() -> impl Strategy<Value = Row> {
     let item = (any::<[u32; 2]>(), any::<bool>(), any::<u64>());

@@ -123,7 +123,7 @@ impl SignIn {
 
     /// Checks a token like a session does.
     pub(crate) async fn caller(&self, token: &str) -> Result<Caller, Failure> {
-        let verified = self.apps.now().verify(token, self.hub.now());
+        let verified = self.hub.verify_token(&self.apps.now(), token).await?;
         let (claims, secret) = verified.map_err(|why| Failure::new(Reason::TokenInvalid, why.to_string()))?;
         let valid_from = self.account(&claims.user).await?.valid_from;
         if !self.admits(&claims.user, claims.issued).await? {

@@ -131,6 +131,20 @@ impl Parameter for MessageUid {
     }
 }
 
+/// The id of a stored message. For an imported message, it can also be the id that it had in the other service.
+#[derive(Clone, Debug, PartialEq)]
+pub struct StoredUid(pub Arc<str>);
+
+impl Parameter for StoredUid {
+    fn schema() -> Schema {
+        Schema::Text(MAX_ID)
+    }
+
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        Ok(params.short(name, MAX_ID)?.map(|uid| Self(uid.trim().into())))
+    }
+}
+
 /// The kind of a conversation. `None` if the service has no messages of this kind yet.
 #[derive(Clone, Debug, PartialEq)]
 pub struct ConversationType(pub Option<Kind>);

@@ -1,0 +1,71 @@
+//! What happens only in runs with imports: any node takes old messages, their recalls and old joins, also those that another one has.
+
+use super::world::{BEGIN, World};
+use crate::{
+    log::GroupKey,
+    model::{Content, Flags, Kind, Marks, Message, MessageId, OldId, Timestamp},
+    replica::{Caller, Input, Request},
+    store::Store as _,
+};
+
+/// The messages of the other service. Half of them are older than the cluster, and the others lie between its messages.
+const MESSAGES: usize = 24;
+/// The time between two of them, in microseconds.
+const INTERVAL: u64 = 5_000_000;
+
+impl World {
+    pub fn import(&mut self) {
+        let ready: Vec<_> = (0..self.nodes.len()).filter(|node| self.nodes[*node].is_ready()).collect();
+        let Some(&node) = self.rng.pick(&ready) else { return };
+        let number = self.rng.below(MESSAGES);
+        let at = BEGIN.minus(MESSAGES as u64 / 2 * INTERVAL).plus(number as u64 * INTERVAL);
+        if at > self.now {
+            return;
+        }
+        if self.rng.chance(200) {
+            return self.import_join(node, at);
+        }
+        let mut message = self.old_message(number, at);
+        if self.rng.chance(100) {
+            message.erase();
+        }
+        // Users amend and recall it like other messages. The node may refuse it.
+        let id = MessageId::of_stored(&message.from, message.cid);
+        self.acked.push(id);
+        self.excused.insert(id);
+        self.feed(
+            node,
+            [Input::Request(Caller::Api(0), message.from.clone(), Request::Import(Box::new(message)))],
+        );
+    }
+
+    fn old_message(&self, number: usize, at: Timestamp) -> Message {
+        let user = |number: usize| &self.users[number % self.users.len()];
+        let (kind, to) = match number % 3 {
+            0 => (Kind::Group, self.groups()[number % 2]),
+            others => (Kind::Private, user(number + others).id()),
+        };
+        Message {
+            cid: OldId::of("app", &number.to_string()).cid(at, 0),
+            kind,
+            from: user(number).clone(),
+            to: to.into(),
+            at,
+            class: "RC:TxtMsg".into(),
+            content: Content::empty(),
+            flags: Flags::STORED,
+            push: None,
+            only: Default::default(),
+            marks: Marks::default(),
+        }
+    }
+
+    fn import_join(&mut self, node: usize, at: Timestamp) {
+        let (user, id) = (self.users[self.rng.below(self.users.len())].clone(), self.any_group());
+        let group = GroupKey::new(Kind::Group, user.sibling(&id).unwrap());
+        let changes = self.nodes[node].store.member(group.conversation(), user.id()).unwrap();
+        if changes.is_empty() || changes.is_member() && changes.iter().all(|(changed, _)| at < changed) {
+            self.feed(node, [Input::Request(Caller::Api(0), user, Request::JoinAt(group, at))]);
+        }
+    }
+}

@@ -1,0 +1,43 @@
+//! The rows of imported messages.
+//!
+//! Their rows in `history` are under [`ConversationId::imported`](crate::model::ConversationId::imported), and they get no second rows.
+//! A recalled copy stands for the recall: it erases the other copies.
+
+use super::{Change, Planner};
+use crate::{
+    log::{Concerned, Item},
+    model::{Flags, Message},
+    store::{Note, Result, Row, Seq, What},
+};
+
+/// Whether an item is an imported message that was recalled.
+pub(super) fn is_recall(item: &Item) -> bool {
+    item.is_imported() && item.message().is_some_and(|message| message.flags.has(Flags::RECALLED))
+}
+
+fn note(about: &Concerned, seq: Option<Seq>) -> Option<Change> {
+    Some(Change::Note(Note::imported(about.message.old_id()?), seq))
+}
+
+/// Deletes the row in `history`, and the note of the old id.
+pub(super) fn deletion(seq: Seq, about: &Concerned) -> impl Iterator<Item = Change> {
+    let row = Change::HistoryDeleted(about.conversation.imported(), about.message, seq);
+    std::iter::once(row).chain(note(about, None))
+}
+
+impl Planner<'_> {
+    pub(super) fn imported(&mut self, message: &Message, about: &Concerned, row: Row) -> Result<()> {
+        if message.flags.has(Flags::RECALLED) {
+            self.recall(about)?;
+        }
+        let row = Row { flags: message.flags, ..row };
+        let in_history = Row { conversation: about.conversation.imported(), ..row.clone() };
+        if let Some(messages) = &mut self.messages {
+            messages.entry(about.message).or_default().push(in_history.clone());
+        }
+        self.changes.push(Change::History(about.message, in_history));
+        self.changes.extend(note(about, Some(row.seq)));
+        self.message_in_inboxes(message, about, Row { what: What::Imported, ..row });
+        Ok(())
+    }
+}

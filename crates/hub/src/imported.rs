@@ -1,0 +1,135 @@
+//! The tokens and message ids that applications have kept from another service. `hongyan migrate` imports them.
+//!
+//! The record of an old token is named after its hash. Its value is a token of ours, encrypted with a key that is derived from the old
+//! one. The store therefore reveals neither, and an old token ends exactly when ours does.
+
+use crate::{
+    Hub,
+    apps::{Apps, Secret},
+};
+use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
+use base64::{Engine as _, engine::general_purpose::STANDARD};
+use hongyan_core::{
+    log::{Fact, FactKey, FactValue, Table},
+    model::{MessageId, Timestamp, UserKey},
+    read::{self, records},
+    store::StoreError,
+    token::{Claims, TokenError},
+};
+use sha2::{Digest as _, Sha256};
+
+/// Shortest and longest old token, in bytes.
+pub const OLD_TOKEN_LENGTH: std::ops::RangeInclusive<usize> = 16..=1_024;
+/// Old tokens count as issued before this time, in microseconds since 1970, so that every revocation covers them.
+const ISSUED_BEFORE: u64 = 1 << 40;
+
+/// A token of another service.
+pub struct OldToken {
+    name: [u8; 32],
+    key: [u8; 32],
+}
+
+impl OldToken {
+    /// `None` if the text is too short or too long.
+    ///
+    /// What follows an `@` is an address, which some clients omit. A `+` becomes a space in a URL that was not encoded.
+    #[must_use]
+    pub fn new(text: &str) -> Option<Self> {
+        let token = text.split('@').next().filter(|token| OLD_TOKEN_LENGTH.contains(&token.len()))?;
+        let token = token.replace(' ', "+");
+        let hash = |purpose: &str| Sha256::new().chain_update(purpose).chain_update(&token).finalize().into();
+        Some(Self { name: hash("hongyan-old-token-name\0"), key: hash("hongyan-old-token-key\0") })
+    }
+
+    /// The key of its record.
+    #[must_use]
+    pub fn record(&self) -> FactKey {
+        FactKey::Record(Table::OLD_TOKENS, UserKey::of_cluster(), STANDARD.encode(&self.name[..24]).into())
+    }
+
+    /// Its time of issue. It differs between the tokens of a user, because a sign-out names a token by this time.
+    #[must_use]
+    pub fn issued(&self) -> Timestamp {
+        Timestamp(1 + u64::from_be_bytes(std::array::from_fn(|i| self.name[24 + i])) % ISSUED_BEFORE)
+    }
+
+    fn cipher(&self) -> Option<LessSafeKey> {
+        UnboundKey::new(&AES_256_GCM, &self.key).ok().map(LessSafeKey::new)
+    }
+
+    /// The value of its record, which makes it stand for `token`. `None` if the system provides no random bytes.
+    #[must_use]
+    pub fn seal(&self, token: &str) -> Option<FactValue> {
+        let (mut nonce, mut bytes) = ([0; NONCE_LEN], token.as_bytes().to_vec());
+        getrandom::fill(&mut nonce).ok()?;
+        self.cipher()?
+            .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::empty(), &mut bytes)
+            .ok()?;
+        let json = serde_json::Value::from(STANDARD.encode([&nonce[..], &bytes].concat()));
+        Some(FactValue::Text(json.to_string().into()))
+    }
+
+    /// The token for which it stands, according to its record.
+    #[must_use]
+    pub fn open(&self, record: &Fact) -> Option<String> {
+        let mut bytes = STANDARD.decode(records::value::<String>(record)?).ok()?;
+        let (nonce, rest) = bytes.split_first_chunk_mut::<NONCE_LEN>()?;
+        let token =
+            self.cipher()?.open_in_place(Nonce::assume_unique_for_key(*nonce), Aad::empty(), rest).ok()?;
+        String::from_utf8(token.to_vec()).ok()
+    }
+}
+
+impl Hub {
+    /// Verifies a user's token like [`Apps::verify`], but also accepts an imported one.
+    ///
+    /// # Errors
+    /// If the store cannot be read. The inner error says why the token is refused.
+    pub async fn verify_token(
+        &self,
+        apps: &Apps,
+        text: &str,
+    ) -> Result<Result<(Claims, Secret), TokenError>, StoreError> {
+        let verified = apps.verify(text, self.now());
+        if matches!(verified, Ok(_) | Err(TokenError::Expired { .. })) {
+            return Ok(verified);
+        }
+        let Some(old) = OldToken::new(text) else { return Ok(verified) };
+        let token =
+            self.read(move |view| Ok(view.store.fact(&old.record())?.and_then(|record| old.open(&record))));
+        Ok(token.await?.map_or(verified, |token| apps.verify(&token, self.now())))
+    }
+
+    /// See [`read::message_id`].
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn message_id(&self, app: &str, text: &str) -> Result<Option<MessageId>, StoreError> {
+        let (app, text) = (app.to_owned(), text.to_owned());
+        self.read(move |view| read::message_id(view, &app, &text)).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TOKEN: &str = "ZxhL+Nk1yR8/0aBcD3eFgH4iJkLmN5oPqRsT6uVw=";
+
+    #[test]
+    fn only_the_old_token_opens_its_record() {
+        let old = OldToken::new(TOKEN).unwrap();
+        let record = Fact { at: Timestamp(1), value: old.seal("ours") };
+        assert_eq!(old.open(&record).as_deref(), Some("ours"));
+        assert_eq!(OldToken::new(&TOKEN[1..]).unwrap().open(&record), None);
+        assert!(!format!("{record:?}{:?}", old.record()).contains("ours"));
+    }
+
+    #[test]
+    fn addresses_and_a_decoded_plus_do_not_change_the_token() {
+        let record = |text: &str| OldToken::new(text).map(|old| old.record());
+        assert_eq!(record(&format!("{TOKEN}@nav.example.com;nav.example.net")), record(TOKEN));
+        assert_eq!(record(&TOKEN.replace('+', " ")), record(TOKEN));
+        assert_eq!(record("short@nav.example.com;nav.example.net"), None);
+    }
+}
