@@ -29,6 +29,7 @@ const EXTENSIONS: &[&str] = &["html", "css", "js", "svg", "png", "ico", "json", 
 /// Files and directories that browsers do not need, and those that npm generates.
 const EXCLUDED: &[&str] = &[
     "test",
+    "platforms",
     "node_modules",
     "package.json",
     "package-lock.json",

@@ -16,6 +16,7 @@ use hongyan_hub::{
     refusals::Refusals,
     supervisor::{Failures, Supervisor},
 };
+use hongyan_migrate::node::Importer;
 use hongyan_push::Push;
 use hongyan_search::Search;
 use hongyan_server::api::{self, ApiState, reference::Reference, routes::Calls};
@@ -51,6 +52,8 @@ pub struct Services {
     pub files: Arc<Files>,
     /// The state of the calls for users, groups, chatrooms and messages.
     pub api: Arc<hongyan_api::Services>,
+    /// Imports the data of another service.
+    pub importer: Arc<Importer>,
     /// The latest refusals of users, for operators.
     pub refusals: Arc<Refusals>,
     /// Events for the back ends of apps.
@@ -86,6 +89,7 @@ impl Services {
             hub: hub.clone(),
             apps: apps.clone(),
             calls,
+            importer: Importer::new(config, hub, apps, files.clone()),
             files,
             api,
             refusals: Arc::default(),

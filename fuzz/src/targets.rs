@@ -51,6 +51,7 @@ pub const TARGETS: &[(&str, Target)] = &[
     ("node_frames", hub::fuzz_chunk),
     ("rong_frames", rong::fuzz),
     ("voice", hongyan_voice::fuzz),
+    ("migrate", hongyan_migrate::input::fuzz::input),
 ];
 
 const MAX_CONTENT: usize = 131_072;

@@ -15,6 +15,7 @@ mod health;
 mod import;
 mod invite;
 mod local_node;
+mod migrate;
 mod operator;
 mod push;
 mod reload;
@@ -86,6 +87,9 @@ enum Command {
     Backup(backup::Arguments),
     /// Copy the messages of another store, for example from files to a database
     Import(import::Arguments),
+    /// Import the users, groups and messages of RongCloud into the running local node
+    #[command(subcommand)]
+    Migrate(migrate::Command),
     /// Repair a damaged store by dropping unreadable records. Stop the node first
     Repair(repair::Arguments),
     /// Measure the performance on this machine
@@ -196,6 +200,7 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Push(command) => push::run(&command, &loaded.config),
         Command::Backup(arguments) => backup::run(&arguments, &loaded.config),
         Command::Import(arguments) => import::run(&arguments, &loaded.config),
+        Command::Migrate(command) => migrate::run(&command, &loaded.config),
         Command::Repair(arguments) => repair::run(&arguments, &loaded.config),
         Command::Bench(arguments) => bench::run(&arguments, &loaded),
         Command::Completions(arguments) => completions::run(&arguments),

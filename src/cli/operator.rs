@@ -46,16 +46,22 @@ pub(super) enum User {
     },
 }
 
-fn request(config: &Config, command: &str, form: &[(&str, Option<&str>)]) -> anyhow::Result<String> {
+fn no_node(config: &Config) -> String {
     let data = config.data.display();
-    let absent = || {
-        format!(
-            "no node with admin_listen is running in the data directory {data}. Start it, or name its directory with --data or --config"
-        )
-    };
-    let access = Access::read(&config.data)
-        .with_context(|| format!("cannot read admin.json in {data}"))?
-        .with_context(absent)?;
+    format!(
+        "no node with admin_listen is running in the data directory {data}. Start it, or name its directory with --data or --config"
+    )
+}
+
+/// How to reach the node that uses the data directory.
+pub(super) fn access(config: &Config) -> anyhow::Result<Access> {
+    let read = Access::read(&config.data)
+        .with_context(|| format!("cannot read admin.json in {}", config.data.display()));
+    read?.with_context(|| no_node(config))
+}
+
+fn request(config: &Config, command: &str, form: &[(&str, Option<&str>)]) -> anyhow::Result<String> {
+    let (access, absent) = (access(config)?, || no_node(config));
     let form: Vec<_> = form.iter().filter_map(|(name, value)| Some((*name, (*value)?))).collect();
     let (address, path) = (http::connect_address(access.address), format!("/commands/{command}"));
     let response = http::post_within(None, address, &path, &[(access::HEADER, &access.token)], &form)

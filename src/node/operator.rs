@@ -1,6 +1,6 @@
-//! The admin routes of `hongyan why`, `user` and `purge`. They need the token of [`access`](crate::admin::access).
+//! The admin routes of `hongyan why`, `user`, `purge` and `migrate`. They need the token of [`access`](crate::admin::access).
 //!
-//! Each takes a form. Errors have the status 409 and a text.
+//! The last one takes a batch, the others a form. Errors have the status 409 and a text, or 503 if a batch can be repeated.
 
 use super::purge::Purge;
 use crate::{admin::access::AccessFile, services::Services, why::Why};
@@ -8,12 +8,14 @@ use anyhow::{Context as _, anyhow, bail, ensure};
 use axum::{
     Router,
     body::Bytes,
-    extract::Path,
-    http::{HeaderMap, StatusCode},
+    extract::{DefaultBodyLimit, Path, Request},
+    http::StatusCode,
+    middleware::{self, Next},
     routing::post,
 };
 use hongyan_api::users::export::{self, Place};
-use hongyan_core::model::UserKey;
+use hongyan_core::model::{MessageId, UserKey};
+use hongyan_migrate::{batch, node::Error as ImportError};
 use hongyan_server::api::body::{Encoding, decode};
 use std::sync::Arc;
 
@@ -28,14 +30,9 @@ pub(super) struct Operator {
 
 impl Operator {
     pub fn router(self) -> Router {
+        let (importer, access) = (self.services.importer.clone(), self.access.clone());
         let this = Arc::new(self);
-        let respond = move |Path(command): Path<String>, headers: HeaderMap, body: Bytes| async move {
-            if !this.access.admits(&headers) {
-                return (
-                    StatusCode::FORBIDDEN,
-                    "this needs access to the data directory. Use the commands of hongyan".into(),
-                );
-            }
+        let respond = move |Path(command): Path<String>, body: Bytes| async move {
             // A task of its own, so that it is completed even if the caller disconnects.
             match tokio::spawn(async move { this.run(&command, &body).await })
                 .await
@@ -45,7 +42,27 @@ impl Operator {
                 Err(error) => (StatusCode::CONFLICT, format!("{error:#}")),
             }
         };
-        Router::new().route("/commands/{command}", post(respond))
+        let import = move |body: Bytes| async move {
+            match tokio::spawn(async move { importer.import(&body).await }).await {
+                Ok(Ok(answer)) => Ok(answer),
+                Ok(Err(error @ ImportError::Busy(_))) => {
+                    Err((StatusCode::SERVICE_UNAVAILABLE, error.to_string()))
+                }
+                Ok(Err(error @ ImportError::Refused(_))) => Err((StatusCode::CONFLICT, error.to_string())),
+                Err(error) => Err((StatusCode::CONFLICT, error.to_string())),
+            }
+        };
+        let admit = move |request: Request, next: Next| {
+            let is_admitted = access.admits(request.headers());
+            let why = "this needs access to the data directory. Use the commands of hongyan";
+            async move {
+                if is_admitted { Ok(next.run(request).await) } else { Err((StatusCode::FORBIDDEN, why)) }
+            }
+        };
+        Router::new()
+            .route("/commands/{command}", post(respond))
+            .route(batch::PATH, post(import).layer(DefaultBodyLimit::max(batch::MAX_BYTES)))
+            .route_layer(middleware::from_fn(admit))
     }
 
     async fn run(&self, command: &str, body: &[u8]) -> anyhow::Result<String> {
@@ -55,14 +72,7 @@ impl Operator {
         let user = || self.user(app.as_deref(), id.as_deref().context("--user is missing")?);
         Ok(match command {
             "why" => match field("message")? {
-                Some(message) => {
-                    self.why
-                        .message(
-                            message.parse().map_err(|bad| anyhow!("the message id {bad}"))?,
-                            id.as_deref(),
-                        )
-                        .await?
-                }
+                Some(message) => self.why.message(self.message_id(&message).await?, id.as_deref()).await?,
                 None => self.why.user(&user()?).await?,
             }
             .join("\n"),
@@ -92,6 +102,18 @@ impl Operator {
             }
             _ => bail!("unknown command"),
         })
+    }
+
+    /// The id of a message. For an imported message of any app, `text` can be the old id.
+    async fn message_id(&self, text: &str) -> anyhow::Result<MessageId> {
+        let parsed = text.parse::<MessageId>();
+        for app in self.services.apps.now().iter() {
+            let id = self.services.hub.message_id(&app.key, text).await?;
+            if let Some(id) = id.filter(|id| parsed != Ok(*id)) {
+                return Ok(id);
+            }
+        }
+        parsed.map_err(|bad| anyhow!("the message id {bad}"))
     }
 
     /// A user of the app with this key. Without a key, of the only app.

@@ -1,0 +1,239 @@
+//! Reads RongCloud's hourly logs of messages: one JSON object per line, as text or in a zip or gzip file.
+
+use super::{Entry, Place, Sink, Stopped, encoding, lines::Lines, table::Cell, time};
+use crate::batch::{Outcome, Reason, Sent};
+use flate2::read::MultiGzDecoder;
+use hongyan_core::model::Kind;
+use serde::Deserialize;
+use serde_json::value::RawValue;
+use std::{
+    fs::File,
+    io::{self, BufRead as _, BufReader, Read},
+    path::Path,
+};
+use zip::ZipArchive;
+
+/// Maximum number of files in a zip file.
+const MAX_FILES: usize = 10_000;
+/// Maximum size of what a zip or gzip file contains, in bytes.
+const MAX_UNPACKED: u64 = 64 << 30;
+
+/// What all logs of an import have in common.
+#[derive(Clone, Debug)]
+pub struct Logs {
+    /// The app's key in the other service.
+    pub key: String,
+    /// The time zone of `dateTime`, in minutes east of UTC.
+    pub zone: i32,
+}
+
+type Field<'a> = Option<&'a RawValue>;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", bound(deserialize = "'de: 'a"))]
+struct Line<'a> {
+    app_id: Field<'a>,
+    from_user_id: Field<'a>,
+    target_id: Field<'a>,
+    target_type: Field<'a>,
+    #[serde(rename = "GroupId")]
+    group_id: Field<'a>,
+    bus_channel: Field<'a>,
+    classname: Field<'a>,
+    content: Field<'a>,
+    date_time: Field<'a>,
+    timestamp: Field<'a>,
+    #[serde(rename = "msgUID")]
+    msg_uid: Field<'a>,
+    group_user_ids: Field<'a>,
+    source: Field<'a>,
+    is_discard: Field<'a>,
+    is_sensitive_word: Field<'a>,
+    is_forbidden: Field<'a>,
+    is_not_forward: Field<'a>,
+}
+
+/// A string or a number as text. Empty if it is missing.
+pub(super) fn text(name: &str, field: Field<'_>) -> Result<String, String> {
+    let cell = field.map_or_else(|| Some(Cell::default()), Cell::of_json);
+    Ok(cell.ok_or_else(|| format!("{name} must be a string or a number"))?.text)
+}
+
+/// The same for a field that has to be there.
+pub(super) fn required(name: &str, field: Field<'_>) -> Result<String, String> {
+    Some(text(name, field)?).filter(|text| !text.is_empty()).ok_or_else(|| format!("{name} is missing"))
+}
+
+/// A content is an object, or its JSON as a string.
+pub(super) fn content(field: Field<'_>) -> Result<String, String> {
+    match field.ok_or("content is missing")?.get() {
+        json if json.starts_with('"') => text("content", field),
+        json => Ok(json.into()),
+    }
+}
+
+/// The receivers of a directed message: a list, or its JSON as a string. A list that cannot be read must not become "all members".
+pub(super) fn receivers(name: &str, field: Field<'_>) -> Result<Vec<String>, String> {
+    let list = if field.is_some() { content(field)? } else { String::new() };
+    if list.is_empty() {
+        return Ok(Vec::new());
+    }
+    let ids: Vec<&RawValue> = serde_json::from_str(&list).map_err(|_| format!("{name} must be a list"))?;
+    ids.into_iter().map(|id| required(name, Some(id))).collect()
+}
+
+impl Line<'_> {
+    fn message(&self, zone: i32, number: u64) -> Result<Sent, Outcome> {
+        let flags = [self.is_discard, self.is_sensitive_word, self.is_forbidden, self.is_not_forward];
+        if flags.iter().flatten().any(|flag| matches!(flag.get().trim_matches('"'), "true" | "True" | "1")) {
+            return Err(Outcome::LeftOut(Reason::Undelivered));
+        }
+        let kind: u64 = required("targetType", self.target_type)?
+            .parse()
+            .map_err(|_| "targetType must be a number".to_owned())?;
+        let kind = match Kind::from_number(kind) {
+            Some(kind @ (Kind::Private | Kind::Group | Kind::Chatroom | Kind::System)) => kind,
+            Some(Kind::Discussion | Kind::CustomerService) | None => {
+                return Err(Outcome::LeftOut(Reason::OtherKind));
+            }
+        };
+        if !text("busChannel", self.bus_channel)?.is_empty() {
+            return Err(Outcome::LeftOut(Reason::OtherKind));
+        }
+        let (target, group) = (text("targetId", self.target_id)?, text("GroupId", self.group_id)?);
+        let to = if kind.is_between_two() || group.is_empty() { target } else { group };
+        if to.is_empty() && matches!(kind, Kind::System | Kind::Chatroom) {
+            return Err(Outcome::LeftOut(Reason::Broadcast));
+        }
+        let (name, sent) = match text("timestamp", self.timestamp)? {
+            timestamp if timestamp.is_empty() => ("dateTime", required("dateTime", self.date_time)?),
+            timestamp => ("timestamp", timestamp),
+        };
+        Ok(Sent {
+            id: required("msgUID", self.msg_uid)?,
+            kind,
+            from: required("fromUserId", self.from_user_id)?,
+            to,
+            only: receivers("groupUserIds", self.group_user_ids)?,
+            at: time::parse(&sent, zone).map_err(|why| format!("{name} {why}"))?,
+            place: number as u16,
+            class: required("classname", self.classname)?,
+            content: content(self.content)?,
+            is_from_server: text("source", self.source)?.eq_ignore_ascii_case("server"),
+        })
+    }
+}
+
+/// Fails after a number of bytes.
+struct Limited<'a, R> {
+    reader: R,
+    remaining: &'a mut u64,
+}
+
+impl<R: Read> Read for Limited<'_, R> {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        let count = self.reader.read(buffer)?;
+        let too_large =
+            || io::Error::other(format!("it exceeds {} GiB when it is unpacked", MAX_UNPACKED >> 30));
+        *self.remaining = self.remaining.checked_sub(count as u64).ok_or_else(too_large)?;
+        Ok(count)
+    }
+}
+
+impl Logs {
+    /// Reads a log, or all logs in a zip file.
+    ///
+    /// # Errors
+    /// If `sink` has stopped.
+    pub fn read_file(&self, path: &Path, sink: Sink<'_, Sent>) -> Result<(), Stopped> {
+        let place = Place::of_file(path.display());
+        let open = || {
+            let mut file = BufReader::new(File::open(path)?);
+            let start = file.fill_buf()?.first_chunk().copied();
+            io::Result::Ok((file, start))
+        };
+        let mut remaining = MAX_UNPACKED;
+        match open() {
+            Ok((file, Some([b'P', b'K']))) => self.read_zip(file, &place, sink),
+            Ok((file, Some([0x1f, 0x8b]))) => self.read(
+                Limited { reader: MultiGzDecoder::new(file), remaining: &mut remaining },
+                &place,
+                sink,
+            ),
+            Ok((file, _)) => self.read(file, &place, sink),
+            Err(error) => sink(place, Entry::failed(error)),
+        }
+    }
+
+    pub(super) fn read_zip(
+        &self,
+        file: impl Read + io::Seek,
+        place: &Place,
+        sink: Sink<'_, Sent>,
+    ) -> Result<(), Stopped> {
+        let mut archive = match ZipArchive::new(file) {
+            Ok(archive) if archive.len() <= MAX_FILES => archive,
+            Ok(_) => {
+                return sink(
+                    place.clone(),
+                    Entry::failed(format_args!("it contains more than {MAX_FILES} files")),
+                );
+            }
+            Err(error) => {
+                return sink(place.clone(), Entry::failed(format_args!("{error}. Download it again")));
+            }
+        };
+        let mut remaining = MAX_UNPACKED;
+        for index in 0..archive.len() {
+            let name = archive.name_for_index(index).unwrap_or_default();
+            // macOS adds such files.
+            if name.ends_with('/') || name.rsplit('/').next().is_some_and(|name| name.starts_with('.')) {
+                continue;
+            }
+            let place = Place::of_file(format_args!("{place}/{}", name.escape_debug()));
+            match archive.by_index(index) {
+                Ok(reader) => self.read(Limited { reader, remaining: &mut remaining }, &place, sink)?,
+                Err(error) => sink(place, Entry::failed(error))?,
+            }
+        }
+        Ok(())
+    }
+
+    pub(super) fn read(&self, log: impl Read, place: &Place, sink: Sink<'_, Sent>) -> Result<(), Stopped> {
+        let mut log = encoding::decode(log, None);
+        match log.fill_buf() {
+            Ok(start) if start.starts_with(b"PK\x03\x04") => {
+                return sink(
+                    place.clone(),
+                    Entry::failed("it is a zip file within another one. Unpack that first"),
+                );
+            }
+            Ok(_) => {}
+            Err(error) => return sink(place.clone(), Entry::failed(error)),
+        }
+        for (number, text) in Lines::new(log) {
+            if text.as_ref().is_ok_and(|text| text.trim().is_empty()) {
+                continue;
+            }
+            let message = text.map_err(Outcome::Failed).and_then(|text| self.line(&text, number));
+            sink(place.at(number), message.into())?;
+        }
+        Ok(())
+    }
+
+    fn line(&self, text: &str, number: u64) -> Result<Sent, Outcome> {
+        // In old logs, a time precedes the object.
+        let json = &text[text.find('{').unwrap_or(0)..];
+        let line: Line<'_> = serde_json::from_str(json)
+            .map_err(|error| format!("the line is not a JSON object of a log (column {})", error.column()))?;
+        let key = self::text("appId", line.app_id)?;
+        if !key.is_empty() && key != self.key {
+            let key = key.chars().take(64).collect::<String>();
+            return Err(format!(
+                "the message is of the app {key:?}. If that is your old key, name it with --from-key"
+            )
+            .into());
+        }
+        line.message(self.zone, number)
+    }
+}

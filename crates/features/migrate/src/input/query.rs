@@ -1,0 +1,273 @@
+//! Reads conversations through RongCloud's history query, `v3/message/*/query`, newest message first.
+
+use super::{
+    Entry, Place, Sink, Stopped,
+    logs::{content, receivers, required},
+    rows::{self, Conversation},
+    time,
+};
+use crate::batch::Sent;
+use bytes::Bytes;
+use hongyan_core::model::{Kind, Timestamp};
+use hongyan_http::{Client, Options, http::Request};
+use hongyan_server::api::auth;
+use serde::Deserialize;
+use serde_json::{json, value::RawValue};
+use std::{
+    collections::HashSet,
+    path::Path,
+    time::{Duration, Instant},
+};
+use tokio::runtime::Handle;
+
+const PAGE: usize = 100;
+/// Longest period of a call, in milliseconds: just under 14 days.
+const PERIOD: u64 = 14 * 86_400_000 - 1;
+const TIMEOUT: Duration = Duration::from_secs(60);
+const MAX_RESPONSE: usize = 128 << 20;
+/// Pauses in milliseconds before a call is repeated. Together, they exceed a minute, after which rate limits begin again.
+const PAUSES: [u64; 8] = [250, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 32_000];
+/// Codes of the vendor: an internal error, the rate limit and a timeout.
+const TEMPORARY: [u64; 3] = [1_000, 1_008, 1_050];
+/// A wrong key or signature, a locked app, and a function that is not enabled.
+const FATAL: [u64; 4] = [1_001, 1_004, 1_006, 1_009];
+
+/// The server API of the other service.
+pub struct Source {
+    /// Its address.
+    pub url: String,
+    /// The app's key there.
+    pub key: String,
+    /// The app's secret there.
+    pub secret: String,
+    /// Calls per second.
+    pub rate: u32,
+    /// The time of the oldest message to read.
+    pub since: Timestamp,
+    /// The time of the newest one.
+    pub until: Timestamp,
+}
+
+/// Calls a [`Source`].
+pub struct Query {
+    source: Source,
+    client: Client,
+    runtime: Handle,
+    next_call: Instant,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Page {
+    code: u64,
+    error_message: Option<String>,
+    data: Option<Vec<Box<RawValue>>>,
+    /// Only Hongyan has it.
+    page_token: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase", bound(deserialize = "'de: 'a"))]
+struct Message<'a> {
+    from_user_id: Option<&'a RawValue>,
+    #[serde(rename = "messageUID", alias = "msgUID")]
+    id: Option<&'a RawValue>,
+    msg_time: Option<&'a RawValue>,
+    object_name: Option<&'a RawValue>,
+    content: Option<&'a RawValue>,
+    #[serde(alias = "toUserIds")]
+    group_user_ids: Option<&'a RawValue>,
+}
+
+/// Why a conversation was not read to its end.
+enum Failure {
+    /// Other conversations may work.
+    Conversation(String),
+    /// No call will work.
+    Source(String),
+    Stopped,
+}
+
+impl From<Stopped> for Failure {
+    fn from(_: Stopped) -> Self {
+        Self::Stopped
+    }
+}
+
+fn message(json: &RawValue, of: &Conversation) -> Result<Sent, String> {
+    let message: Message<'_> =
+        serde_json::from_str(json.get()).map_err(|_| "a message is not a JSON object")?;
+    let from = required("fromUserId", message.from_user_id)?;
+    let is_received = of.kind == Kind::Private && from != of.user;
+    if is_received && from != of.target {
+        return Err("a message is of another conversation".into());
+    }
+    Ok(Sent {
+        id: required("messageUID", message.id)?,
+        kind: of.kind,
+        from,
+        to: if is_received { &of.user } else { &of.target }.clone(),
+        only: receivers("groupUserIds", message.group_user_ids)?,
+        at: time::parse(&required("msgTime", message.msg_time)?, 0)
+            .map_err(|why| format!("msgTime {why}"))?,
+        place: 0,
+        class: required("objectName", message.object_name)?,
+        content: content(message.content)?,
+        is_from_server: false,
+    })
+}
+
+impl Query {
+    /// Its methods block, so they must not run on `runtime`.
+    #[must_use]
+    pub fn new(source: Source, runtime: Handle) -> Self {
+        let client = Client::new(Options { use_proxy: true, ..Options::default() });
+        Self { source, client, runtime, next_call: Instant::now() }
+    }
+
+    /// Reads all conversations in a table.
+    ///
+    /// # Errors
+    /// If `sink` has stopped, or the other service does not answer or refuses the app.
+    pub fn read_file(&mut self, path: &Path, sink: Sink<'_, Sent>) -> Result<(), Stopped> {
+        rows::conversations(path, &mut |place, entry| match entry {
+            Entry::Row(conversation) => match self.read(&conversation, &place, sink) {
+                Ok(()) => Ok(()),
+                Err(Failure::Conversation(why)) => sink(place, Entry::failed(why)),
+                Err(Failure::Source(why)) => {
+                    sink(place, Entry::failed(format_args!("{why}. The import stops here"))).and(Err(Stopped))
+                }
+                Err(Failure::Stopped) => Err(Stopped),
+            },
+            Entry::Decided(outcome) => sink(place, Entry::Decided(outcome)),
+            Entry::Remark(text) => sink(place, Entry::Remark(text)),
+        })
+    }
+
+    fn read(&mut self, of: &Conversation, place: &Place, sink: Sink<'_, Sent>) -> Result<(), Failure> {
+        let (since, mut start) = (self.source.since.millis(), self.source.until.millis());
+        while start >= since {
+            let end = start.saturating_sub(PERIOD).max(since);
+            self.read_period(of, (start, end), place, sink)?;
+            let Some(next) = end.checked_sub(1) else { break };
+            start = next;
+        }
+        Ok(())
+    }
+
+    /// A page begins at the time of the previous one's last message, because more messages can have this time.
+    fn read_period(
+        &mut self,
+        of: &Conversation,
+        (mut start, end): (u64, u64),
+        place: &Place,
+        sink: Sink<'_, Sent>,
+    ) -> Result<(), Failure> {
+        // The ids of the messages with the time `start`.
+        let (mut seen, mut token) = (HashSet::new(), None);
+        while start >= end {
+            let page = self.page(of, (start, end), token.as_deref())?;
+            let data = page.data.unwrap_or_default();
+            let mut messages = Vec::new();
+            for json in &data {
+                match message(json, of) {
+                    Ok(message) => messages.push(message),
+                    Err(why) => sink(place.clone(), Entry::failed(why))?,
+                }
+            }
+            messages.sort_by_key(|message| std::cmp::Reverse(message.at));
+            let mut has_news = false;
+            for message in messages {
+                let time = message.at.millis();
+                if time < start {
+                    start = time;
+                    seen.clear();
+                }
+                if time == start && seen.insert(message.id.clone()) {
+                    has_news = true;
+                    let order = u16::MAX.wrapping_sub(seen.len() as u16);
+                    sink(place.clone(), Entry::Row(Sent { place: order, ..message }))?;
+                }
+            }
+            token = page.page_token.filter(|_| has_news);
+            if has_news {
+                continue;
+            }
+            if data.len() < PAGE {
+                break;
+            }
+            // A page with more messages is that of a service that does not end pages within a millisecond.
+            if data.len() == PAGE {
+                let why = format!(
+                    "{PAGE} or more messages have the time {start}, and the query returns only {PAGE} of them"
+                );
+                sink(place.clone(), Entry::failed(why))?;
+            }
+            let Some(earlier) = start.checked_sub(1) else { break };
+            start = earlier;
+            seen.clear();
+        }
+        Ok(())
+    }
+
+    /// Repeats the call after temporary errors.
+    fn page(
+        &mut self,
+        of: &Conversation,
+        (start, end): (u64, u64),
+        token: Option<&str>,
+    ) -> Result<Page, Failure> {
+        let kind = match of.kind {
+            Kind::Private => "private",
+            Kind::Chatroom => "chatroom",
+            Kind::Group | Kind::Discussion | Kind::CustomerService | Kind::System => "group",
+        };
+        let url = format!("{}/v3/message/{kind}/query.json", self.source.url.trim_end_matches('/'));
+        let mut body = json!({
+            "userId": of.user, "targetId": of.target, "startTime": start, "endTime": end, "includeStart": true, "pageSize": PAGE,
+        });
+        if let Some(token) = token {
+            body["pageToken"] = token.into();
+        }
+        let mut pauses = PAUSES.into_iter();
+        loop {
+            let why = match self.call(&url, body.to_string().into()) {
+                Ok((_, Some(page))) if page.code == 200 => return Ok(page),
+                Ok((status, page)) => {
+                    let code = page.as_ref().map_or(0, |page| page.code);
+                    let text = page.and_then(|page| page.error_message).unwrap_or_default();
+                    let text: String = text.chars().take(200).collect();
+                    let why = format!(
+                        "the other service answers with the status {status} and the code {code}: {text:?}"
+                    );
+                    if !TEMPORARY.contains(&code) && status != 429 && status < 500 {
+                        let is_fatal = FATAL.contains(&code) || code == 0 || status == 404;
+                        return Err(if is_fatal { Failure::Source(why) } else { Failure::Conversation(why) });
+                    }
+                    why
+                }
+                Err(why) => why,
+            };
+            let pause = pauses.next().ok_or(Failure::Source(why))?;
+            self.next_call += Duration::from_millis(pause);
+        }
+    }
+
+    /// The status of the response, and its body if that is one of the API.
+    fn call(&mut self, url: &str, body: Bytes) -> Result<(u16, Option<Page>), String> {
+        std::thread::sleep(self.next_call.saturating_duration_since(Instant::now()));
+        self.next_call = Instant::now() + Duration::from_secs(1) / self.source.rate.max(1);
+        let nonce = getrandom::u32().map_err(|error| error.to_string())?.to_string();
+        let timestamp = hongyan_hub::now().millis().to_string();
+        let request = Request::post(url)
+            .header("App-Key", &self.source.key)
+            .header("Signature", hex::encode(auth::signature(&self.source.secret, &nonce, &timestamp)))
+            .header("Nonce", nonce)
+            .header("Timestamp", timestamp)
+            .header("Content-Type", "application/json")
+            .body(body);
+        let sent = self.client.send(request.map_err(|error| error.to_string())?, TIMEOUT, MAX_RESPONSE);
+        let response = self.runtime.block_on(sent).map_err(|error| format!("the other service: {error}"))?;
+        Ok((response.status().as_u16(), serde_json::from_slice(response.body()).ok()))
+    }
+}

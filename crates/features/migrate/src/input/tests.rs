@@ -1,0 +1,191 @@
+use super::{Entry, Place, Sink, Stopped, fuzz, lines::MAX_LINE, logs::Logs, rows};
+use crate::batch::{Outcome, Reason, Sent, User};
+use hongyan_core::model::Kind;
+use proptest::prelude::*;
+use std::{io::Write as _, path::Path};
+
+/// The rows of a file with this content, and the other outcomes with their lines.
+fn read<T>(
+    bytes: impl AsRef<[u8]>,
+    reader: impl Fn(&Path, Sink<'_, T>) -> Result<(), Stopped>,
+) -> (Vec<T>, Vec<(u64, Outcome)>) {
+    let mut file = tempfile::NamedTempFile::new().unwrap();
+    file.write_all(bytes.as_ref()).unwrap();
+    let (mut rows, mut outcomes) = (Vec::new(), Vec::new());
+    reader(file.path(), &mut |place: Place, entry| {
+        match entry {
+            Entry::Row(row) => rows.push(row),
+            Entry::Decided(outcome) => outcomes.push((place.line, outcome)),
+            Entry::Remark(_) => {}
+        }
+        Ok(())
+    })
+    .unwrap();
+    (rows, outcomes)
+}
+
+fn user(id: &str, name: &str) -> User {
+    User { id: id.into(), name: name.into(), ..User::default() }
+}
+
+#[track_caller]
+fn assert_failures(outcomes: &[(u64, Outcome)], expected: &[(u64, &str)]) {
+    assert_eq!(outcomes.len(), expected.len(), "{outcomes:?}");
+    for ((line, outcome), (expected_line, text)) in outcomes.iter().zip(expected) {
+        assert_eq!(line, expected_line, "{outcome:?}");
+        assert!(matches!(outcome, Outcome::Failed(why) if why.contains(text)), "{outcome:?} lacks {text}");
+    }
+}
+
+fn logs(bytes: impl AsRef<[u8]>) -> (Vec<Sent>, Vec<(u64, Outcome)>) {
+    read(bytes, |path, sink| Logs { key: "app".into(), zone: 480 }.read_file(path, sink))
+}
+
+#[test]
+fn tables_give_the_same_users_however_they_were_saved() {
+    let plain = "userId,name\n007,张三\nbo,\"Bo, 联通\"\n";
+    let utf16: Vec<u8> = "\u{feff}userId\tname\r\n007\t张三\r\nbo\tBo, 联通\r\n"
+        .encode_utf16()
+        .flat_map(u16::to_le_bytes)
+        .collect();
+    for bytes in [
+        plain.as_bytes(),
+        format!("\u{feff}{}", plain.replace('\n', "\r\n")).as_bytes(),
+        plain.replace('\n', "\r").as_bytes(),
+        &encoding_rs::GBK.encode(plain).0,
+        &utf16,
+        "sep=;\n用户表;;\n\nName;USER_ID;\n张三;007;\n;;\nBo, 联通; bo ;".as_bytes(),
+        "User ID,bio,name,token\n\"=\"\"007\"\"\",\"two\nlines\",张三,NULL\nUser ID,bio,name,token\nbo,,\"Bo, 联通\",\\N\n".as_bytes(),
+        "{\"userId\":\"007\",\"name\":\"张三\",\"token\":null}\n\n{\"user_id\":\"bo\",\"name\":\"Bo, 联通\",\"x\":[]}".as_bytes(),
+    ] {
+        let expected = (vec![user("007", "张三"), user("bo", "Bo, 联通")], Vec::new());
+        assert_eq!(read(bytes, rows::users), expected, "{}", String::from_utf8_lossy(bytes));
+    }
+}
+
+#[test]
+fn a_bad_line_is_reported_and_the_rest_is_read() {
+    let long = "x".repeat(MAX_LINE);
+    let text = format!(
+        "userId,name\n1.38E+10,a\nann,\"open\nbo,Bo\ncy,\"Cy\"\n1001.0,b\ndi,too,many\nshort\n,c\ned,{long}\n12e45,中\n13800000000,文\n"
+    );
+    let (users, outcomes) = read([text.as_bytes(), b"x,\xff\n"].concat(), rows::users);
+    assert_eq!(users, [user("bo", "Bo"), user("cy", "Cy"), user("12e45", "中"), user("13800000000", "文")]);
+    assert_failures(
+        &outcomes,
+        &[
+            (2, "a spreadsheet has turned the id"),
+            (3, "quote is not closed"),
+            (6, "a spreadsheet has turned the id"),
+            (7, "has 3 cells"),
+            (8, "has 1 cells"),
+            (9, "userId is empty"),
+            (10, "exceeds 4 MiB"),
+            (13, "not valid UTF-8"),
+        ],
+    );
+}
+
+#[test]
+fn a_file_that_cannot_be_understood_is_refused_with_the_cause() {
+    for (bytes, line, cause) in [
+        (&b"userId,name\nann,M\xfcller\n"[..], 0, "neither UTF-8 nor GBK"),
+        (b"PK\x03\x04", 0, "workbook"),
+        (b"u\0s\0e\0r\0", 0, "UTF-16"),
+        (b"id,name\nann,Ann\n", 0, "header with the columns userId"),
+        (b"userId,user_id\nann,bo\n", 1, "several columns"),
+        (b"[{\"userId\":\"ann\"}]", 0, "JSON array"),
+        (b"", 0, "empty"),
+    ] {
+        let (users, outcomes) = read(bytes, rows::users);
+        assert_eq!(users, []);
+        assert_failures(&outcomes, &[(line, cause)]);
+    }
+}
+
+#[test]
+fn json_numbers_keep_all_their_digits() {
+    let (users, outcomes) =
+        read("{\"userId\":123456789012345678901}\n{\"userId\":1.38e10}\n{\"userId\":\"1.0\"}", rows::users);
+    assert_eq!(users, [user("123456789012345678901", ""), user("1.0", "")]);
+    assert_failures(&outcomes, &[(2, "spreadsheet")]);
+}
+
+#[test]
+fn members_have_a_time_or_none() {
+    let text = "groupId,userId,joinTime\ng,ann,2022-01-21 15:40:00\ng,bo,\ng,cy,21/01/2022\n";
+    let (members, outcomes) = read(text, |path, sink| rows::members(path, 480, sink));
+    let times: Vec<_> =
+        members.iter().map(|member| member.joined.map(hongyan_core::model::Timestamp::millis)).collect();
+    assert_eq!(times, [Some(1_642_750_800_000), None]);
+    assert_failures(&outcomes, &[(4, "joinTime is \"21/01/2022\"")]);
+}
+
+const LOG: &str = r#"2016/04/19 21:10:48{"appId":"app","fromUserId":"ann","targetId":"bo","targetType":1,"GroupId":"","classname":"RC:TxtMsg","content":{"content":"hi"},"dateTime":"2016-04-19 21:10:48.5","msgUID":"A"}
+{"appId":"app","fromUserId":7,"targetId":"x","targetType":"3","GroupId":"g","classname":"RC:TxtMsg","content":"{\"content\":\"hi\"}","dateTime":"2022-01-21 15:40:28.920","timestamp":1642750828921,"msgUID":"B","groupUserIds":["bo",8],"source":"Server","isDiscard":"false"}
+{"appId":"app","targetType":4,"isForbidden":"true"}
+{"appId":"app","targetType":10}
+{"appId":"app","targetType":6,"targetId":""}
+"#;
+
+#[test]
+fn logs_of_all_years_are_read_plain_and_packed() {
+    let mut zip = zip::ZipWriter::new(std::io::Cursor::new(Vec::new()));
+    for (name, text) in [("__MACOSX/._log", "junk"), ("2016-04-19-21", LOG)] {
+        zip.start_file(name, zip::write::SimpleFileOptions::default()).unwrap();
+        zip.write_all(text.as_bytes()).unwrap();
+    }
+    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    gzip.write_all(LOG.as_bytes()).unwrap();
+    for bytes in [LOG.as_bytes().to_vec(), zip.finish().unwrap().into_inner(), gzip.finish().unwrap()] {
+        let (messages, outcomes) = logs(bytes);
+        let seen: Vec<_> = messages
+            .iter()
+            .map(|of| (of.kind, &*of.from, &*of.to, of.at.millis(), of.is_from_server))
+            .collect();
+        assert_eq!(
+            seen,
+            [
+                (Kind::Private, "ann", "bo", 1_461_071_448_500, false),
+                (Kind::Group, "7", "g", 1_642_750_828_921, true)
+            ]
+        );
+        assert!(messages.iter().all(|message| message.content == r#"{"content":"hi"}"#));
+        assert_eq!(messages[1].only, ["bo", "8"]);
+        let reasons = [(3, Reason::Undelivered), (4, Reason::OtherKind), (5, Reason::Broadcast)];
+        assert_eq!(outcomes, reasons.map(|(line, reason)| (line, Outcome::LeftOut(reason))));
+    }
+}
+
+#[test]
+fn bad_lines_of_a_log_name_their_cause() {
+    let good = LOG.lines().nth(1).unwrap();
+    let lines = [
+        &good[..50],
+        &good.replace("\"app\"", "\"other\""),
+        &good.replace("[\"bo\",8]", "\"bo\""),
+        &good.replace("msgUID", "x"),
+        good,
+    ];
+    let (messages, outcomes) = logs(lines.join("\n"));
+    assert_eq!(messages.len(), 1);
+    assert_failures(
+        &outcomes,
+        &[(1, "not a JSON object"), (2, "--from-key"), (3, "must be a list"), (4, "msgUID is missing")],
+    );
+    assert_failures(&logs(b"PK\x03\x04cut").1, &[(0, "Download it again")]);
+}
+
+proptest! {
+    #[test]
+    fn any_name_survives_quoting(name in "[a-z\"',;|\t 雁]{0,12}", separator in "[,;\t|]") {
+        let text = format!("userId{separator}name\nann{separator}\"{}\"\n", name.replace('"', "\"\""));
+        prop_assert_eq!(read(text, rows::users), (vec![user("ann", name.trim())], Vec::new()));
+    }
+
+    #[test]
+    fn no_table_breaks_the_parsers(rows in "[a,;\"\n\r{}:0 雁]{0,60}") {
+        fuzz::input(format!("userId,name,x\n{rows}").as_bytes());
+        fuzz::input(rows.as_bytes());
+    }
+}

@@ -1,0 +1,107 @@
+//! Reads times as databases and spreadsheets write them. The year has to come first, because 01/02/2024 has two meanings.
+
+use hongyan_core::model::Timestamp;
+use hongyan_support::calendar;
+
+/// The forms, for error messages.
+const FORMS: &str = "such as 2024-01-31 08:00:00, or seconds or milliseconds since 1970";
+
+/// Parses a time, to the millisecond. `zone` applies if the text names none, and is in minutes east of UTC.
+///
+/// # Errors
+/// The end of a sentence that begins with the name of the value.
+pub fn parse(text: &str, zone: i32) -> Result<Timestamp, String> {
+    let text = text.trim();
+    let millis = match (text.len(), text.parse::<u64>()) {
+        (9..=10, Ok(seconds)) => Some(seconds * 1_000),
+        (12..=13, Ok(millis)) => Some(millis),
+        (_, Ok(_)) => None,
+        (_, Err(_)) => date_and_time(text, zone),
+    };
+    let time = millis.map(Timestamp::from_millis).filter(|time| *time <= Timestamp::MAX);
+    time.ok_or_else(|| {
+        format!("is {:?}, but must be a time {FORMS}", text.chars().take(40).collect::<String>())
+    })
+}
+
+fn date_and_time(text: &str, zone: i32) -> Option<u64> {
+    let (date, time) = text.split_once([' ', 'T']).unwrap_or((text, "0:00"));
+    let mut parts = date.trim_end_matches('日').split(['-', '/', '.', '年', '月']);
+    let year = parts.next().filter(|year| year.len() == 4)?.parse().ok()?;
+    let (month, day) = (parts.next()?.parse().ok()?, parts.next()?.parse().ok()?);
+    let (clock, offset) = time.split_at(time.find(['Z', 'U', '+', '-']).unwrap_or(time.len()));
+    let (clock, fraction) = clock.trim().split_once(['.', ',']).unwrap_or((clock.trim(), ""));
+    let fields: Option<Vec<u8>> = clock.split(':').map(|field| field.parse().ok()).collect();
+    let (hour, minute, second) = match fields?[..] {
+        [hour, minute] if fraction.is_empty() => (hour, minute, 0),
+        [hour, minute, second] => (hour, minute, second),
+        _ => return None,
+    };
+    if parts.next().is_some()
+        || minute > 59
+        || second > 59
+        || !fraction.bytes().all(|byte| byte.is_ascii_digit())
+    {
+        return None;
+    }
+    let zone = if offset.is_empty() { zone } else { parse_zone(offset)? };
+    let minutes = i64::from(minute) - i64::from(zone);
+    let seconds = calendar::start_of_hour(year, month, day, hour)? + minutes * 60 + i64::from(second);
+    let millis: u64 = format!("{fraction:0<3.3}").parse().ok()?;
+    Some(u64::try_from(seconds).ok()? * 1_000 + millis)
+}
+
+/// Parses `Z`, `UTC`, `+8`, `+0800` or `-03:30`, as minutes east of UTC.
+#[must_use]
+pub fn parse_zone(text: &str) -> Option<i32> {
+    if matches!(text, "Z" | "UTC") {
+        return Some(0);
+    }
+    let (sign, rest) =
+        text.strip_prefix('-').map_or((1, text.strip_prefix('+').unwrap_or(text)), |rest| (-1, rest));
+    let compact = || rest.split_at_checked(2).filter(|_| rest.len() == 4);
+    let (hours, minutes) = rest.split_once(':').or_else(compact).unwrap_or((rest, "0"));
+    let (hours, minutes): (u8, u8) = (hours.parse().ok()?, minutes.parse().ok()?);
+    (hours <= 14 && minutes < 60).then(|| sign * (i32::from(hours) * 60 + i32::from(minutes)))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_usual_forms_name_the_same_time() {
+        for text in [
+            "2022-01-21 15:40:00",
+            "2022/1/21 15:40",
+            "2022年1月21日 15:40",
+            "2022-01-21T07:40:00Z",
+            "2022-01-21 07:40:00.000000+00",
+            "2022-01-21 07:40:00 UTC",
+            "2022-01-21T04:10:00-03:30",
+            "2022-01-21 16:40:00 +0900",
+            "1642750800",
+            "1642750800000",
+        ] {
+            assert_eq!(parse(text, 480).map(Timestamp::millis), Ok(1_642_750_800_000), "{text}");
+        }
+        assert_eq!(parse("2022-01-21 15:40:28.92", 480).unwrap().millis(), 1_642_750_828_920);
+        assert_eq!(parse("2022-01-21", 0).unwrap().millis(), 1_642_723_200_000);
+    }
+
+    #[test]
+    fn ambiguous_and_damaged_times_are_refused() {
+        for text in [
+            "01/02/2024",
+            "1.64275E+12",
+            "44582.65",
+            "20220121",
+            "2022-02-30",
+            "2022-01-21 3:40 PM",
+            "1960-01-01",
+            "",
+        ] {
+            assert!(parse(text, 480).is_err(), "{text}");
+        }
+    }
+}

@@ -1,0 +1,166 @@
+//! Decides what a batch of messages changes.
+//!
+//! A message is identified by its old id and its conversation. A recall is stored as a recalled copy of its message. If the message is
+//! not known yet, this copy takes its place, so the order of the input does not matter.
+
+use super::Rules;
+use crate::batch::{Outcome, Reason, Sent};
+use hongyan_core::{
+    model::{
+        Clock, Content, ConversationId, Flags, Kind, Marks, Message, MessageId, OldId, Timestamp, UserId,
+        check_id, class_flags, json,
+    },
+    read::{self, View},
+    store::Result as StoreResult,
+};
+use std::{collections::HashMap, sync::Arc};
+
+const RECALL: &str = "RC:RcCmd";
+/// Maximum number of receivers of a directed message.
+const MAX_RECEIVERS: usize = 1_000;
+
+/// What becomes of a row.
+#[derive(Debug)]
+pub(super) struct Step {
+    pub outcome: Outcome,
+    /// What has to be written.
+    pub message: Option<Box<Message>>,
+}
+
+impl From<Outcome> for Step {
+    fn from(outcome: Outcome) -> Self {
+        Self { outcome, message: None }
+    }
+}
+
+const fn is_recalled(message: &Message) -> bool {
+    message.flags.has(Flags::RECALLED)
+}
+
+pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResult<Vec<Step>> {
+    let converted: Vec<_> = rows.into_iter().map(|row| convert(rules, row)).collect();
+    let ids: Vec<_> = converted.iter().flatten().map(|(id, _)| *id).collect();
+    let mut stored = read::imported(view, &ids)?.into_iter();
+    let mut steps: Vec<Step> = Vec::with_capacity(converted.len());
+    // The steps that write a message.
+    let mut planned: HashMap<(OldId, ConversationId), usize> = HashMap::new();
+    for row in converted {
+        let (old_id, message) = match row {
+            Ok(converted) => converted,
+            Err(outcome) => {
+                steps.push(outcome.into());
+                continue;
+            }
+        };
+        let conversation = message.conversation_id();
+        let stored = match stored.next().flatten() {
+            // One id can stand for the messages to several receivers.
+            Some(item) if item.concerned().conversation != conversation => {
+                read::message(view, conversation, MessageId::of_stored(&message.from, message.cid), |_| true)?
+            }
+            item => item,
+        };
+        let earlier = planned.get(&(old_id, conversation)).and_then(|at| steps[*at].message.as_deref_mut());
+        let step = match (earlier, stored.as_ref().and_then(|item| item.message())) {
+            (Some(earlier), _) => match recalled(earlier, &message) {
+                Ok(copy) => {
+                    *earlier = copy;
+                    Outcome::Imported.into()
+                }
+                Err(outcome) => outcome.into(),
+            },
+            (None, Some(known)) => recalled(known, &message).map_or_else(Step::from, write),
+            (None, None) if message.at < rules.oldest => Outcome::LeftOut(Reason::Expired).into(),
+            (None, None) if is_erased(view, &message)? => Outcome::LeftOut(Reason::Erased).into(),
+            (None, None) => write(message),
+        };
+        if step.message.is_some() {
+            planned.insert((old_id, conversation), steps.len());
+        }
+        steps.push(step);
+    }
+    Ok(steps)
+}
+
+fn write(message: Message) -> Step {
+    Step { outcome: Outcome::Imported, message: Some(Box::new(message)) }
+}
+
+/// The recalled copy of a known message, if the row is its recall. In a group, an administrator can recall the messages of others.
+fn recalled(known: &Message, row: &Message) -> Result<Message, Outcome> {
+    if !is_recalled(row) || is_recalled(known) {
+        return Err(Outcome::Present);
+    }
+    if known.kind.is_between_two() && known.from != row.from {
+        return Err(Outcome::Failed("the recalled message is that of another user".into()));
+    }
+    let mut copy = known.clone();
+    copy.erase();
+    Ok(copy)
+}
+
+/// Whether an erasure covers the message, whatever its time.
+fn is_erased(view: View<'_>, message: &Message) -> StoreResult<bool> {
+    let is_erased =
+        |id: &str| view.store.erasure(UserId::in_app(message.from.app(), id)).map(|at| at.is_some());
+    Ok(is_erased(message.from.id())? || message.kind == Kind::System && is_erased(&message.to)?)
+}
+
+/// The message for a row. For a recall, the recalled message as far as the recall tells.
+fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
+    check_id(&row.class).map_err(|bad| format!("the class {bad}"))?;
+    if !class_flags(&row.class).stored {
+        return Err(Outcome::LeftOut(Reason::NotStored));
+    }
+    let from = rules.key("fromUserId", &row.from)?;
+    check_id(&row.to).map_err(|bad| format!("targetId {bad}"))?;
+    if row.at.since(rules.now) > Clock::MAX_SKEW / 2 {
+        return Err("the time is in the future. Check its time zone, see --timezone".to_owned().into());
+    }
+    let mut flags = Flags::STORED;
+    if row.class == RECALL {
+        let recall =
+            json::parse(&row.content).map_err(|_| "the content of the recall is not JSON".to_owned())?;
+        row.id =
+            recall["messageUId"].as_str().ok_or_else(|| "the recall has no messageUId".to_owned())?.into();
+        let sent = recall["sentTime"].as_u64().filter(|sent| *sent > 0).map(Timestamp::from_millis);
+        row.at = sent.map_or(row.at, |sent| sent.min(row.at));
+        (row.class, row.content) = ("RC:TxtMsg".into(), "{}".into());
+        flags = Flags::RECALLED.with(Flags::STORED, recall["isDelete"] != true);
+    }
+    check_id(&row.id).map_err(|bad| format!("the id of the message {bad}"))?;
+    let content = Content::from_text(&row.content, rules.options.max_content);
+    let content = content.map_err(|error| format!("{error} (limits.content)"))?;
+    let only = receivers(&row)?;
+    let flags = flags
+        .with(Flags::MENTIONED, row.content.contains("mentionedInfo") && content.has_mentions())
+        .with(Flags::DIRECTED, !only.is_empty())
+        .with(Flags::NO_SENDER_COPY, row.kind == Kind::System)
+        .with(Flags::FROM_SERVER, row.is_from_server || row.kind == Kind::System);
+    let old_id = OldId::of(&rules.app, &row.id);
+    let message = Message {
+        cid: old_id.cid(row.at, row.place),
+        kind: row.kind,
+        from,
+        to: row.to.into(),
+        // Clients page by time, which needs different times within a millisecond.
+        at: row.at.plus(u64::from(row.place % 1_000)),
+        class: row.class.into(),
+        content,
+        flags,
+        push: None,
+        only,
+        marks: Marks::default(),
+    };
+    Ok((old_id, message))
+}
+
+fn receivers(row: &Sent) -> Result<Arc<[Arc<str>]>, String> {
+    if row.only.len() > MAX_RECEIVERS {
+        return Err(format!("groupUserIds has more than {MAX_RECEIVERS} users"));
+    }
+    let receiver = |id: &String| {
+        check_id(id).map(|()| id.as_str().into()).map_err(|bad| format!("an id in groupUserIds {bad}"))
+    };
+    row.only.iter().filter(|_| !row.kind.is_between_two()).map(receiver).collect()
+}
