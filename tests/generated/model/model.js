@@ -77,6 +77,8 @@ export class Message {
   hidden = new Map();
   /** Whether the back end has forbidden edits and expansions by clients. */
   isLocked = false;
+  /** Whether it is from another service. */
+  isImported = false;
   /** Whether all nodes have it. */
   isShared = false;
   /** Whether a node may still store it, at a time that the test does not know. */

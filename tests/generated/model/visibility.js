@@ -5,7 +5,7 @@
  */
 
 import { ulidTime } from '../../../sdk/js/ulid.js';
-import { MAYBE, NO, YES, and, not, or } from './logic.js';
+import { MAYBE, NO, YES, and, not, or, truth } from './logic.js';
 import { KIND } from './model.js';
 
 /** The ids of RongCloud's clients and of the server can be this far ahead of the clock. */
@@ -62,18 +62,20 @@ export const CONDITIONS = {
   recall: { holds: (text) => not(text.message?.recalled ?? NO), otherwise: () => 'is recalled' },
   deletion: { holds: (text, viewer) => not(isHidden(text, viewer)), otherwise: () => 'its reader has deleted' },
   edit: { holds: (text, viewer) => not(isEdited(text, viewer)), otherwise: () => 'an edit has replaced' },
+  novelty: { holds: (text) => truth(text.role !== 'message' || !text.message.isImported), otherwise: () => 'was imported', isPermanent: true },
   message: { holds: (text) => not(text.message?.from.erased ?? NO), otherwise: () => 'belongs to an erased message' },
 };
 
-/** The conditions for a reader of the current state, for one of the log, and for one that keeps what it has once received. */
+/** The conditions for a reader of the current state, for one of the log, for one of its new messages, and for one that keeps what it has once received. */
 export const OBEYS = {
-  state: Object.keys(CONDITIONS),
+  state: Object.keys(CONDITIONS).filter((name) => name !== 'novelty'),
   log: ['acceptance', 'audience', 'firstCopy', 'erasure', 'recall'],
-  stream: ['acceptance', 'audience', 'firstCopy'],
+  news: ['acceptance', 'audience', 'firstCopy', 'erasure', 'recall', 'novelty'],
+  stream: ['acceptance', 'audience', 'firstCopy', 'novelty'],
 };
 
 export function isCertainlyVisible(text, viewer) {
-  return Object.values(CONDITIONS).every(({ holds }) => holds(text, viewer) === YES);
+  return OBEYS.state.every((name) => CONDITIONS[name].holds(text, viewer) === YES);
 }
 
 /** The first of the named conditions that forbids the text. */

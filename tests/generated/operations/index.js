@@ -18,6 +18,7 @@ import { ACCOUNTS, issueToken } from './accounts.js';
 import { CHANGES } from './changes.js';
 import { FILES } from './files.js';
 import { GROUPS, MEMBERS, joinGroup } from './groups.js';
+import { IMPORTS } from './imports.js';
 import { MESSAGES } from './messages.js';
 import { RULES, setWord } from './rules.js';
 import { STREAMS } from './streams.js';
@@ -25,7 +26,7 @@ import { STREAMS } from './streams.js';
 export { keepWriting } from './messages.js';
 
 /** @type {Operation[]} */
-export const OPERATIONS = [...MESSAGES, ...CHANGES, ...STREAMS, ...MEMBERS, ...RULES, ...ACCOUNTS, ...FILES];
+export const OPERATIONS = [...MESSAGES, ...CHANGES, ...STREAMS, ...MEMBERS, ...RULES, ...ACCOUNTS, ...FILES, ...IMPORTS];
 
 /** Registers the users, and creates groups and sensitive words. `hooks` says which webhooks the app has. */
 export async function populate(step, hooks) {

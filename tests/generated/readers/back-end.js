@@ -55,14 +55,14 @@ export const BACK_END = [
   },
   {
     name: 'hourly log',
-    obeys: OBEYS.log,
+    obeys: OBEYS.news,
     async read(check) {
       const { model } = check;
       const times = [model.shop.born, Date.now(), ...model.messages.map(({ id }) => ulidTime(id)).filter(Boolean)];
       const hours = new Set(times.map((time) => new Date(Math.min(time, Date.now())).toISOString().slice(0, 13).replace(/\D/g, '')));
       const marks = [];
       for (const hour of hours) marks.push(...(await hourlyLog(check, hour)));
-      check.compare(undefined, marks, (text) => text.role === 'message');
+      check.compare(undefined, marks, (text) => text.role === 'message' && !text.message.isImported);
     },
   },
   {

@@ -16,6 +16,7 @@ const REVOKED_TOKENS = 3;
 function isEntry(text, since, gaps) {
   const { conversation } = text;
   if (!ENTRIES.includes(text.role) || text.serial < since || conversation.kind === KIND.room) return false;
+  if (text.role === 'message' && text.message.isImported) return false;
   return !(conversation.hasMembers && gaps.includes(conversation.target));
 }
 
@@ -109,7 +110,7 @@ export const SESSIONS = [
   },
   {
     name: 'catch-up',
-    obeys: OBEYS.log,
+    obeys: OBEYS.news,
     inFailure: true,
     /** A device returns with the oldest cursor that a user with this id has had. */
     read: (check) => check.forEachSession((account, session) => {
@@ -118,7 +119,7 @@ export const SESSIONS = [
   },
   {
     name: 'new device',
-    obeys: OBEYS.log,
+    obeys: OBEYS.news,
     read: (check) => check.forEachSession((account, session) => check.compare(account, session.marks), () => undefined),
   },
 ];

@@ -153,7 +153,7 @@ export class Nodes {
       this.nodes.push(new HookNode(this, name, [await freePort(), await freePort(), await freePort()]));
     }
     await Promise.all(this.nodes.map((node) => node.start()));
-    for (const node of this.nodes) await eventually(async () => (await node.status()).level >= 2);
+    for (const node of this.nodes) await eventually(async () => (await node.status()).level >= 3);
     return this.nodes;
   }
 

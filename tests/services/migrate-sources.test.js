@@ -1,0 +1,101 @@
+/** What `hongyan migrate` requests from other hosts: the history query, and linked files. */
+
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import { describe, test } from 'node:test';
+import { start } from './support/features.js';
+import { MIB, assertContent, download } from './support/files.js';
+import { DAY, file, line, migrate } from './support/migrate.js';
+
+const NOW = Date.now();
+
+/** A server on loopback that records the paths of its requests. */
+async function serve(t, respond) {
+  const paths = [];
+  const server = createServer(async (request, response) => {
+    paths.push(request.url);
+    respond(request, response, `${Buffer.concat(await request.toArray())}`);
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close().closeAllConnections());
+  return { paths, host: `127.0.0.1:${server.address().port}` };
+}
+
+async function texts(node, userId, targetId) {
+  const all = [];
+  for (let startTime = 0; ;) {
+    const { data } = await node.backend.call('v3/message/private/query', { userId, targetId, startTime, endTime: NOW + DAY, pageSize: 100 });
+    if (data.length === 0) return all;
+    all.push(...data.map(({ content }) => JSON.parse(content).content));
+    startTime = data.at(-1).msgTime;
+  }
+}
+
+describe('the sources of hongyan migrate', { concurrency: true }, () => {
+  test('the query pages through periods and equal times, within the rate limit', async (t) => {
+    const { node } = await start(t);
+    // Seven messages share each time, so pages end within one.
+    const sent = Array.from({ length: 700 }, (_, n) => ({
+      fromUserId: n % 2 ? 'ann' : 'bo',
+      messageUID: `ID-${n}`,
+      msgTime: NOW - 50 * DAY + Math.floor(n / 7) * (DAY >> 1),
+      objectName: 'RC:TxtMsg',
+      content: JSON.stringify({ content: `${n}` }),
+    }));
+    const times = [];
+    const vendor = await serve(t, (request, response, body) => {
+      const { targetId, startTime, endTime, includeStart, pageSize } = JSON.parse(body);
+      const answer = (status, json) => response.writeHead(status).end(JSON.stringify(json));
+      if (request.headers['app-key'] !== 'old-key') return answer(401, { code: 1001, errorMessage: 'wrong key' });
+      if (times.push(performance.now()) === 3) return answer(429, { code: 1008 });
+      if (targetId === 'nobody' || startTime - endTime > 14 * DAY) return answer(400, { code: 1002, errorMessage: 'bad parameter' });
+      const matching = sent.filter(({ msgTime }) => msgTime >= endTime && (includeStart ? msgTime <= startTime : msgTime < startTime));
+      answer(200, { code: 200, data: matching.reverse().slice(0, pageSize) });
+    });
+    const list = file(node, ['type,userId,targetId', '1,ann,nobody', 'private,ann,bo']);
+    const from = [list, '--from', `http://${vendor.host}`, '--since', `${NOW - 60 * DAY}`, '--rate', '50'];
+    assert.match((await migrate(node, 'messages', from, 1)).text, /code 1001: "wrong key". The import stops here/);
+    assert.equal(vendor.paths.length, 1);
+    const { text, counts } = await migrate(node, 'messages', [...from, '--from-key', 'old-key'], 1);
+    assert.deepEqual(counts, { imported: 700, failed: 1 });
+    assert.match(text, /:2: .* code 1002/);
+    assert.ok(times.at(-1) - times[0] >= (times.length - 2) * 20);
+    assert.deepEqual(await texts(node, 'bo', 'ann'), sent.map((_, n) => `${n}`));
+  });
+
+  test('files are copied once, and only from listed hosts that pass the guard', async (t) => {
+    const { node, users } = await start(t, { settings: () => ({ 'files.max_size': 1 }) });
+    const other = await serve(t, (_, response) => response.end('secret'));
+    let isDown = true;
+    const host = await serve(t, ({ url }, response) => {
+      const location = { '/moved': '/report', '/away': `http://${other.host}/` }[url];
+      if (location) return response.writeHead(302, { location }).end();
+      if (url === '/large') return response.write(Buffer.alloc(MIB + 1), () => response.end());
+      response.writeHead({ '/gone': 404, '/down': isDown ? 503 : 200 }[url] ?? 200).end(`bytes of ${url}`);
+    });
+    const link = (path) => `http://${host.host}/${path}`;
+    const links = [...['report', 'report', 'moved', 'gone', 'large', 'down', 'away'].map(link), `http://${other.host}/`];
+    const lines = links.map((fileUrl, n) => line(`${n}`, NOW - DAY + n, { classname: 'RC:FileMsg', content: { name: '报告.txt', fileUrl } }));
+    const input = [file(node, [...lines, line(link('text'), NOW - 1, { msgUID: 'text' })]), '--url', node.url];
+
+    const guarded = await migrate(node, 'messages', [file(node, [lines[0]]), '--url', node.url, '--files-from', host.host], 1);
+    assert.match(guarded.text, /does not have a public address/);
+    const dry = await migrate(node, 'messages', [...input, '--private-files-from', host.host, '--dry-run']);
+    assert.deepEqual([dry.counts, host.paths], [{ 'would be imported': 9, 'files would be copied': 6 }, []]);
+    const first = await migrate(node, 'messages', [...input, '--private-files-from', host.host], 1);
+    assert.deepEqual(first.counts, { imported: 7, 'files copied': 2, 'imported without their files': 2, failed: 2 });
+    isDown = false;
+    const second = await migrate(node, 'messages', [...input, '--private-files-from', host.host, '--files-from', other.host], 1);
+    assert.deepEqual(second.counts, { imported: 1, 'already there': 7, 'files copied': 1, failed: 1 });
+    assert.deepEqual([other.paths, host.paths.filter((path) => path === '/report').length], [[], 2]);
+
+    const { messages } = await (await users.connect(node, 'bo')).history(1, 'ann');
+    const [report, again, moved, gone, large, down, unlisted, text] = messages.map(({ content }) => content.fileUrl ?? content.content);
+    assert.deepEqual([again, gone, large, unlisted, text], [report, link('gone'), link('large'), links[7], link('text')]);
+    for (const [url, path] of [[report, '/report'], [moved, '/report'], [down, '/down']]) await assertContent(url, Buffer.from(`bytes of ${path}`));
+    assert.deepEqual((await node.backend.call('file/query', { userId: 'ann' })).files.map(({ name }) => name), Array(3).fill('报告.txt'));
+    await node.backend.call('user/erase', { userId: 'ann' });
+    assert.equal((await download(report)).status, 410);
+  });
+});
