@@ -4,7 +4,6 @@
 
 mod tls;
 mod url;
-mod verifier;
 
 use super::{
     error::explain,

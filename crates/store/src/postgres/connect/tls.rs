@@ -2,10 +2,8 @@
 //!
 //! Invariant: if an authority is configured, a server cannot make the node connect without TLS.
 
-use super::{
-    url::Url,
-    verifier::{Verification, Verifier},
-};
+use super::url::Url;
+use hongyan_pem::{Verification, Verifier};
 use rustls::{
     ClientConfig,
     crypto::aws_lc_rs::sign::any_supported_type,

@@ -1,6 +1,6 @@
-//! Verifies the certificate of a database server like libpq.
+//! Verifies the certificate of a server like libpq and curl.
 //!
-//! The recipes in PostgreSQL's manual create certificates that the rules of the web refuse: self-signed ones that are marked as authorities,
+//! The usual recipes for `openssl` create certificates that the rules of the web refuse: self-signed ones that are marked as authorities,
 //! ones of X.509 version 1, and ones that have the host only in their common name. They are accepted from the operator's own authorities, but
 //! not from those of the system.
 
@@ -18,15 +18,20 @@ use x509_parser::{certificate::X509Certificate, extensions::GeneralName, x509::X
 
 /// What has to be right in a certificate.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Verification {
+pub enum Verification {
+    /// Any certificate is accepted.
     Nothing,
+    /// A trusted authority has issued it.
     Issuer,
+    /// It also has the name of the host. With own authorities, that can be the common name.
     IssuerAndName,
+    /// The same, but the common name counts only in an own certificate, or in one of version 1. Name constraints do not cover it.
+    Web,
 }
 
-/// See the module documentation.
+/// Verifies the certificates of servers. It also accepts self-signed ones and those of X.509 version 1, if the operator trusts them.
 #[derive(Debug)]
-pub(super) struct Verifier {
+pub struct Verifier {
     verification: Verification,
     /// The certificates that the operator has configured.
     own: Vec<CertificateDer<'static>>,
@@ -35,6 +40,9 @@ pub(super) struct Verifier {
 }
 
 impl Verifier {
+    /// * `own`: the certificates that the operator has configured.
+    /// * `system`: further authorities, to which only the rules of the web apply.
+    #[must_use]
     pub fn new(
         verification: Verification,
         own: Vec<CertificateDer<'static>>,
@@ -114,7 +122,8 @@ impl ServerCertVerifier for Verifier {
             return Ok(ServerCertVerified::assertion());
         }
         let (certificate, strict) = (parse(der)?, ParsedCertificate::try_from(der));
-        if !self.is_own(der, &certificate) {
+        let is_own = self.is_own(der, &certificate);
+        if !is_own {
             let is_self_signed = certificate.subject().as_raw() == certificate.issuer().as_raw();
             let strict = strict.as_ref().map_err(|_| CertificateError::UnknownIssuer)?;
             verify_server_cert_signed_by_trust_anchor(
@@ -128,9 +137,12 @@ impl ServerCertVerifier for Verifier {
         } else if !certificate.validity().is_valid() {
             return Err(CertificateError::Expired.into());
         }
-        if self.verification == Verification::IssuerAndName
-            && (self.own.is_empty() || !has_name(&certificate, host))
-        {
+        let is_named = match self.verification {
+            Verification::Nothing | Verification::Issuer => true,
+            Verification::IssuerAndName => !self.own.is_empty() && has_name(&certificate, host),
+            Verification::Web => is_own && has_name(&certificate, host),
+        };
+        if !is_named {
             verify_server_name(&strict.map_err(|_| CertificateError::NotValidForName)?, host)?;
         }
         Ok(ServerCertVerified::assertion())
