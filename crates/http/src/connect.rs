@@ -1,17 +1,21 @@
 //! Opens connections: name resolution, the address check, the proxy, and TLS.
 
-use crate::{Options, address};
-use http::{HeaderValue, Uri, uri::Scheme};
+use crate::{
+    Options, address,
+    proxy::{InvalidProxy, Proxies},
+    tls,
+};
+use http::{HeaderValue, Uri};
 use hyper::rt::{Read, ReadBufCursor, Write};
 use hyper_rustls::{HttpsConnector, MaybeHttpsStream};
 use hyper_util::{
     client::{
         legacy::connect::{Connected, Connection, HttpConnector, dns::Name, proxy::Tunnel},
-        proxy::matcher::{Intercept, Matcher},
+        proxy::matcher::Intercept,
     },
     rt::TokioIo,
 };
-use rustls::{ClientConfig, RootCertStore};
+use rustls::ClientConfig;
 use std::{
     convert::Infallible,
     future::{Ready, ready},
@@ -35,32 +39,18 @@ const TIMEOUT: Duration = Duration::from_secs(20);
 
 struct Shared {
     options: Options,
-    proxies: Option<Matcher>,
+    proxies: Option<Proxies>,
     tls: OnceLock<Result<Arc<ClientConfig>, rustls::Error>>,
 }
 
 impl Shared {
-    fn proxy(&self, url: &Uri) -> Option<Intercept> {
-        self.proxies.as_ref().filter(|_| !address::is_loopback(url))?.intercept(url)
+    fn proxy(&self, url: &Uri) -> Result<Option<&Intercept>, InvalidProxy> {
+        self.proxies.as_ref().map_or(Ok(None), |proxies| proxies.select(url))
     }
 
     /// The first call reads the system's root certificates from disk.
     fn tls(&self) -> Result<Arc<ClientConfig>, rustls::Error> {
-        let load = || -> Result<Arc<ClientConfig>, rustls::Error> {
-            let mut roots = RootCertStore::empty();
-            roots.add_parsable_certificates(rustls_native_certs::load_native_certs().certs);
-            for root in &self.options.extra_roots {
-                roots.add(root.clone())?;
-            }
-            let provider = Arc::new(rustls::crypto::aws_lc_rs::default_provider());
-            let mut config = ClientConfig::builder_with_provider(provider)
-                .with_safe_default_protocol_versions()?
-                .with_root_certificates(roots)
-                .with_no_client_auth();
-            config.alpn_protocols = vec![b"h2".to_vec(), b"http/1.1".to_vec()];
-            Ok(Arc::new(config))
-        };
-        self.tls.get_or_init(load).clone()
+        self.tls.get_or_init(|| tls::configure(&self.options.extra_roots).map(Arc::new)).clone()
     }
 }
 
@@ -70,7 +60,7 @@ pub(crate) struct Connector(Arc<Shared>);
 
 impl Connector {
     pub(crate) fn new(options: Options) -> Self {
-        let proxies = options.use_proxy.then(Matcher::from_env);
+        let proxies = options.use_proxy.then(Proxies::from_env);
         Self(Arc::new(Shared { options, proxies, tls: OnceLock::new() }))
     }
 
@@ -80,7 +70,7 @@ impl Connector {
 
     /// The proxy's credentials, if the request itself has to carry them. With HTTPS, `CONNECT` does.
     pub(crate) fn proxy_credentials(&self, url: &Uri) -> Option<HeaderValue> {
-        if address::is_https(url) { None } else { self.0.proxy(url)?.basic_auth().cloned() }
+        if address::is_https(url) { None } else { self.0.proxy(url).ok()??.basic_auth().cloned() }
     }
 }
 
@@ -127,14 +117,11 @@ impl Service<Uri> for Dial {
 }
 
 async fn dial(shared: Arc<Shared>, url: Uri) -> Result<Socket, BoxError> {
-    let Some(proxy) = shared.proxy(&url) else {
+    let Some(proxy) = shared.proxy(&url)? else {
         let addresses = resolve(&url, &shared.options).await?;
         let connecting = tcp(addresses).call(url);
         return Ok(Socket { io: connecting.await?, to_proxy: false });
     };
-    if proxy.uri().scheme() != Some(&Scheme::HTTP) {
-        return Err("the URL of the proxy must start with http://".into());
-    }
     let mut to_proxy = tcp(resolve(proxy.uri(), &Options::default()).await?);
     if !address::is_https(&url) {
         let connecting = to_proxy.call(proxy.uri().clone());

@@ -8,6 +8,8 @@
 mod address;
 mod connect;
 pub mod local;
+mod proxy;
+mod tls;
 
 pub use address::{Forbidden, check_addresses, check_url, is_public};
 pub use http;
@@ -42,7 +44,8 @@ pub struct Options {
     pub allow_hosts: Vec<String>,
     /// Certificates to trust besides the system's.
     pub extra_roots: Vec<CertificateDer<'static>>,
-    /// Obeys `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY`. Loopback is always reached directly.
+    /// Obeys `HTTP_PROXY`, `HTTPS_PROXY`, `ALL_PROXY` and `NO_PROXY`. Loopback is always reached directly. If the URL of a proxy is
+    /// invalid, its requests fail.
     pub use_proxy: bool,
 }
 
@@ -84,6 +87,14 @@ fn causes<'a>(
 
 fn describe(error: &(dyn std::error::Error + 'static)) -> String {
     causes(error).map(ToString::to_string).collect::<Vec<_>>().join(": ")
+}
+
+/// One sentence for each environment variable that makes requests fail: those of proxies, and `SSL_CERT_FILE`. Reads that file.
+#[must_use]
+pub fn environment_problems() -> Vec<String> {
+    let mut problems = proxy::Proxies::from_env().problems();
+    problems.extend(tls::problem());
+    problems
 }
 
 /// A [`Body`] that is in memory.
