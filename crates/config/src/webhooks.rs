@@ -1,14 +1,35 @@
 //! The key `webhooks` of an app.
 
 use crate::formats;
-use hongyan_http::http::Uri;
-use serde::{Deserialize, Serialize};
-use std::{fmt, time::Duration};
+use hongyan_http::http::{HeaderName, Uri};
+use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
+use std::{collections::BTreeMap, fmt, time::Duration};
 
 /// Longest URL, in bytes.
 const MAX_URL: usize = 2_048;
 /// Allowed values of `before_send_timeout`.
 const TIMEOUTS: std::ops::RangeInclusive<Duration> = Duration::from_millis(100)..=Duration::from_secs(10);
+/// The default of `timeout`, and its allowed values.
+const EVENT_TIMEOUT: Duration = Duration::from_secs(5);
+const EVENT_TIMEOUTS: std::ops::RangeInclusive<Duration> =
+    Duration::from_millis(100)..=Duration::from_secs(60);
+/// Size of the names and values of `headers` together, in bytes.
+const MAX_HEADERS: usize = 4_096;
+/// The headers that a node sets itself, or that control the connection. A name with `-` at its end is a prefix.
+const RESERVED_HEADERS: [&str; 12] = [
+    "connection",
+    "content-",
+    "expect",
+    "host",
+    "keep-alive",
+    "proxy-",
+    "rc-",
+    "te",
+    "trailer",
+    "transfer-encoding",
+    "upgrade",
+    "webhook-",
+];
 
 /// A kind of webhook.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
@@ -50,7 +71,20 @@ pub enum OnFailure {
     Refuse,
 }
 
-/// The webhooks of an app. An empty URL switches a webhook off. URLs can contain secrets, so [`fmt::Debug`] omits them.
+/// How a form has a field with several values.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Lists {
+    /// The field is repeated for each value.
+    #[default]
+    Repeated,
+    /// One field such as `[543,567]`, as in RongCloud's manual.
+    Brackets,
+}
+
+/// The webhooks of an app. An empty URL switches a webhook off.
+///
+/// Release 0.2 warns of fields that it does not know, so later ones are written only if they are set. URLs and headers can contain secrets, so [`fmt::Debug`] omits them.
 #[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(deny_unknown_fields, default)]
 pub struct Settings {
@@ -72,6 +106,29 @@ pub struct Settings {
     pub before_send_texts: bool,
     /// Whether `messages` includes those that were sent through the server API.
     pub server_messages: bool,
+    /// How long a receiver may take to answer an event, in seconds. 0.1..=60.
+    #[serde(with = "formats::seconds", skip_serializing_if = "is_default_timeout")]
+    pub timeout: Duration,
+    /// Further headers of all requests, such as `Authorization`.
+    #[serde(deserialize_with = "headers", skip_serializing_if = "BTreeMap::is_empty")]
+    pub headers: BTreeMap<String, String>,
+    /// The form of `groupUserIds`.
+    #[serde(skip_serializing_if = "is_default_lists")]
+    pub lists: Lists,
+}
+
+fn is_default_timeout(timeout: &Duration) -> bool {
+    *timeout == EVENT_TIMEOUT
+}
+
+fn is_default_lists(lists: &Lists) -> bool {
+    *lists == Lists::default()
+}
+
+/// The usual error would quote the value.
+fn headers<'de, D: Deserializer<'de>>(deserializer: D) -> Result<BTreeMap<String, String>, D::Error> {
+    BTreeMap::deserialize(deserializer)
+        .map_err(|_| D::Error::custom("headers must be a table such as { Authorization = \"Bearer …\" }"))
 }
 
 impl Default for Settings {
@@ -85,6 +142,9 @@ impl Default for Settings {
             before_send_failure: OnFailure::Pass,
             before_send_texts: false,
             server_messages: true,
+            timeout: EVENT_TIMEOUT,
+            headers: BTreeMap::new(),
+            lists: Lists::default(),
         }
     }
 }
@@ -119,8 +179,36 @@ impl Settings {
         if !TIMEOUTS.contains(&self.before_send_timeout) {
             problems.push(("webhooks.before_send_timeout", "must be 0.1 to 10 seconds"));
         }
+        if !EVENT_TIMEOUTS.contains(&self.timeout) {
+            problems.push(("webhooks.timeout", "must be 0.1 to 60 seconds"));
+        }
+        problems.extend(header_problem(&self.headers).map(|why| ("webhooks.headers", why)));
         problems
     }
+}
+
+fn header_problem(headers: &BTreeMap<String, String>) -> Option<&'static str> {
+    let is_reserved = |name: &str| {
+        RESERVED_HEADERS.iter().any(|of| if of.ends_with('-') { name.starts_with(of) } else { name == *of })
+    };
+    let mut names = Vec::new();
+    for (name, value) in headers {
+        let Ok(name) = name.parse::<HeaderName>() else {
+            return Some("must have names such as Authorization or X-Api-Key");
+        };
+        if is_reserved(name.as_str()) {
+            return Some("must not have Host, Content-*, RC-*, Webhook-*, or headers of the connection");
+        }
+        if names.contains(&name) {
+            return Some("must not have a name twice");
+        }
+        if value.trim() != value || !value.bytes().all(|byte| byte == b' ' || byte.is_ascii_graphic()) {
+            return Some("must have values of printable ASCII characters, without spaces at their ends");
+        }
+        names.push(name);
+    }
+    let size: usize = headers.iter().map(|(name, value)| name.len() + value.len()).sum();
+    (size > MAX_HEADERS).then_some("must have at most 4096 bytes")
 }
 
 fn is_url(text: &str) -> bool {
@@ -134,4 +222,61 @@ fn is_url(text: &str) -> bool {
         && text.parse().is_ok_and(is_http)
         // This parser also checks host and port.
         && url::Url::parse(text).is_ok()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn problems(text: &str) -> Vec<&'static str> {
+        toml::from_str::<Settings>(text).unwrap().problems().into_iter().map(|(field, _)| field).collect()
+    }
+
+    #[test]
+    fn headers_that_would_break_a_request_are_refused() {
+        assert_eq!(problems(r#"headers = { Authorization = "Bearer a", Tenant = "7" }"#), [""; 0]);
+        let long = format!("A = '{}'", "a".repeat(MAX_HEADERS));
+        for headers in [
+            r#"A = "a\r\nB: b""#,
+            "'A b' = 'a'",
+            "Content-Length = '1'",
+            "HOST = 'a'",
+            "a = '1', A = '2'",
+            &long,
+        ] {
+            assert_eq!(problems(&format!("headers = {{ {headers} }}")), ["webhooks.headers"], "{headers}");
+        }
+    }
+
+    #[test]
+    fn an_error_does_not_quote_a_header() {
+        let error = toml::from_str::<Settings>("headers = 'Bearer s3cret'").unwrap_err();
+        assert_eq!(error.message(), "headers must be a table such as { Authorization = \"Bearer …\" }");
+    }
+
+    #[test]
+    fn the_timeout_has_bounds() {
+        assert_eq!(problems("timeout = 60"), [""; 0]);
+        assert_eq!(problems("timeout = 61"), ["webhooks.timeout"]);
+        assert_eq!(problems("timeout = 0"), ["webhooks.timeout"]);
+    }
+
+    #[test]
+    fn the_defaults_have_only_the_fields_of_release_0_2() {
+        let fields = toml::Table::try_from(Settings::default()).unwrap();
+        let mut names: Vec<_> = fields.keys().collect();
+        names.sort();
+        assert_eq!(
+            names,
+            [
+                "before_send",
+                "before_send_failure",
+                "before_send_timeout",
+                "messages",
+                "presence",
+                "rooms",
+                "server_messages"
+            ]
+        );
+    }
 }

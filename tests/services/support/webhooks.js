@@ -69,6 +69,12 @@ export class Receiver {
 /** An answer that never comes. */
 export const never = () => new Promise(() => {});
 
+/** A value or an inline table. */
+function toml(value) {
+  if (typeof value !== 'object') return JSON.stringify(value);
+  return `{ ${Object.entries(value).map(([name, inner]) => `${name} = ${toml(inner)}`).join(', ')} }`;
+}
+
 class HookNode {
   output = '';
 
@@ -79,9 +85,8 @@ class HookNode {
 
   /** Writes `apps.toml`, which a running node loads. */
   configure(webhooks) {
-    const fields = Object.entries(webhooks).map(([name, value]) => `${name} = ${JSON.stringify(value)}`);
     mkdirSync(this.data, { recursive: true });
-    const text = `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks = { ${fields.join(', ')} }\n\n[[apps]]\nkey = "other"\nsecret = "${SECRET}"\n`;
+    const text = `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks = ${toml(webhooks)}\n\n[[apps]]\nkey = "other"\nsecret = "${SECRET}"\n`;
     writeFileSync(join(this.data, 'new.toml'), text, { mode: 0o600 });
     renameSync(join(this.data, 'new.toml'), join(this.data, 'apps.toml'));
   }

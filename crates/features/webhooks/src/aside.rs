@@ -12,7 +12,7 @@ use super::{
     reader_name,
     request::Payload,
 };
-use hongyan_config::webhooks::Hook;
+use hongyan_config::webhooks::{Hook, Lists};
 use hongyan_core::{
     log::{Item, Table},
     model::{ConversationId, MessageId, UserKey},
@@ -176,7 +176,8 @@ impl Webhooks {
     /// Sends an event that is set aside, and removes it if the receiver accepts it. Returns whether there is such an event.
     pub(super) async fn send_again(&self, app: &str, name: &str) -> Result<bool, String> {
         let (owner, of) = (UserKey::of_app(app), name.to_owned());
-        let found = self.hub.read(move |view| load(view, &owner, &of)).await;
+        let lists = self.lists(app);
+        let found = self.hub.read(move |view| load(view, &owner, &of, lists)).await;
         let Some((hook, payload)) = found.map_err(|error| error.to_string())? else { return Ok(false) };
         let payload = payload.ok_or("the message was deleted")?;
         self.post(app, hook, &payload).await.map_err(|failure| failure.text)?;
@@ -278,12 +279,17 @@ fn find(
 }
 
 /// The webhook of an event that is set aside, and its payload unless the message was deleted.
-fn load(view: View<'_>, owner: &UserKey, name: &str) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
+fn load(
+    view: View<'_>,
+    owner: &UserKey,
+    name: &str,
+    lists: Lists,
+) -> Result<Option<(Hook, Option<Payload>)>, StoreError> {
     let record = records::get::<SetAside>(view, Table::EVENTS_SET_ASIDE, owner, name)?;
     let (Some(record), Ok(id)) = (record, event_id(name)) else { return Ok(None) };
     let payload = match record.conversation {
         Some(conversation) => {
-            read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item))
+            read::message(view, conversation, id, |_| true)?.map(|item| events::stored(&item, lists))
         }
         None => record.body.map(|body| events::of_json(id, &body)),
     };

@@ -60,7 +60,7 @@ impl Webhooks {
         if others >= MAX_CHECKS {
             return Err(Rejected::Busy);
         }
-        let payload = events::check(from, address, message, self.hub.now(), app.webhooks.before_send_texts);
+        let payload = events::check(from, address, message, self.hub.now(), &app.webhooks);
         let answer = self.ask(app, &payload).await;
         self.count(Hook::BeforeSend, answer.is_ok());
         endpoint.record(answer.as_ref().err());

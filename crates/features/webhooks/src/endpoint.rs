@@ -179,7 +179,11 @@ impl Webhooks {
             let is_held =
                 self.hub.is_suspended() || endpoint.hook == Hook::Messages && self.hub.may_lack_erasures();
             while !is_held && let Some((lane, event)) = schedule.start(follow::steady(started)) {
-                sending.push(self.attempt(endpoint, lane, event.payload(&erasures)));
+                sending.push(self.attempt(
+                    endpoint,
+                    lane,
+                    event.payload(&erasures, self.lists(&endpoint.app)),
+                ));
             }
             let due = schedule.deadline().map(|at| started + Duration::from_micros(at.0));
             let deadline = if is_held { Some(Instant::now() + HELD) } else { due };

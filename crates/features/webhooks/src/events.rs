@@ -2,6 +2,7 @@
 
 use super::request::Payload;
 use bytes::Bytes;
+use hongyan_config::webhooks::{Lists, Settings};
 use hongyan_core::{
     log::Item,
     model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserKey},
@@ -70,7 +71,7 @@ impl Event {
     }
 
     /// A message whose user was erased while its event has waited counts as recalled.
-    pub fn payload(&self, erasures: &Erasing) -> Payload {
+    pub fn payload(&self, erasures: &Erasing, lists: Lists) -> Payload {
         match &self.source {
             Source::Log(item, _) if item.is_erased(|user| erasures.erased_at(user)) => {
                 let recalled = |of: &Message| Message {
@@ -78,9 +79,9 @@ impl Event {
                     flags: of.flags.with(Flags::RECALLED, true),
                     ..of.clone()
                 };
-                of_message(self.id, item.message().map(recalled).as_ref())
+                of_message(self.id, item.message().map(recalled).as_ref(), lists)
             }
-            Source::Log(item, _) => stored(item),
+            Source::Log(item, _) => stored(item, lists),
             Source::Json(body) => of_json(self.id, body),
         }
     }
@@ -100,12 +101,12 @@ pub(super) fn of_json(id: MessageId, body: &str) -> Payload {
 }
 
 /// The event of a stored message.
-pub(super) fn stored(item: &Item) -> Payload {
-    of_message(item.concerned().message, item.message())
+pub(super) fn stored(item: &Item, lists: Lists) -> Payload {
+    of_message(item.concerned().message, item.message(), lists)
 }
 
-fn of_message(id: MessageId, message: Option<&Message>) -> Payload {
-    let body = message.map(|message| message_form(id, message)).unwrap_or_default();
+fn of_message(id: MessageId, message: Option<&Message>, lists: Lists) -> Payload {
+    let body = message.map(|message| message_form(id, message, lists)).unwrap_or_default();
     Payload { id: format!("msg_{id}{}", message.map(suffix).unwrap_or_default()), body: body.into() }
 }
 
@@ -126,7 +127,16 @@ fn suffix(message: &Message) -> String {
     suffix
 }
 
-fn message_form(id: MessageId, message: &Message) -> String {
+/// The fields with the receivers of a directed message.
+fn receivers(only: &[Arc<str>], lists: Lists) -> impl Iterator<Item = (&'static str, String)> {
+    let values = match lists {
+        Lists::Brackets if !only.is_empty() => vec![format!("[{}]", only.join(","))],
+        Lists::Brackets | Lists::Repeated => only.iter().map(ToString::to_string).collect(),
+    };
+    values.into_iter().map(|value| ("groupUserIds", value))
+}
+
+fn message_form(id: MessageId, message: &Message, lists: Lists) -> String {
     let (uid, mut form) = (id.to_string(), Serializer::new(String::new()));
     form.append_pair("fromUserId", message.from.id())
         .append_pair("toUserId", &message.to)
@@ -140,20 +150,20 @@ fn message_form(id: MessageId, message: &Message) -> String {
         .append_pair("sensitiveType", "0")
         .append_pair("source", if message.flags.has(Flags::FROM_SERVER) { "Server" } else { CLIENT })
         .append_pair("busChannel", "")
-        .extend_pairs(message.only.iter().map(|user| ("groupUserIds", &**user)));
+        .extend_pairs(receivers(&message.only, lists));
     if message.flags.has(Flags::RECALLED) {
         form.append_pair("recalled", "true");
     }
     form.finish()
 }
 
-/// The request to check a message. `with_title`: whether it includes the title of the notification.
+/// The request to check a message.
 pub(super) fn check(
     from: &UserKey,
     address: IpAddr,
     message: &Outgoing,
     now: Timestamp,
-    with_title: bool,
+    settings: &Settings,
 ) -> Payload {
     let (id, mut form) = (MessageId::of(from, message.cid), Serializer::new(String::new()));
     form.append_pair("appKey", from.app())
@@ -167,12 +177,12 @@ pub(super) fn check(
         .append_pair("os", CLIENT)
         .append_pair("clientIp", &client_ip(address))
         .extend_pairs(message.push.iter().map(|push| ("pushContent", push.text.as_str())))
-        .extend_pairs(message.only.iter().map(|user| ("groupUserIds", &**user)));
+        .extend_pairs(receivers(&message.only, settings.lists));
     let title = message
         .push
         .as_ref()
         .map(|push| push.options.title.as_str())
-        .filter(|title| with_title && !title.is_empty());
+        .filter(|title| settings.before_send_texts && !title.is_empty());
     form.extend_pairs(title.map(|title| ("pushTitle", title)));
     // An edit has the id of its message, and a client can repeat an id. A receiver that remembers its answers must not take these for repeats.
     let content =

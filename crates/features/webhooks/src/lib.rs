@@ -24,7 +24,7 @@ mod request;
 mod status;
 
 pub use aside::{Listed, Outcome};
-use hongyan_config::webhooks::Hook;
+use hongyan_config::webhooks::{Hook, Lists};
 pub use status::{EndpointStatus, Listing};
 
 use endpoint::Endpoint;
@@ -130,6 +130,10 @@ impl Webhooks {
     #[must_use]
     pub fn has(&self, app: &str, hook: Hook) -> bool {
         self.apps.now().get(app).is_some_and(|app| app.webhooks.url(hook).is_some())
+    }
+
+    fn lists(&self, app: &str) -> Lists {
+        self.apps.now().get(app).map(|app| app.webhooks.lists).unwrap_or_default()
     }
 
     fn endpoint(&self, app: &str, hook: Hook) -> Arc<Endpoint> {

@@ -6,7 +6,7 @@
 use super::{
     Webhooks,
     events::{CLIENT, Event, client_ip},
-    request::{Failure, Payload, TIMEOUT},
+    request::{Failure, Payload},
 };
 use futures_util::future::join_all;
 use hongyan_config::webhooks::Hook;
@@ -33,6 +33,8 @@ use tokio::{
 const REPORT: Service = Service(10);
 /// Sends an event once. Answers `None` if the app does not have the webhook there.
 const POST: Service = Service(11);
+/// How long a node waits for the answer to a [`REPORT`].
+const REPORT_TIMEOUT: Duration = Duration::from_secs(5);
 /// Maximum number of events that wait for other nodes. The node sends further ones itself.
 const FORWARDED: usize = 32;
 /// Maximum number of changes in a report, and of sessions that are kept for another node.
@@ -172,8 +174,9 @@ impl Webhooks {
         let owner = self.hub.owners(vec![user]).await?.pop().filter(|owner| *owner != self.hub.node())?;
         let _permit = self.sessions.forwarded.try_acquire().ok()?;
         let request = (app.to_owned(), payload.clone());
+        let timeout = self.apps.now().get(app)?.webhooks.timeout;
         self.calls
-            .call::<_, Option<Result<(), Failure>>>(owner, POST, &request, TIMEOUT + 2 * CHECK)
+            .call::<_, Option<Result<(), Failure>>>(owner, POST, &request, timeout + 2 * CHECK)
             .await
             .ok()?
     }
@@ -221,7 +224,7 @@ impl Webhooks {
         for part in 0..parts {
             let changes = changes.chunks(PER_REPORT).nth(part).unwrap_or_default().to_vec();
             let report = Report { started: self.sessions.started, reset: reset && part == 0, changes };
-            if self.calls.call::<_, bool>(node, REPORT, &report, TIMEOUT).await != Ok(true) {
+            if self.calls.call::<_, bool>(node, REPORT, &report, REPORT_TIMEOUT).await != Ok(true) {
                 return None;
             }
         }

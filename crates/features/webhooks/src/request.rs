@@ -8,16 +8,14 @@ use base64::{Engine as _, engine::general_purpose::STANDARD};
 use bytes::Bytes;
 use hongyan_config::webhooks::Hook;
 use hongyan_core::{model::Timestamp, signature::Purpose};
-use hongyan_http::http::{self, Request, StatusCode, header};
+use hongyan_http::http::{HeaderValue, Request, StatusCode, header};
 use hongyan_hub::apps::App;
 use hongyan_server::api::auth;
 use http_body_util::{BodyExt as _, Limited};
 use serde::{Deserialize, Serialize};
 use std::time::Duration;
 
-/// How long a receiver may take to answer an event.
-pub(super) const TIMEOUT: Duration = Duration::from_secs(5);
-/// The body of such an answer is read within these limits, so that the connection can be used again.
+/// The body of the answer to an event is read within these limits, so that the connection can be used again.
 const IGNORED_BYTES: usize = 64 << 10;
 const IGNORED_TIME: Duration = Duration::from_secs(1);
 
@@ -76,7 +74,13 @@ pub(super) fn build(
         Hook::Messages | Hook::BeforeSend => "application/x-www-form-urlencoded",
         Hook::Presence | Hook::Rooms => "application/json",
     };
-    http::Request::post(url)
+    let mut request = Request::post(url);
+    for (name, value) in &app.webhooks.headers {
+        let mut value = HeaderValue::from_str(value).map_err(Failure::new)?;
+        value.set_sensitive(true);
+        request = request.header(name, value);
+    }
+    request
         .header(header::CONTENT_TYPE, content_type)
         .header("rc-app-key", key)
         .header("rc-nonce", nonce)
@@ -100,7 +104,7 @@ impl Webhooks {
         let apps = self.apps.now();
         let app = apps.get(app).ok_or_else(|| Failure::new("the app does not exist"))?;
         let request = build(app, hook, payload, self.hub.now())?.map(hongyan_http::full);
-        let result = match self.client.stream(request, TIMEOUT).await {
+        let result = match self.client.stream(request, app.webhooks.timeout).await {
             Ok(response) => {
                 let status = response.status();
                 let body = Limited::new(response.into_body(), IGNORED_BYTES).collect();

@@ -1,0 +1,62 @@
+/** Receivers that need a header, more time, or the lists of RongCloud's manual. */
+
+import assert from 'node:assert/strict';
+import { spawnSync } from 'node:child_process';
+import { describe, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { text } from '../../sdk/js/test/support/clients.js';
+import { Users, eventually } from './support/users.js';
+import { Nodes, Receiver } from './support/webhooks.js';
+
+const noPhp = spawnSync('php', ['--version']).status !== 0 && 'PHP is not installed';
+
+async function setUp(t, names, more) {
+  const [receiver, nodes, users] = [await new Receiver().start(), new Nodes(), new Users()];
+  t.after(async () => {
+    await users.disconnect();
+    await nodes.remove();
+    receiver.stop();
+  });
+  const [node] = await nodes.start(1, { ...receiver.hooks(...names), ...more });
+  return { receiver, node, connect: (name) => users.connect(node, name) };
+}
+
+describe('receivers', { concurrency: true }, () => {
+  test('all webhooks have the configured headers, which the log does not show', async (t) => {
+    const headers = { Authorization: 'Bearer s3cret', 'X-Api-Key': '7' };
+    const { receiver, node, connect } = await setUp(t, ['messages', 'presence', 'rooms', 'before_send'], { headers });
+    receiver.answer = () => (receiver.requests.length === 1 ? 401 : { pass: 1 });
+    const ann = await connect('ann');
+    await ann.send(text('hello'));
+    await ann.joinRoom('live');
+    await eventually(() => new Set(receiver.accepted.map(({ hook }) => hook)).size === 4);
+    for (const request of receiver.requests) assert.deepEqual([request.headers.authorization, request.headers['x-api-key']], ['Bearer s3cret', '7']);
+    assert.match(node.output, /401/);
+    assert.doesNotMatch(node.output + JSON.stringify(await node.status()), /s3cret/);
+  });
+
+  test('with a longer timeout, a slow receiver gets each event once', async (t) => {
+    const { receiver, node } = await setUp(t, ['messages'], { timeout: 20 });
+    receiver.answer = (request) => (request.text === 'slow' ? sleep(5500) : undefined);
+    for (const content of ['slow', 'next']) await node.publish('ann', 'bo', content);
+    await eventually(() => receiver.texts().includes('next'));
+    assert.deepEqual(receiver.requests.map((request) => request.text), ['slow', 'next']);
+  });
+
+  test('with lists = brackets, the receivers of a directed message are one field', async (t) => {
+    const { receiver, node, connect } = await setUp(t, ['messages', 'before_send'], { lists: 'brackets' });
+    receiver.answer = () => ({ pass: 1 });
+    await node.api('group/create', [['userId', 'ann'], ['userId', '543'], ['userId', '567'], ['groupId', 'club'], ['groupName', 'Club']]);
+    const ann = await connect('ann');
+    await ann.send(text('directed', 'club', { kind: 3, to: ['543', '567'] }));
+    await ann.send(text('for all', 'club', { kind: 3 }));
+    await eventually(() => receiver.accepted.length === 4);
+    for (const request of receiver.accepted) {
+      assert.deepEqual(new URLSearchParams(request.body).getAll('groupUserIds'), request.text === 'directed' ? ['[543,567]'] : []);
+    }
+    await t.test('PHP reads all of them', { skip: noPhp }, () => {
+      const { stdout } = spawnSync('php', ['-r', 'parse_str($argv[1], $form); echo $form["groupUserIds"];', receiver.accepted[0].body], { encoding: 'utf8' });
+      assert.equal(stdout, '[543,567]');
+    });
+  });
+});
