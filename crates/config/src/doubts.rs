@@ -33,6 +33,11 @@ pub fn mistakes(config: &Config, apps: &[App]) -> Vec<String> {
             found.push("store.ca has no effect, because store.url contains sslmode=disable".into());
         }
     }
+    if !config.push.contact.is_empty() && config.push_contact() != config.push.contact {
+        found.push(
+            "push.contact has no effect, because Apple would refuse it. Use a mail address or an https:// URL on a public domain".into(),
+        );
+    }
     if config.data.starts_with("~") {
         found.push("data begins with ~, which only a shell replaces. Write the whole path".into());
     }

@@ -5,7 +5,6 @@
 pub use hongyan_support::names::{is_endpoint, is_url};
 
 use super::apps;
-use hongyan_support::names::is_origin;
 use std::{net::SocketAddr, ops::RangeInclusive};
 use toml::Value;
 
@@ -55,6 +54,8 @@ pub enum Kind {
     Networks,
     /// A URL with an optional path. Can be empty.
     Url,
+    /// The same, or a `mailto:` URL.
+    Contact,
     /// URL of a PostgreSQL database, which may contain a password. Can be empty.
     Database,
     /// An HTTP or HTTPS URL with an optional path. Can be empty.
@@ -132,7 +133,8 @@ pub static KEYS: &[Key] = &[
     key("search.enabled", Kind::Bool),
     key("push.delay", Kind::Duration(0..=60, "seconds")),
     key("push.preview", Kind::Bool),
-    key("push.contact", Kind::Url),
+    key("push.withdraw", Kind::Bool),
+    key("push.contact", Kind::Contact),
     key("push.allow_hosts", Kind::Hosts),
     key("push.ca", Kind::Path { empty: true }),
     key("push.apns_key", Kind::Path { empty: true }),
@@ -159,6 +161,7 @@ pub static KEYS: &[Key] = &[
     key("files.upload_timeout", Kind::Duration(1..=2_592_000, "seconds")),
     key("files.repair_delay", Kind::Duration(0..=604_800, "seconds")),
     key("files.public_url", Kind::UrlWithPath),
+    key("files.key_scope", Kind::Choice(&["app", "user"])),
     key("files.s3_url", Kind::UrlWithPath),
     key("files.s3_public_url", Kind::UrlWithPath),
     key("files.s3_region", Kind::Name { empty: false }),
@@ -224,7 +227,8 @@ impl Kind {
                 (f64::from(*range.start())..=f64::from(*range.end())).contains(number)
             }
             (Self::Origins, Value::Array(list)) => {
-                !list.is_empty() && list.iter().all(|item| item.as_str().is_some_and(is_origin))
+                !list.is_empty()
+                    && list.iter().all(|item| item.as_str().is_some_and(crate::origins::is_valid))
             }
             (Self::Hosts, Value::Array(list)) => {
                 list.iter().all(|item| item.as_str().is_some_and(super::push::is_host))
@@ -237,6 +241,7 @@ impl Kind {
                 list.iter().all(|item| item.as_str().and_then(crate::parse_network).is_some())
             }
             (Self::Url, Value::String(text)) => text.is_empty() || is_url(text),
+            (Self::Contact, Value::String(text)) => text.is_empty() || crate::contact::is_valid(text),
             (Self::Database, Value::String(text)) => {
                 text.is_empty() || text.starts_with("postgres://") || text.starts_with("postgresql://")
             }
@@ -287,12 +292,15 @@ impl Kind {
             Self::BoolOrAuto => "true, false or auto".into(),
             Self::Integer(range, unit) => format!("{} to {} {unit}", range.start(), range.end()),
             Self::Duration(range, unit) => format!("{} to {} {unit}", range.start(), range.end()),
-            Self::Origins => "a list of origins such as https://chat.example.com, or *".into(),
+            Self::Origins => {
+                "a list of origins such as https://chat.example.com or capacitor://localhost, or *".into()
+            }
             Self::Hosts => "a list of hosts, such as push.example.com or 10.0.0.5:8080".into(),
             Self::HostPort => "a host and port, such as eu.example.com:7400, or empty".into(),
             Self::HostPorts => "a list of hosts and ports, such as eu.example.com:7400".into(),
             Self::Networks => "a list of IP addresses and networks, such as 127.0.0.1 or 10.0.0.0/8".into(),
             Self::Url => "a URL such as https://eu.example.com or https://example.com/im, or empty".into(),
+            Self::Contact => "a URL such as mailto:admin@example.com or https://example.com, or empty".into(),
             Self::Database => "a URL such as postgres://user:password@host/database, or empty".into(),
             Self::UrlWithPath => {
                 "a URL such as https://example.com/path, without query or password, or empty".into()

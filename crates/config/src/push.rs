@@ -13,7 +13,9 @@ pub struct PushConfig {
     pub delay: Duration,
     /// Whether notifications show names and text.
     pub preview: bool,
-    /// A URL at which the push services of browsers can reach the operator. Empty: `mesh.public_url`.
+    /// Whether a notification is withdrawn when its message is read or recalled.
+    pub withdraw: bool,
+    /// A URL or a `mailto:` URL at which the push services of browsers can reach the operator. Empty: `mesh.public_url`.
     pub contact: String,
     /// Hosts whose Web Push endpoints may use HTTP and private addresses. Each can have a port.
     pub allow_hosts: Vec<String>,
@@ -44,6 +46,7 @@ impl Default for PushConfig {
         Self {
             delay: Duration::from_secs(3),
             preview: true,
+            withdraw: true,
             contact: String::new(),
             allow_hosts: Vec::new(),
             ca: PathBuf::new(),

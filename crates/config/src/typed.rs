@@ -3,14 +3,14 @@
 //! Invariant: paths stay as they are, so that no version looks for the data in another place.
 
 use super::keys::Kind;
-use crate::BaseUrl;
+use crate::{BaseUrl, contact, origins};
 use toml::Value;
 
 /// The value in the form that `kind` allows, if its meaning is clear. Otherwise, the value itself.
 pub(super) fn normalised(kind: &Kind, value: Value) -> Value {
     let candidate = match (kind, &value) {
         (Kind::Path { .. }, _) => return value,
-        (Kind::Origins | Kind::Url | Kind::LogFilter, Value::String(text)) => {
+        (Kind::Origins | Kind::Url | Kind::Contact | Kind::LogFilter, Value::String(text)) => {
             canonical(kind, kind.parse(unquoted(text)))
         }
         (Kind::Origins, Value::Array(_)) => canonical(kind, value.clone()),
@@ -44,7 +44,9 @@ fn canonical(kind: &Kind, value: Value) -> Value {
             let items = list.into_iter().map(trimmed).filter(|item| item.as_str() != Some(""));
             Value::Array(items.map(|item| canonical(kind, item)).collect())
         }
-        (Kind::Origins | Kind::Url, Value::String(text)) => {
+        (Kind::Origins, Value::String(text)) => Value::String(origins::canonical(&text).unwrap_or(text)),
+        (Kind::Contact, Value::String(text)) if text.contains('@') => Value::String(contact::mailto(&text)),
+        (Kind::Url | Kind::Contact, Value::String(text)) => {
             Value::String(BaseUrl::parse(&text).map_or(text, |url| url.to_string()))
         }
         // The filter would take this word for the name of a module, and log nothing.
