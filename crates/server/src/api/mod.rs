@@ -12,6 +12,7 @@ pub mod body;
 pub mod call;
 mod charset;
 pub mod conversations;
+pub mod disposition;
 pub mod error;
 mod joined_ids;
 mod multipart;

@@ -2,6 +2,7 @@
 
 use super::{
     charset::{Charset, header_parameter},
+    disposition,
     error::{ApiError, Code},
     params::{Field, Value},
 };
@@ -30,7 +31,8 @@ pub(super) fn decode(body: &[u8], boundary: &str, charset: Charset) -> Result<Ve
     let read = async {
         let mut fields = Vec::new();
         while let Some(part) = parts.next_field().await.map_err(malformed)? {
-            let name = part.name().ok_or_else(|| invalid("a part has no name in UTF-8"))?.to_owned();
+            let name = part.name().ok_or_else(|| invalid("a part has no name in UTF-8"))?;
+            let name = disposition::decode_words(name);
             let content_type = part.headers().get(CONTENT_TYPE).and_then(|value| value.to_str().ok());
             let charset = content_type.and_then(Charset::of).unwrap_or(charset);
             let transfer = part.headers().get("content-transfer-encoding").map(HeaderValue::as_bytes);

@@ -1,0 +1,124 @@
+//! The names in the `Content-Disposition` header of a part of a form, as HTTP libraries write them.
+//!
+//! | form | sender |
+//! | --- | --- |
+//! | `filename="年报.txt"`, with `%22` or `\"` for a quotation mark | browsers, curl |
+//! | `filename*=utf-8''%E5%B9%B4…` (RFC 8187) | .NET, older versions of Python's urllib3 |
+//! | `filename="=?utf-8?B?5bm0…?="` (RFC 2047) | .NET |
+//! | the bytes of the system's character set | programs on Windows |
+
+use base64::{Engine as _, engine::general_purpose::STANDARD_NO_PAD};
+use encoding_rs::{Encoding, GBK, WINDOWS_1252};
+use percent_encoding::percent_decode;
+
+/// The name of the file, given the value of the header. `None` if the part is no file.
+#[must_use]
+pub fn file_name(header: &[u8]) -> Option<String> {
+    let plain = || Some(decode_words(&text(&parameter(header, "filename")?)).replace("%22", "\""));
+    parameter(header, "filename*").and_then(|value| extended(&value)).or_else(plain)
+}
+
+/// Decodes a text that consists of encoded words (RFC 2047). Any other text stays as it is.
+pub(super) fn decode_words(text: &str) -> String {
+    let words: Option<String> = text.split_ascii_whitespace().map(word).collect();
+    words.filter(|words| !words.is_empty()).unwrap_or_else(|| text.to_owned())
+}
+
+fn word(text: &str) -> Option<String> {
+    let (charset, rest) = text.strip_prefix("=?")?.strip_suffix("?=")?.split_once('?')?;
+    let bytes = match rest.split_once('?')? {
+        ("B" | "b", encoded) => STANDARD_NO_PAD.decode(encoded.trim_end_matches('=')).ok()?,
+        ("Q" | "q", encoded) => {
+            percent_decode(encoded.replace('%', "%25").replace('=', "%").replace('_', " ").as_bytes())
+                .collect()
+        }
+        _ => return None,
+    };
+    decode(Encoding::for_label(charset.as_bytes())?, &bytes)
+}
+
+/// Decodes `CHARSET'LANGUAGE'TEXT`.
+fn extended(value: &[u8]) -> Option<String> {
+    let mut parts = value.splitn(3, |&byte| byte == b'\'');
+    let encoding = Encoding::for_label(parts.next()?)?;
+    decode(encoding, &percent_decode(parts.nth(1)?).collect::<Vec<_>>())
+}
+
+fn decode(encoding: &'static Encoding, bytes: &[u8]) -> Option<String> {
+    encoding.decode_without_bom_handling_and_without_replacement(bytes).map(Into::into)
+}
+
+/// Decodes bytes without a label. In GBK, the bytes of common characters are pairs outside of ASCII. Accented letters mostly stand alone.
+fn text(bytes: &[u8]) -> String {
+    let has_pairs = bytes.split(u8::is_ascii).all(|run| run.len() % 2 == 0);
+    let guessed = || has_pairs.then(|| decode(GBK, bytes)).flatten().or_else(|| decode(WINDOWS_1252, bytes));
+    String::from_utf8(bytes.to_vec()).ok().or_else(guessed).unwrap_or_default()
+}
+
+/// The value of a parameter, without its quotation marks.
+fn parameter(header: &[u8], wanted: &str) -> Option<Vec<u8>> {
+    let mut rest = header;
+    loop {
+        let (before, after) = rest.split_at(rest.iter().position(|&byte| byte == b'=')?);
+        let name = before.rsplit(|&byte| byte == b';').next()?.trim_ascii();
+        let (value, after) = value(after[1..].trim_ascii_start());
+        if name.eq_ignore_ascii_case(wanted.as_bytes()) {
+            return Some(value);
+        }
+        rest = after;
+    }
+}
+
+/// Splits off the value at the start of `bytes`. A backslash escapes only a quotation mark, because browsers do not escape it.
+fn value(bytes: &[u8]) -> (Vec<u8>, &[u8]) {
+    let Some(mut rest) = bytes.strip_prefix(b"\"") else {
+        let (value, rest) =
+            bytes.split_at(bytes.iter().position(|&byte| byte == b';').unwrap_or(bytes.len()));
+        return (value.trim_ascii().to_vec(), rest);
+    };
+    let mut value = Vec::new();
+    loop {
+        match rest {
+            [] => return (value, rest),
+            [b'"', after @ ..] => return (value, after),
+            [b'\\', byte @ b'"', after @ ..] | [byte, after @ ..] => {
+                value.push(*byte);
+                rest = after;
+            }
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use proptest::prelude::*;
+
+    #[test]
+    fn the_name_of_a_file_is_read_in_the_form_of_each_library() {
+        for (parameters, expected) in [
+            (r#"filename="年报.txt""#.as_bytes(), "年报.txt"),
+            (br#"filename="=?utf-8?B?5bm05oqlLnR4dA==?=""#, "年报.txt"),
+            (br#"filename="=?GB2312?Q?=C4=EA?= =?utf-8?q?=E6=8A=A5_5%41.txt?=""#, "年报 5%41.txt"),
+            (br#"filename="__.txt"; filename*=UTF-8'zh'%E5%B9%B4%E6%8A%A5.txt"#, "年报.txt"),
+            (br#"filename*=unknown''a; FileName = b.txt ; size=1"#, "b.txt"),
+            (b"filename=\"\xc4\xea\xb1\xa8.txt\"", "年报.txt"),
+            (b"filename=\"M\xfcller.txt\"", "Müller.txt"),
+            (br#"filename="a %22b\" c\d; filename*=utf-8''e""#, r#"a "b" c\d; filename*=utf-8''e"#),
+            (br#"filename="=?utf-8?B?!?= 100%25.txt""#, "=?utf-8?B?!?= 100%25.txt"),
+            (br#"filename="""#, ""),
+        ] {
+            let header = [b"form-data; name=file; ", parameters].concat();
+            assert_eq!(file_name(&header).as_deref(), Some(expected));
+        }
+        assert_eq!(file_name(br#"form-data; name="a; filename=b""#), None);
+    }
+
+    proptest! {
+        #[test]
+        fn a_quoted_name_follows_any_other_parameter(other in "[ -!#-\\[\\]-~]{0,20}", name in "[a-z;= '*年]{0,20}") {
+            let header = format!("form-data; name=\"{other}\"; filename=\"{name}\"");
+            prop_assert_eq!(file_name(header.as_bytes()), Some(name));
+        }
+    }
+}
