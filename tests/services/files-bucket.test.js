@@ -44,6 +44,17 @@ describe('a bucket', { skip: noS3 }, () => {
     assert.deepEqual([await isInBucket(file.url), (await download(file.url)).status], [false, 410]);
   });
 
+  test('an erasure leaves no bytes in a bucket with versions', async (t) => {
+    const versioned = await s3.bucket('versioned');
+    await s3.request('PUT', '/versioned?versioning=', '<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>');
+    const node = await startNode(t, versioned);
+    const { url } = await apiUpload(node, { userId: 'ann' }, 'personal');
+    const hasVersion = async () => (await s3.request('GET', '/versioned?versions=')).includes(basename(url));
+    assert.ok(await hasVersion());
+    assert.equal((await node.api('user/erase', { userId: 'ann' })).code, 200);
+    await eventually(async () => !(await hasVersion()));
+  });
+
   test('a part of the wrong length is refused, and unfinished uploads and old files expire in it', async (t) => {
     const node = await startNode(t, { ...settings, 'files.upload_timeout': 8, 'files.retention': 8 / 86_400 });
     const ann = await user(t, node, 'ann');

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { MIB, PNG, apiUpload, assertContent, download, randomFile, startNode } from './support/files.js';
+import { MIB, PNG, apiUpload, assertContent, download, eventually, randomFile, run, startCluster, startNode } from './support/files.js';
 import { startBucket } from './support/s3.js';
 
 const PAGE = '<!DOCTYPE html><script>1</script>';
@@ -36,12 +36,43 @@ describe('buckets of vendors', { concurrency: true }, () => {
     });
   }
 
+  for (const [kind, options] of [
+    ['AWS', {}], ['Aliyun OSS', { prefix: 'x-oss' }], ['Tencent COS', { prefix: 'x-cos' }], ['a server that names no version', { namesVersion: false }],
+  ]) {
+    test(`a deletion leaves no version at ${kind}`, async (t) => {
+      const versions = new Map();
+      const settings = await startBucket(t, { versions, ...options });
+      const node = await startNode(t, settings);
+      const { url } = await randomFile(node, 10);
+      const object = (await fetch(url, { redirect: 'manual' })).headers.get('location');
+      assert.equal((await apiUpload(node, { url }, undefined, undefined, 'delete')).code, 200);
+      assert.deepEqual([(await download(object)).status, versions.size], [404, 0]);
+    });
+  }
+
+  test('check and the log warn if the key may not delete versions', async (t) => {
+    let isAllowed = true;
+    const versions = new Map();
+    const settings = await startBucket(t, { versions, refuse: (_, query) => !isAllowed && query.has('versionId') && [403, 'AccessDenied'] });
+    const [node] = await startCluster(t, ['a'], settings);
+    const check = () => run(['check', '--data', `${node.data}-other`, '--listen', '127.0.0.1:0', '--admin-listen', 'off'], settings);
+    assert.doesNotMatch((await check()).text, /versions|hongyan: /);
+    isAllowed = false;
+    const { code, text } = await check();
+    assert.equal(code, 0, text);
+    assert.match(text, /Warning: the bucket keeps versions/);
+    const { url } = await randomFile(node, 10);
+    assert.equal((await apiUpload(node, { url }, undefined, undefined, 'delete')).code, 200);
+    assert.deepEqual([(await download(url)).status, versions.size], [410, 2]);
+    await eventually(() => node.output.includes('keeps a version of a deleted file'));
+  });
+
   test('a temporary failure of any step is repeated, four times at most', async (t) => {
     let [failing, refusals] = ['', []];
     const node = await startNode(t, await startBucket(t, { refuse: (step) => step === failing && refusals.shift() }));
     const slowDown = [503, 'SlowDown'];
     const once = ['begin', 'part', 'list', 'complete', 'get'].map((step) => [step, slowDown]);
-    for (const [step, refusal] of [...once, ['complete', [200, 'InternalError']], ['complete', [500, 'InternalError', true]]]) {
+    for (const [step, refusal] of [...once, ['part', [400, 'RequestTimeout']], ['complete', [200, 'InternalError']], ['complete', [500, 'InternalError', true]]]) {
       [failing, refusals] = [step, [refusal]];
       const { url, bytes } = await randomFile(node, 1000);
       assert.deepEqual(refusals, [], step);

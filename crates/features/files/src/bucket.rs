@@ -2,6 +2,10 @@
 //!
 //! Invariant: an object is stored as a download without a type. Only a link that sets the detected type lets browsers show it.
 
+mod deletion;
+
+pub(super) use deletion::Removed;
+
 use super::{Code, FileError, FileId, Result, content, record::Stored, source, xml};
 use bytes::Bytes;
 use futures_util::StreamExt as _;
@@ -11,7 +15,7 @@ use hongyan_http::{
     http::{Method, Request, Response, StatusCode, header},
 };
 use hongyan_support::throttle::Throttle;
-use http_body_util::{BodyExt as _, StreamBody};
+use http_body_util::{BodyExt as _, Collected, Limited, StreamBody};
 use hyper::body::Frame;
 use parking_lot::Mutex;
 use rusty_s3::{Credentials, S3Action as _, UrlStyle};
@@ -70,7 +74,7 @@ impl Failure {
             Self::Unreachable(error) => matches!(error, hongyan_http::Error::Transport(_)),
             Self::Refused(status, code) => {
                 matches!(status.as_u16(), 429 | 500 | 502..=504)
-                    || matches!(code.as_str(), "InternalError" | "SlowDown")
+                    || matches!(code.as_str(), "InternalError" | "RequestTimeout" | "SlowDown")
             }
             Self::Malformed => false,
         }
@@ -244,10 +248,11 @@ impl Bucket {
         let request =
             request.body(hongyan_http::Body::new(StreamBody::new(frames))).map_err(|_| Failure::Malformed)?;
         let response = self.client.stream(request, LONG_TIMEOUT).await?;
-        let status = response.status();
-        // Reading it to its end lets the client reuse the connection.
-        let _ = tokio::time::timeout(TIMEOUT, response.into_body().frame()).await;
-        if status.is_success() { Ok(()) } else { Err(Failure::Refused(status, String::new())) }
+        let (head, body) = response.into_parts();
+        // The status is enough if the body, which has the code of an error, does not arrive.
+        let body = tokio::time::timeout(TIMEOUT, Limited::new(body, MAX_RESPONSE).collect()).await;
+        let body = body.ok().and_then(std::result::Result::ok).map(Collected::to_bytes).unwrap_or_default();
+        accepted(Response::from_parts(head, body)).map(drop)
     }
 
     /// The entity tags of the parts that have arrived with the right size, by number.
@@ -303,12 +308,14 @@ impl Bucket {
 
     /// Some bytes of a file.
     pub async fn read(&self, id: FileId, start: u64, len: u64) -> Outcome<Bytes> {
+        Ok(self.get(id, start, len).await?.into_body())
+    }
+
+    async fn get(&self, id: FileId, start: u64, len: u64) -> Outcome<Response<Bytes>> {
         let url = self.inner.get_object(Some(&self.credentials), &key(id)).sign(VALID);
         let range = format!("bytes={start}-{}", start + len - 1);
         let headers = [("range", range.as_str())];
-        let response =
-            patiently(|| async { accepted(self.request(Method::GET, &url, &headers, Bytes::new()).await?) });
-        Ok(response.await?.into_body())
+        patiently(|| async { accepted(self.request(Method::GET, &url, &headers, Bytes::new()).await?) }).await
     }
 
     /// Whether a link can set the type of a file. Aliyun OSS refuses such links (its error 0017-00000902).
@@ -360,23 +367,6 @@ impl Bucket {
             Ok(hour) => action.sign_with_time(2 * VALID, &hour),
             Err(_) => action.sign(VALID),
         }
-    }
-
-    /// Deletes a file and its unfinished upload, if they exist.
-    pub async fn remove(&self, id: FileId, upload: &str) -> Outcome<()> {
-        let key = key(id);
-        let mut urls = Vec::new();
-        if !upload.is_empty() {
-            urls.push(self.inner.abort_multipart_upload(Some(&self.credentials), &key, upload).sign(VALID));
-        }
-        urls.push(self.inner.delete_object(Some(&self.credentials), &key).sign(VALID));
-        for url in urls {
-            match self.text(Method::DELETE, url, &[], String::new()).await {
-                Err(failure) if !failure.is_absent() => return Err(failure),
-                _ => {}
-            }
-        }
-        Ok(())
     }
 
     /// The URL that lists the files, without a signature.

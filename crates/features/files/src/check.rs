@@ -2,7 +2,7 @@
 
 use super::{
     FileId, MIB,
-    bucket::{Bucket, Failure, accepted},
+    bucket::{Bucket, Failure, Removed, accepted},
     disk::Disk,
     record::{Place, State, Stored},
 };
@@ -39,11 +39,19 @@ pub fn check(config: &Config) -> Result<Vec<String>, String> {
         let checked = check_bucket(&bucket, config, id, &upload).await;
         let removed = bucket.remove(id, if checked.is_ok() { "" } else { &upload }).await;
         checked?;
-        removed.map_err(|failure| explain("delete a file", &failure))?;
-        Ok(vec![
+        let removed = removed.map_err(|failure| explain("delete a file", &failure))?;
+        let mut lines = vec![
             "A file was stored in the bucket, fetched and deleted. Its CORS rules allow uploads from pages."
                 .to_owned(),
-        ])
+        ];
+        if removed == Removed::Hidden {
+            lines.push(
+                "Warning: the bucket keeps versions of deleted files, also after an erasure. Allow the key to delete versions \
+                 (s3:DeleteObjectVersion), or add a lifecycle rule that expires them."
+                    .into(),
+            );
+        }
+        Ok(lines)
     })
 }
 
@@ -85,6 +93,7 @@ async fn check_bucket(bucket: &Bucket, config: &Config, id: FileId, upload: &str
         state: State::Uploading,
         place: Place::Bucket(upload.into()),
         kept: false,
+        key: None,
     };
     let origins: Vec<&str> =
         config.origins.iter().map(|origin| if origin == "*" { ANY_ORIGIN } else { origin }).collect();
@@ -164,6 +173,9 @@ fn explain(step: &str, failure: &Failure) -> String {
                 "Check files.s3_secret_key and files.s3_region. A proxy must not change host or path"
             }
             "AuthorizationQueryParametersError" | "AuthorizationHeaderMalformed" => "Check files.s3_region",
+            "SecondLevelDomainForbidden" | "PathStyleDomainForbidden" => {
+                "Put the name of the bucket at the beginning of the host, and not in the path"
+            }
             "RequestTimeTooSkewed" => "Correct the clock of this machine",
             "AccessDenied" => {
                 "Check the keys and the clock, and allow the key to put, get, list and delete objects and multipart uploads"

@@ -1,7 +1,7 @@
 //! Receives a file in one request: as the whole body, or as a field of a multipart form.
 
 use super::{
-    Code, FileError, FileInfo, Files, Result,
+    Code, FileError, FileId, FileInfo, Files, Result,
     routes::collect,
     source::{self, Source},
     spool::Spool,
@@ -12,7 +12,7 @@ use axum::{
 };
 use futures_util::StreamExt as _;
 use hongyan_core::model::UserKey;
-use hongyan_server::public::Caller;
+use hongyan_server::{api::disposition, public::Caller};
 use std::collections::HashMap;
 
 /// Text fields of a form, and the bytes of each.
@@ -67,7 +67,7 @@ impl Files {
     /// # Errors
     /// If it is empty or exceeds a limit, or the disk or the bucket fails.
     pub async fn store_received(&self, owner: UserKey, name: &str, received: Received) -> Result<FileInfo> {
-        self.store(owner, None, name, received.spool).await
+        self.store(FileId::random(), owner, None, name, received.spool).await
     }
 
     /// Receives a file of at least `announced` bytes.
@@ -107,8 +107,9 @@ impl Files {
                     file.ok_or_else(|| FileError::new(Code::BadRequest, "the form has no field `file`"))?;
                 return Ok(Received { spool, fields, file_name });
             };
-            let (name, file_name) =
-                (field.name().unwrap_or_default().to_owned(), field.file_name().map(unescape));
+            let name = field.name().unwrap_or_default().to_owned();
+            let described = field.headers().get(header::CONTENT_DISPOSITION);
+            let file_name = described.and_then(|value| disposition::file_name(value.as_bytes()));
             let mut bytes = field.map(|chunk| chunk.map_err(malformed)).fuse().boxed();
             if name != "file" && file_name.is_none() {
                 let text = String::from_utf8(collect(&mut bytes, MAX_FIELD).await?);
@@ -138,9 +139,4 @@ impl Files {
         }
         Err(FileError::new(Code::BadRequest, format!("the form has more than {MAX_FIELDS} fields")))
     }
-}
-
-/// Browsers escape the quotation marks in the name of a file.
-fn unescape(name: &str) -> String {
-    name.replace("%22", "\"")
 }

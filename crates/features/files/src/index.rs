@@ -3,6 +3,7 @@
 use super::{
     Code, FileError, FileId, Files, MIB, Result,
     claims::Claims,
+    keys::OwnKey,
     record::{Place, State, Stored},
 };
 use hongyan_config::FilesConfig;
@@ -30,6 +31,7 @@ pub(super) struct Entry {
     pub state: State,
     pub in_bucket: bool,
     pub kept: bool,
+    key: Option<OwnKey>,
 }
 
 #[derive(Default)]
@@ -69,8 +71,8 @@ impl Index {
         owner.files.insert(id);
         *self.apps.entry(key.app().to_owned()).or_default() += bytes;
         let in_bucket = matches!(stored.place, Place::Bucket(_));
-        let Stored { at, state, kept, .. } = *stored;
-        self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept });
+        let Stored { at, state, kept, key: own_key, .. } = *stored;
+        self.entries.insert(id, Entry { owner: key, bytes, at, state, in_bucket, kept, key: own_key });
     }
 
     /// Stops counting a file towards the quotas.
@@ -140,6 +142,13 @@ impl Index {
         let ids = owner.files.range((after.map_or(Bound::Unbounded, Bound::Excluded), Bound::Unbounded));
         let is_wanted = |id: &FileId| self.get(*id).is_some_and(|of| wanted(of.state, of.at, of.kept));
         ids.copied().filter(is_wanted).take(limit).collect()
+    }
+
+    /// The newest complete file of an owner with this key.
+    pub fn newest(&self, owner: &UserKey, key: OwnKey) -> Option<FileId> {
+        let entries = self.owners.get(owner)?.files.iter().filter_map(|id| Some((*id, self.get(*id)?)));
+        let with_key = entries.filter(|(_, entry)| entry.key == Some(key) && entry.state == State::Complete);
+        with_key.max_by_key(|(_, entry)| entry.at).map(|(id, _)| id)
     }
 
     pub fn owners(&self) -> Vec<UserKey> {

@@ -1,14 +1,26 @@
 //! The keys that pages choose for their uploads.
 //!
-//! The id of such a file is the signature of its key, so any node finds it without an index. The last 32 bits are the id of the node that
+//! With `files.key_scope = "user"`, a file has a random id, and its record has the hash of the key. The index finds the owner's newest one.
+//!
+//! Otherwise, the id of a file is the signature of its key, so any node finds it without an index. The last 32 bits are the id of the node that
 //! has taken the file. Two nodes that accept one key without knowing of each other thus store two files, and not one over the other.
 
-use super::{Code, FileError, FileId, FileInfo, Files, Result, uploads::REPLICATION};
-use futures_util::future;
+use super::{
+    Code, FileError, FileId, FileInfo, Files, MIB, Result,
+    record::{Place, State, Stored},
+    source,
+    spool::Spool,
+    uploads::REPLICATION,
+};
+use futures_util::{StreamExt as _, TryStreamExt as _, future, stream};
+use hongyan_config::KeyScope;
 use hongyan_core::{
     log::{FactKey, Table},
     model::UserKey,
 };
+use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
+use std::sync::Arc;
 use tokio::time::Instant;
 
 /// The hexadecimal digits of an id that depend only on the key.
@@ -16,12 +28,78 @@ const SIGNED_DIGITS: usize = 24;
 /// Records that are read for a key. Each node can have added one.
 const MAX_FILES: usize = 64;
 
+/// The hash of a key that belongs to one user.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct OwnKey([u32; 2]);
+
+impl OwnKey {
+    fn of(key: &str) -> Self {
+        let hash = Sha256::digest(key);
+        Self([0, 4].map(|start| u32::from_be_bytes(std::array::from_fn(|i| hash[start + i]))))
+    }
+}
+
 impl Files {
-    /// The id for a new file with this key.
-    pub(super) async fn id_for_key(&self, user: &UserKey, key: &str) -> Result<FileId> {
-        if !self.ids_of_key(user, key).await?.is_empty() {
-            return Err(FileError::new(Code::Exists, "this key has been used. Choose another one"));
+    /// Stores the file of a page. No file is ever replaced.
+    pub(super) async fn store_with_key(
+        self: &Arc<Self>,
+        owner: UserKey,
+        key: &str,
+        name: &str,
+        spool: Spool,
+    ) -> Result<FileInfo> {
+        if self.config.key_scope == KeyScope::User {
+            let file = self.store(FileId::random(), owner, Some(OwnKey::of(key)), name, spool).await?;
+            // A node that lacks the record would answer the page's next request with an older file.
+            self.hub.settle().await;
+            return Ok(file);
         }
+        let used = self.ids_of_key(&owner, key).await?;
+        if used.is_empty() {
+            return self.store(self.id_for_key(&owner, key).await?, owner, None, name, spool).await;
+        }
+        for id in used {
+            let stored = match self.live(id).await {
+                Err(error) if matches!(error.code, Code::Gone | Code::NotFound) => continue,
+                stored => stored?,
+            };
+            if stored.owner == owner && self.has_bytes(id, &stored, &spool).await? {
+                return Ok(stored.info(id));
+            }
+        }
+        Err(FileError::new(
+            Code::Exists,
+            "this key has been used. Choose another one, or see files.key_scope",
+        ))
+    }
+
+    /// Whether a file is complete, and has the bytes of `spool`.
+    async fn has_bytes(self: &Arc<Self>, id: FileId, stored: &Stored, spool: &Spool) -> Result<bool> {
+        let size = spool.size();
+        if stored.state != State::Complete || stored.size != size {
+            return Ok(false);
+        }
+        let mut chunks = match stored.place {
+            Place::Disk(_) => self.reader(id, size).await?.stream(0..size),
+            Place::Bucket(_) => {
+                let bucket = self.bucket()?;
+                let read = move |start| bucket.read(id, start, MIB.min(size - start));
+                stream::iter((0..size).step_by(MIB as usize)).then(read).map_err(FileError::from).boxed()
+            }
+        };
+        let (file, mut start) = (spool.open().await?, 0);
+        while let Some(chunk) = chunks.try_next().await? {
+            let len = chunk.len() as u64;
+            if start + len > size || source::read(file.clone(), start, len).await? != chunk {
+                return Ok(false);
+            }
+            start += len;
+        }
+        Ok(start == size)
+    }
+
+    /// The id for the first file of an app with this key.
+    async fn id_for_key(&self, user: &UserKey, key: &str) -> Result<FileId> {
         let signature = self.key_signatures(user, key)?[0];
         // Versions without checksums look for the whole signature.
         if self.has_peer_without_checksums().await {
@@ -59,13 +137,25 @@ impl Files {
         future::select_ok(lookups).await.map(|(file, _)| file)
     }
 
+    /// The user's newest file with this as an own key, or else the files that have it in the whole app.
+    async fn candidates(&self, user: &UserKey, key: &str) -> Result<Vec<FileId>> {
+        let own = self.index.lock().newest(user, OwnKey::of(key));
+        match own {
+            Some(id) => Ok(vec![id]),
+            None => self.ids_of_key(user, key).await,
+        }
+    }
+
     /// Of the files with this key, the user's own or else the oldest. In a cluster, waits a moment for a record that is on its way.
     async fn choose_file(&self, user: &UserKey, key: &str) -> Result<FileInfo> {
+        if self.config.key_scope == KeyScope::User {
+            self.wait_for_index().await?;
+        }
         let deadline = Instant::now() + REPLICATION;
-        let mut ids = self.ids_of_key(user, key).await?;
+        let mut ids = self.candidates(user, key).await?;
         while ids.is_empty() && !self.calls.linked().is_empty() && Instant::now() < deadline {
             tokio::time::sleep(REPLICATION / 20).await;
-            ids = self.ids_of_key(user, key).await?;
+            ids = self.candidates(user, key).await?;
         }
         let files = future::join_all(ids.into_iter().map(|id| self.info(id))).await;
         let rank = |file: &Result<FileInfo>| match file {

@@ -2,7 +2,7 @@
 //!
 //! Its name is the id of the file. It does not say which nodes have the bytes, so a copy cannot bring back a deleted record.
 
-use super::{FileError, FileId, FileInfo, FilePage, Files, Result};
+use super::{FileError, FileId, FileInfo, FilePage, Files, Result, keys::OwnKey};
 use hongyan_core::{
     log::{FactKey, Table},
     model::{NodeId, UserKey},
@@ -61,6 +61,9 @@ pub(super) struct Stored {
     /// Whether it is exempt from `files.retention`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub kept: bool,
+    /// The key by which its owner finds it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub key: Option<OwnKey>,
 }
 
 impl Stored {

@@ -5,11 +5,13 @@
 
 use super::{
     Code, FileError, FileId, Files, Result,
+    bucket::Removed,
     record::{Found, Place, State, Stored},
 };
 use futures_util::{StreamExt as _, stream};
 use hongyan_core::files::{Ending, Lifetimes};
 use hongyan_core::model::UserKey;
+use hongyan_support::throttle::Throttle;
 use std::time::Duration;
 
 /// Deletions at a time. They share their commits.
@@ -103,14 +105,17 @@ impl Files {
                 stored = Stored {
                     state: State::Deleted,
                     name: String::new(),
+                    key: None,
                     place: Place::Bucket(upload),
                     ..stored
                 };
                 self.write(id, Some(&stored)).await?;
             }
             let (Some(bucket), Place::Bucket(upload)) = (&self.bucket, &stored.place) else { return Ok(()) };
-            if bucket.remove(id, upload).await.map_err(FileError::from).is_err() {
-                return Ok(());
+            let Ok(removed) = bucket.remove(id, upload).await.map_err(FileError::from) else { return Ok(()) };
+            static WARNINGS: Throttle = Throttle::new();
+            if removed == Removed::Hidden && WARNINGS.allows() {
+                tracing::warn!(%id, "the bucket keeps a version of a deleted file. Run hongyan check");
             }
         }
         self.write(id, None).await?;

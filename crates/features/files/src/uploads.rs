@@ -6,6 +6,7 @@ use super::{
     Code, FileError, FileId, FileInfo, Files, MIB, Result,
     claims::Claim,
     content::{self, SAMPLE},
+    keys::OwnKey,
     record::{Place, State, Stored},
     source::{self, Source},
     spool::Spool,
@@ -76,6 +77,7 @@ impl Files {
         &self,
         id: FileId,
         owner: UserKey,
+        key: Option<OwnKey>,
         name: &str,
         size: u64,
         claim: Option<Claim>,
@@ -93,6 +95,7 @@ impl Files {
             state: State::Uploading,
             place: Place::Disk(self.node),
             kept: false,
+            key,
         };
         {
             let mut index = self.index.lock();
@@ -130,11 +133,11 @@ impl Files {
     pub(super) async fn begin(&self, owner: UserKey, name: &str, size: u64) -> Result<(FileId, Stored)> {
         let id = FileId::random();
         if self.bucket.is_some() {
-            return Ok((id, self.create(id, owner, name, size, None).await?));
+            return Ok((id, self.create(id, owner, None, name, size, None).await?));
         }
         self.check_limits(&owner, size)?;
         self.disk.check_room(size).await?;
-        let stored = self.create(id, owner, name, size, None).await?;
+        let stored = self.create(id, owner, None, name, size, None).await?;
         self.or_remove(id, self.disk.begin(id, size).await).await?;
         Ok((id, stored))
     }
@@ -266,20 +269,15 @@ impl Files {
     }
 
     /// Stores a file that has arrived in one request.
-    ///
-    /// * `key`: the name by which the page asks for the link.
     pub(super) async fn store(
         &self,
+        id: FileId,
         owner: UserKey,
-        key: Option<&str>,
+        key: Option<OwnKey>,
         name: &str,
         mut spool: Spool,
     ) -> Result<FileInfo> {
-        let id = match key {
-            Some(key) => self.id_for_key(&owner, key).await?,
-            None => FileId::random(),
-        };
-        let stored = self.create(id, owner, name, spool.size(), spool.claim.take()).await?;
+        let stored = self.create(id, owner, key, name, spool.size(), spool.claim.take()).await?;
         let finished = self.put_whole(id, &stored, spool).await;
         Ok(self.or_remove(id, finished).await?.info(id))
     }

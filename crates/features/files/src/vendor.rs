@@ -10,7 +10,7 @@
 //! All but the form have the header `Authorization: UpToken TOKEN`. `KEY` and `NAME` are optional, and in base64url.
 
 use super::{
-    Code, FileError, Files, Result,
+    Code, FileError, FileId, Files, Result,
     blocks::{Context, MAX_BLOCKS},
     content::{self, ESCAPED},
     form,
@@ -28,6 +28,7 @@ use futures_util::{StreamExt as _, stream};
 use hongyan_core::model::UserKey;
 use percent_encoding::{percent_decode_str, utf8_percent_encode};
 use serde_json::{Value, json};
+use std::sync::Arc;
 
 const ANY_PADDING: GeneralPurposeConfig =
     GeneralPurposeConfig::new().with_decode_padding_mode(DecodePaddingMode::Indifferent);
@@ -76,7 +77,11 @@ fn decoded(text: Source<'_>) -> Source<'_> {
 }
 
 impl Files {
-    pub(super) async fn vendor_upload(&self, request: &Parts, body: &mut Source<'static>) -> Result<Value> {
+    pub(super) async fn vendor_upload(
+        self: &Arc<Self>,
+        request: &Parts,
+        body: &mut Source<'static>,
+    ) -> Result<Value> {
         let path: Vec<&str> = request.uri.path().trim_start_matches('/').split('/').collect();
         let token = credentials(&request.headers, "UpToken");
         if let ([""], Some(boundary)) = (&path[..], form::boundary(&request.headers)) {
@@ -161,7 +166,7 @@ impl Files {
 
     /// A page that has chosen no key uses `hash` as the key.
     async fn store_for_page(
-        &self,
+        self: &Arc<Self>,
         owner: UserKey,
         key: Option<String>,
         name: Option<String>,
@@ -169,7 +174,11 @@ impl Files {
         request: &Parts,
     ) -> Result<Value> {
         let key = key.filter(|key| !key.is_empty());
-        let file = self.store(owner, key.as_deref(), name.as_deref().unwrap_or_default(), spool).await?;
+        let name = name.unwrap_or_default();
+        let file = match &key {
+            Some(key) => self.store_with_key(owner, key, &name, spool).await?,
+            None => self.store(FileId::random(), owner, None, &name, spool).await?,
+        };
         Ok(json!({
             "hash": file.id.to_string(),
             "key": key.unwrap_or_else(|| file.id.to_string()),
