@@ -173,6 +173,65 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     await told('fay', 'gateway', fay);
   });
 
+  test("the application's fields pass Sygnal, which keeps strings of up to 1,024 bytes", async () => {
+    const ida = await device('ida', 'gateway', [], { app_id: 'com.example.chat' });
+    const passed = async (pushData) => {
+      await say(node, 'ann', 'ida', 'hello', { pushData });
+      const { content } = (await ida.next()).body.notification;
+      assert.equal(content.hongyan.data, pushData);
+      return Object.fromEntries(Object.entries(content).filter(([, value]) => typeof value === 'string' && Buffer.byteLength(value) <= 1024));
+    };
+    const small = await passed('order-17');
+    assert.deepEqual([small.hongyan_data, small.hongyan_kind, small.hongyan_target, small.hongyan_data_omitted], ['order-17', '1', 'ann', undefined]);
+    const large = await passed('单'.repeat(342));
+    assert.deepEqual([large.hongyan_data, large.hongyan_data_omitted], [undefined, 'true']);
+  });
+
+  /** A user with a device at each service. */
+  async function phones(user) {
+    const all = [await device(user, 'apns'), await device(user, 'fcm'), await device(user, 'gateway', [], { app_id: 'com.example.chat' })];
+    return () => Promise.all(all.map((one) => one.next()));
+  }
+
+  test('a recall replaces the text without a sound, and a read mark lowers the badge', async () => {
+    const next = await phones('jo');
+    await say(node, 'kim', 'jo', 'other');
+    await next();
+    const { messageUIDs: [{ messageUID }] } = await say(node, 'ann', 'jo', 'secret');
+    const [shown] = await next();
+    await call(node, 'message/recall', { fromUserId: 'ann', conversationType: 1, targetId: 'jo', messageUID, sentTime: shown.body.hongyan.at });
+    let [apns, fcm, gateway] = await next();
+    const notice = { title: 'Message recalled', body: 'A message was recalled' };
+    assert.deepEqual(apns.body.aps, { alert: notice, badge: 1, 'content-available': 1, 'interruption-level': 'passive', 'thread-id': '1:ann' });
+    assert.deepEqual([apns.headers['apns-collapse-id'], apns.body.hongyan.withdrawn], [shown.headers['apns-collapse-id'], 'recalled']);
+    assert.deepEqual([fcm.body.message.notification, fcm.body.message.android.notification], [notice, { tag: '1:ann', notification_count: 0 }]);
+    const { event_id: event, type, counts, prio, content } = gateway.body.notification;
+    assert.deepEqual([event, type, counts, prio, content.body, content.hongyan_id], [undefined, undefined, { unread: 1 }, 'low', undefined, messageUID]);
+
+    const laptop = await Device.connect(node, 'jo', { device: 'laptop' });
+    await laptop.ok({ t: 'read', kind: 1, target: 'kim', upto: laptop.cursor });
+    laptop.close();
+    [apns, fcm, gateway] = await next();
+    assert.deepEqual(apns.body.aps, { badge: 0, 'content-available': 1, 'thread-id': '1:kim' });
+    assert.deepEqual([apns.headers['apns-push-type'], apns.headers['apns-priority']], ['alert', '5']);
+    const { notification, data, android } = fcm.body.message;
+    assert.deepEqual([notification, data.withdrawn, data.tag, data.badge, android.priority], [undefined, 'read', '1:kim', '0', 'NORMAL']);
+    assert.deepEqual(gateway.body.notification.counts, { unread: 0 });
+  });
+
+  test('a badge is not kept for an iPhone that is offline while other messages are unread', async () => {
+    const lu = await device('lu', 'apns');
+    for (const sender of ['ann', 'kim']) {
+      await say(node, sender, 'lu', 'hello');
+      assert.ok((await lu.next()).headers['apns-expiration'] > Date.now() / 1000);
+    }
+    const laptop = await Device.connect(node, 'lu', { device: 'laptop' });
+    await laptop.ok({ t: 'read', kind: 1, target: 'ann', upto: laptop.cursor });
+    laptop.close();
+    const { headers, body } = await lu.next();
+    assert.deepEqual([headers['apns-expiration'], body.aps.badge], ['0', 1]);
+  });
+
   test('hongyan check names wrong credentials, also those of one app', () => {
     writeFileSync(file('apps.toml'), `[shop]\nfcm_credentials = "${file('apple.p8')}"\n`);
     for (const [setting, problem] of [

@@ -68,6 +68,7 @@ impl Push {
                 tickets.push(next.ticket);
             }
             let running = self.distribute(&items).await;
+            self.report_causes(&items);
             let confirmed = self.spawn(async move {
                 join_all(running).await;
                 tickets.into_iter().for_each(Ticket::finish);

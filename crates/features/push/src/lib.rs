@@ -2,7 +2,7 @@
 //!
 //! The author remembers, the owner decides. A node reads its own messages `push.delay` after it has accepted them, and hands their
 //! receivers to their owners (`author`). The owner skips what a user has seen, read or muted (`owner`), and sends one notification per
-//! conversation (`queue`, `providers`).
+//! conversation (`queue`, `providers`). It withdraws a notification whose message is read or recalled (`shown`, `withdrawal`).
 //!
 //! Until somebody registers, nothing is read, written or tracked.
 
@@ -22,7 +22,9 @@ mod recent;
 mod registrations;
 mod seen;
 mod settings;
+mod shown;
 mod threads;
+mod withdrawal;
 
 #[cfg(test)]
 mod tests;
@@ -42,6 +44,7 @@ use hongyan_hub::{
     follow,
     peer_calls::{self, PeerCalls},
 };
+use parking_lot::Mutex;
 use std::{sync::Arc, time::Duration};
 use tokio::sync::{Semaphore, mpsc};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
@@ -50,6 +53,8 @@ use tokio_util::{sync::CancellationToken, task::TaskTracker};
 const NOTIFY: peer_calls::Service = peer_calls::Service(20);
 /// Asks a node what the visible pages of some users have acknowledged.
 const SEEN: peer_calls::Service = peer_calls::Service(21);
+/// Tells a node of read marks and recalls.
+const WITHDRAW: peer_calls::Service = peer_calls::Service(22);
 
 /// The name of the log reader.
 const READER: &str = "push";
@@ -70,6 +75,8 @@ pub struct Push {
     delay: Duration,
     /// `push.preview`.
     preview: bool,
+    /// `push.withdraw`.
+    withdraws: bool,
     /// The time zone of quiet hours, in seconds east of UTC.
     utc_offset: i64,
     registered: Holders,
@@ -77,11 +84,13 @@ pub struct Push {
     /// Serialise the changes of a user's registrations.
     locks: Vec<tokio::sync::Mutex<()>>,
     seen: seen::Seen,
+    shown: Mutex<shown::Shown>,
     providers: providers::Providers,
     queue: queue::Queue,
     outcomes: outcomes::Outcomes,
     handovers: Arc<Semaphore>,
     announcements: Arc<Semaphore>,
+    withdrawals: Arc<Semaphore>,
     reads: Semaphore,
     tasks: TaskTracker,
     /// The node shuts down: send what is waiting.
@@ -115,16 +124,19 @@ impl Push {
             calls: calls.clone(),
             delay: config.push.delay,
             preview: config.push.preview,
+            withdraws: config.push.withdraw,
             utc_offset: i64::from(config.api.timezone) * 3_600,
             registered: Holders::new(Table::PUSH_REGISTRATIONS),
             ended: Holders::new(Table::ENDED_REGISTRATIONS),
             locks: (0..=u8::MAX).map(|_| tokio::sync::Mutex::new(())).collect(),
             seen: seen::Seen::default(),
+            shown: Mutex::default(),
             providers: providers::Providers::new(config)?,
             queue: queue::Queue::default(),
             outcomes: outcomes::Outcomes::default(),
             handovers: Arc::new(Semaphore::new(HANDOVERS)),
             announcements: Arc::new(Semaphore::new(announcements::MAX_RUNNING)),
+            withdrawals: Arc::new(Semaphore::new(withdrawal::MAX_RUNNING)),
             reads: Semaphore::new(READS),
             tasks: TaskTracker::new(),
             flushing: CancellationToken::new(),
@@ -143,6 +155,13 @@ impl Push {
         let weak = Arc::downgrade(&push);
         calls.answer(SEEN, move |_, users: Vec<UserId>| {
             std::future::ready(weak.upgrade().map(|push| push.seen.of(&users)).unwrap_or_default())
+        });
+        let weak = Arc::downgrade(&push);
+        calls.answer(WITHDRAW, move |_, causes: Vec<shown::Cause>| {
+            if let Some(push) = weak.upgrade() {
+                push.start_withdrawals(causes, Vec::new());
+            }
+            std::future::ready(())
         });
         Ok(push)
     }

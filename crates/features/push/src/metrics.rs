@@ -11,6 +11,8 @@ hongyan_support::metrics! {
         "hongyan_push_requests_total", "Requests to push services, by service.";
     push_failures: Family<Counter> = Family::with("service", &["webpush", "apns", "fcm", "gateway"]),
         "hongyan_push_failures_total", "Requests to push services that have failed, by service. A dead registration is no failure.";
+    push_withdrawals: Family<Counter> = Family::with("outcome", &["sent", "failed", "dropped"]),
+        "hongyan_push_withdrawals_total", "Withdrawals of notifications whose message was read or recalled, by what has become of them.";
     push_waiting: Gauge = Gauge::new(),
         "hongyan_push_waiting", "Push notifications that wait for their service.";
     push_lag: Gauge = Gauge::new(),

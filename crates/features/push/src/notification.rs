@@ -8,7 +8,7 @@ use hongyan_core::{
 };
 use hongyan_support::text::shorten;
 use serde::{Deserialize, Serialize};
-use serde_json::{Value, json};
+use serde_json::{Map, Value, json};
 use sha2::{Digest as _, Sha256};
 use std::sync::Arc;
 
@@ -33,6 +33,19 @@ const LABELS: &[(&str, [&str; 2])] = &[
 ];
 const HIDDEN_TITLE: [&str; 2] = ["New message", "新消息"];
 const HIDDEN_BODY: [&str; 2] = ["You have a new message", "你收到了一条新消息"];
+const RECALLED_TITLE: [&str; 2] = ["Message recalled", "消息已撤回"];
+const RECALLED_BODY: [&str; 2] = ["A message was recalled", "一条消息已被撤回"];
+
+/// The position of a device's language in the lists of texts.
+fn language_index(language: &str) -> usize {
+    usize::from(language.get(..2).is_some_and(|code| code.eq_ignore_ascii_case("zh")))
+}
+
+/// The title and the text that replace those of a recalled message.
+pub(super) fn recall_notice(language: &str) -> (String, String) {
+    let language = language_index(language);
+    (RECALLED_TITLE[language].into(), RECALLED_BODY[language].into())
+}
 
 /// What an owner has to know of a message.
 #[derive(Clone, Debug, Serialize, Deserialize)]
@@ -131,7 +144,7 @@ impl Digest {
         language: &str,
         preview: bool,
     ) -> (String, String) {
-        let language = usize::from(language.get(..2).is_some_and(|code| code.eq_ignore_ascii_case("zh")));
+        let language = language_index(language);
         if !preview {
             return (HIDDEN_TITLE[language].into(), HIDDEN_BODY[language].into());
         }
@@ -164,6 +177,16 @@ impl Digest {
     pub fn data(&self) -> &str {
         &self.data
     }
+}
+
+/// Why a notification is withdrawn.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Withdrawn {
+    /// The user has read its message.
+    Read,
+    /// Its message was recalled.
+    Recalled,
 }
 
 /// A notification for one device. Texts that do not apply are empty.
@@ -201,6 +224,8 @@ pub struct Notification {
     pub thread: String,
     /// APNs: whether the application is woken.
     pub wake: bool,
+    /// Set if this withdraws the notification of the message [`Self::id`].
+    pub withdrawn: Option<Withdrawn>,
 }
 
 impl Notification {
@@ -229,6 +254,9 @@ impl Notification {
         if let Some(badge) = self.badge {
             fields["badge"] = badge.into();
         }
+        if let Some(why) = self.withdrawn {
+            fields["withdrawn"] = json!(why);
+        }
         if !self.data.is_empty() {
             fields["data"] = self.data.as_str().into();
         }
@@ -240,22 +268,44 @@ impl Notification {
         fields
     }
 
+    /// [`Self::fields`] with all values as strings.
+    #[must_use]
+    pub fn strings(&self) -> Map<String, Value> {
+        let Value::Object(mut fields) = self.fields() else { return Map::new() };
+        for value in fields.values_mut().filter(|value| !value.is_string()) {
+            *value = value.to_string().into();
+        }
+        fields
+    }
+
+    /// Whether it is a withdrawal that shows nothing.
+    #[must_use]
+    pub const fn is_badge_only(&self) -> bool {
+        self.withdrawn.is_some() && self.body.is_empty()
+    }
+
+    /// The same without the payload for the application.
+    #[must_use]
+    pub fn without_data(&self) -> Self {
+        Self { data: String::new(), data_omitted: self.data_omitted || !self.data.is_empty(), ..self.clone() }
+    }
+
     /// The JSON of `render` in at most `limit` bytes. The text is shortened first. If that is not enough, the payload is left out.
     #[must_use]
     pub fn fit(&self, limit: usize, render: impl Fn(&Self) -> Value) -> Option<Vec<u8>> {
-        let mut short = Self { title: shorten(&self.title, TITLE), ..self.clone() };
-        for omit in [self.data.len() > DATA, true] {
-            if omit && !short.data.is_empty() {
-                (short.data, short.data_omitted) = (String::new(), true);
-            }
-            for length in BODY {
-                short.body = shorten(&self.body, length);
-                let json = render(&short).to_string();
-                if json.len() <= limit {
-                    return Some(json.into_bytes());
-                }
-            }
+        self.fit_with_data(limit, &render).or_else(|| self.without_data().fit_with_data(limit, &render))
+    }
+
+    /// Like [`Self::fit`], but it only shortens the text.
+    #[must_use]
+    pub fn fit_with_data(&self, limit: usize, render: impl Fn(&Self) -> Value) -> Option<Vec<u8>> {
+        if self.data.len() > DATA {
+            return None;
         }
-        None
+        let mut short = Self { title: shorten(&self.title, TITLE), ..self.clone() };
+        BODY.into_iter().find_map(|length| {
+            short.body = shorten(&self.body, length);
+            Some(render(&short).to_string().into_bytes()).filter(|json| json.len() <= limit)
+        })
     }
 }

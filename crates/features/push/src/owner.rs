@@ -12,7 +12,7 @@ use super::{
 };
 use hongyan_core::{
     log::{FactKey, GroupKey, MemberSetting, Table, Vector},
-    model::{Conversation, Flags, MessageId, Timestamp, UserId, UserKey},
+    model::{Conversation, ConversationId, Flags, MessageId, Timestamp, UserId, UserKey},
     notification::{Levels, Mention},
     read::{
         self, Shown, View,
@@ -119,8 +119,7 @@ impl Push {
         if registrations.is_empty() {
             return Ok(Err(Outcome::Unregistered));
         }
-        let group = user.sibling(&conversation.target).ok().filter(|_| !conversation.kind.is_between_two());
-        let group = group.map(|key| GroupKey::new(conversation.kind, key));
+        let group = group(user, &conversation);
         let access = group.as_ref().map(|group| read::access(view, group, user.id())).transpose()?;
         let reader = view.reader(user)?.within(access.as_ref());
         digests.retain(|digest| reader.sees_message(&digest.message));
@@ -203,6 +202,9 @@ impl Push {
         if self.apps.secret(user.app()).is_none() {
             return Ok(Some(Outcome::Banned));
         }
+        if job.notification.withdrawn.is_some() {
+            return self.obsolete_withdrawal(job).await;
+        }
         let sender = UserId::in_app(user.app(), &job.notification.sender);
         let seen = self.seen.of(&[UserId::of(&user)]);
         if job.item.is_some_and(|item| seen.iter().any(|(_, seen)| seen.covers(item))) {
@@ -230,10 +232,7 @@ impl Push {
             {
                 return Ok(Some(Outcome::Read));
             }
-            let stored = read::message(view, conversation, id, |_| true)?;
-            let is_recalled =
-                stored.is_some_and(|item| item.message().is_some_and(|of| of.flags.has(Flags::RECALLED)));
-            Ok(is_recalled.then_some(Outcome::Recalled))
+            Ok(is_recalled(view, conversation, id)?.then_some(Outcome::Recalled))
         });
         let found = found.await;
         // Checked last, because an erasure can arrive during the read.
@@ -241,7 +240,22 @@ impl Push {
     }
 }
 
-fn tag(conversation: &Conversation) -> String {
+pub(super) fn is_recalled(
+    view: View<'_>,
+    conversation: ConversationId,
+    id: MessageId,
+) -> Result<bool, StoreError> {
+    let stored = read::message(view, conversation, id, |_| true)?;
+    Ok(stored.is_some_and(|item| item.message().is_some_and(|of| of.flags.has(Flags::RECALLED))))
+}
+
+/// `None` for a conversation of two users.
+pub(super) fn group(user: &UserKey, conversation: &Conversation) -> Option<GroupKey> {
+    let key = user.sibling(&conversation.target).ok().filter(|_| !conversation.kind.is_between_two());
+    key.map(|key| GroupKey::new(conversation.kind, key))
+}
+
+pub(super) fn tag(conversation: &Conversation) -> String {
     format!("{}:{}", conversation.kind.number(), conversation.target)
 }
 

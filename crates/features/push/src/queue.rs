@@ -120,7 +120,14 @@ impl Default for Queue {
 
 impl Push {
     fn conclude(&self, job: &Job, outcome: Outcome, answer: &str) {
-        self.record(&job.to.owner, job.notification.id, Some(job.to.value.service), outcome, answer);
+        if outcome == Outcome::Sent && self.withdraws {
+            self.shown.lock().note(job);
+        }
+        if job.notification.withdrawn.is_some() {
+            self.metrics.push_withdrawals.get(outcome.word()).inc();
+        } else {
+            self.record(&job.to.owner, job.notification.id, Some(job.to.value.service), outcome, answer);
+        }
     }
 
     /// Puts a notification into its slot. Waits while its host works but has too many.
@@ -183,7 +190,10 @@ impl Push {
             let permits = (own, host.permits.acquire().await, self.queue.requests.acquire().await);
             let Some(mut waiting) = self.take(&id) else { return };
             let age = Duration::from_micros(self.hub.now().since(waiting.job.notification.at));
-            let check = !is_first || waiting.since.elapsed() > STALE || age > self.delay + STALE;
+            let is_withdrawal = waiting.job.notification.withdrawn.is_some();
+            let check =
+                !is_first || is_withdrawal || waiting.since.elapsed() > STALE || age > self.delay + STALE;
+            let started = Instant::now();
             // Boxed, because most tasks only wait.
             let answer = Box::pin(self.attempt(&waiting.job, check, failures)).await;
             drop(permits);
@@ -194,6 +204,10 @@ impl Push {
                 host.failing.store(matches!(answer.verdict, Verdict::Retry { .. }), Ordering::Relaxed);
                 let may_retry = failures + 1 < ATTEMPTS && Arc::strong_count(&host) <= HOST_SLOTS / 2;
                 retry = Box::pin(self.settle(&waiting, &answer, &device, may_retry)).await;
+            }
+            // A read mark or a recall during the request may have been reported before the notification was noted.
+            if !is_withdrawal && started.elapsed() >= self.delay {
+                self.review_late(&waiting.job);
             }
             failures = if retry.is_some() { failures + 1 } else { 0 };
             if let Some(slot) = self.queue.slots.lock().get_mut(&id) {

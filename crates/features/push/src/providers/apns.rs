@@ -92,13 +92,16 @@ impl Apns {
             (url, _) => url,
         };
         let (token, body) = (self.token()?, what.fit(MAX_PAYLOAD, payload).ok_or_else(Answer::too_large)?);
-        let (kind, priority) = if is_silent(what) { ("background", "5") } else { ("alert", "10") };
+        let kind = if is_silent(what) { "background" } else { "alert" };
+        let priority = if is_silent(what) || what.is_badge_only() { "5" } else { "10" };
+        // Apple keeps one notification for a device that is offline. A badge must not displace that of an unread message.
+        let is_kept = !what.is_badge_only() || what.badge == Some(0);
         let request = Request::post(format!("{server}/3/device/{}", device.address))
             .header(header::AUTHORIZATION, format!("bearer {token}"))
             .header("apns-topic", self.settings.apns_topic.as_str())
             .header("apns-push-type", kind)
             .header("apns-priority", priority)
-            .header("apns-expiration", jwt::now() + LIFETIME)
+            .header("apns-expiration", if is_kept { jwt::now() + LIFETIME } else { 0 })
             .header("apns-collapse-id", what.collapse_id(device));
         let response = post(&self.client, request, body, failures).await?;
         let error = hongyan_core::model::json::parse(response.body()).unwrap_or_default();
@@ -130,9 +133,21 @@ fn is_silent(what: &Notification) -> bool {
     what.wake && what.title.is_empty() && what.body.is_empty()
 }
 
+/// The `aps` of a withdrawal. It makes no sound, and wakes the application, which can remove the notification.
+pub(super) fn withdrawal(what: &Notification) -> Value {
+    let mut aps = json!({"badge": what.badge, "content-available": 1});
+    if !what.is_badge_only() {
+        aps["alert"] = json!({"title": what.title, "body": what.body});
+        aps["interruption-level"] = "passive".into();
+    }
+    aps
+}
+
 fn payload(what: &Notification) -> Value {
     let mut aps = json!({});
-    if !is_silent(what) {
+    if what.withdrawn.is_some() {
+        aps = withdrawal(what);
+    } else if !is_silent(what) {
         aps = json!({"alert": {"title": what.title, "body": what.body}, "sound": "default", "mutable-content": 1});
         if let Some(badge) = what.badge {
             aps["badge"] = badge.into();

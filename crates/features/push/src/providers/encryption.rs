@@ -10,6 +10,8 @@ use std::{any::Any, sync::Once};
 
 /// Largest plaintext in bytes. Services accept 4,096 bytes; header and tag take 102, and `ece` pads to the next multiple of 128.
 pub(super) const MAX_PLAINTEXT: usize = 3_967;
+/// The same for all services. Mozilla passes messages to Android as JSON of at most 4,096 bytes, with the body in Base64.
+pub(super) const PORTABLE_PLAINTEXT: usize = 2_815;
 
 /// Whether `bytes` are an uncompressed point of P-256.
 pub(super) fn is_public_key(bytes: &[u8]) -> bool {

@@ -1,6 +1,6 @@
 //! Firebase Cloud Messaging (HTTP v1). The key of a service account signs a request for an access token (RFC 7523).
 
-use super::{Answer, LIFETIME, Verdict, jwt, post};
+use super::{Answer, LIFETIME, Verdict, apns, jwt, post};
 use crate::{Registration, notification::Notification};
 use anyhow::{Context as _, anyhow};
 use aws_lc_rs::signature::RsaKeyPair;
@@ -10,7 +10,7 @@ use hongyan_http::{
     http::{Request, Uri, header},
 };
 use serde::Deserialize;
-use serde_json::{Map, Value, json};
+use serde_json::{Value, json};
 use std::time::{Duration, Instant};
 
 const SERVER: &str = "https://fcm.googleapis.com";
@@ -167,11 +167,10 @@ fn is_dead(error: &Value) -> bool {
 }
 
 fn message(to: &Registration, what: &Notification) -> Value {
-    let (fields, collapse) = (what.fields(), what.collapse_id(to));
-    // All values of `data` have to be strings.
-    let text = |value: &Value| Value::String(value.as_str().map_or_else(|| value.to_string(), str::to_owned));
-    let data: Map<String, Value> =
-        fields.as_object().into_iter().flatten().map(|(name, value)| (name.clone(), text(value))).collect();
+    if what.withdrawn.is_some() {
+        return withdrawal(to, what);
+    }
+    let collapse = what.collapse_id(to);
     let (mut android, mut aps) =
         (json!({"tag": what.tag, "default_sound": true}), json!({"sound": "default"}));
     if let Some(badge) = what.badge {
@@ -182,8 +181,25 @@ fn message(to: &Registration, what: &Notification) -> Value {
     json!({"message": {
         "token": to.address,
         "notification": {"title": what.title, "body": what.body},
-        "data": data,
+        "data": what.strings(),
         "android": {"priority": "HIGH", "ttl": format!("{LIFETIME}s"), "collapse_key": collapse, "notification": android},
         "apns": {"headers": {"apns-collapse-id": collapse}, "payload": {"aps": aps}},
     }})
+}
+
+/// Its priority is normal, because Android lowers that of an app whose urgent messages show nothing.
+fn withdrawal(to: &Registration, what: &Notification) -> Value {
+    let headers =
+        json!({"apns-collapse-id": what.collapse_id(to), "apns-push-type": "alert", "apns-priority": "5"});
+    let mut message = json!({
+        "token": to.address,
+        "data": what.strings(),
+        "android": {"priority": "NORMAL", "ttl": format!("{LIFETIME}s")},
+        "apns": {"headers": headers, "payload": {"aps": apns::withdrawal(what)}},
+    });
+    if !what.is_badge_only() {
+        message["notification"] = json!({"title": what.title, "body": what.body});
+        message["android"]["notification"] = json!({"tag": what.tag, "notification_count": what.unread});
+    }
+    json!({"message": message})
 }

@@ -14,6 +14,8 @@ use serde_json::{Value, json};
 const PATH: &str = "/_matrix/push/v1/notify";
 /// Largest request without the device's token, in bytes. The vendors' services accept about as much.
 const MAX_PAYLOAD: usize = 4_096;
+/// Sygnal cuts longer strings, in bytes.
+const MAX_STRING: usize = 1_024;
 
 pub(super) struct Gateway(Uri);
 
@@ -61,20 +63,36 @@ fn notification(to: &Record<Registration>, what: &Notification) -> Value {
         "pushkey": to.value.address,
         "pushkey_ts": to.at.millis() / 1_000,
         "data": {},
-        "tweaks": {"sound": "default", "highlight": what.mentioned},
     });
     let mut notification = json!({
-        "event_id": what.id.to_string(),
         "room_id": what.tag,
-        "type": "m.room.message",
-        "sender": what.sender,
-        "sender_display_name": what.title,
-        "prio": "high",
-        "content": {"msgtype": "m.text", "body": what.body, "hongyan": what.fields()},
+        "prio": "low",
+        "content": content(what),
         "devices": [device],
     });
+    // Without an event, a gateway only updates the counts.
+    if what.withdrawn.is_none() {
+        notification["event_id"] = what.id.to_string().into();
+        notification["type"] = "m.room.message".into();
+        notification["sender"] = (*what.sender).into();
+        notification["sender_display_name"] = what.title.as_str().into();
+        notification["prio"] = "high".into();
+        notification["content"]["msgtype"] = "m.text".into();
+        notification["content"]["body"] = what.body.as_str().into();
+        notification["devices"][0]["tweaks"] = json!({"sound": "default", "highlight": what.mentioned});
+    }
     if let Some(badge) = what.badge {
         notification["counts"] = json!({"unread": badge});
     }
     json!({"notification": notification})
+}
+
+/// The fields for the application. Sygnal passes on only the strings of `content`, so each field is also a string of its own.
+fn content(what: &Notification) -> Value {
+    let mut content = json!({"hongyan": what.fields()});
+    let strings = if what.data.len() > MAX_STRING { what.without_data().strings() } else { what.strings() };
+    for (name, text) in strings {
+        content[format!("hongyan_{name}")] = text;
+    }
+    content
 }

@@ -135,6 +135,15 @@ pub(super) fn host(to: &Record<Registration>) -> String {
     }
 }
 
+/// Whether a notification takes the place of an earlier one with its tag on this device.
+pub(super) fn replaces(to: &Registration) -> bool {
+    match to.service {
+        Service::WebPush => webpush::replaces(to),
+        Service::Apns | Service::Fcm => true,
+        Service::Gateway => false,
+    }
+}
+
 /// The services that need an operator's settings.
 struct Configured {
     apns: Option<apns::Apns>,

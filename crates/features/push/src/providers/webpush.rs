@@ -11,7 +11,7 @@ use hongyan_config::Config;
 use hongyan_core::{log::Table, model::UserKey, store::StoreError};
 use hongyan_http::{
     Client, Options,
-    http::{Request, Uri, header},
+    http::{Request, StatusCode, Uri, header},
 };
 use hongyan_hub::{Hub, NotRegistered};
 use parking_lot::Mutex;
@@ -20,8 +20,6 @@ use std::{collections::HashMap, sync::Arc};
 
 /// Lifetime of a token in seconds. The limit is 24 hours. It is used for half of this time.
 const TOKEN_LIFETIME: u64 = 12 * 3_600;
-/// Apple refuses tokens without a contact on a real domain.
-const NO_CONTACT: &str = "mailto:push@example.com";
 
 /// Decodes Base64 in either alphabet, with or without padding. Empty if it is invalid.
 pub(super) fn decode(text: &str) -> Vec<u8> {
@@ -38,6 +36,43 @@ pub(super) fn origin(url: &Uri) -> String {
     }
 }
 
+fn is_below(endpoint: &Uri, domain: &str) -> bool {
+    endpoint
+        .host()
+        .is_some_and(|host| format!(".{}", host.to_ascii_lowercase()).ends_with(&format!(".{domain}")))
+}
+
+/// Whether the service is FCM. It passes a device 20 collapsible messages, and then one in three minutes.
+fn throttles_topics(endpoint: &Uri) -> bool {
+    is_below(endpoint, "googleapis.com") || is_below(endpoint, "google.com")
+}
+
+/// Whether the browser replaces a notification with the same tag. Safari does not.
+pub(super) fn replaces(to: &Registration) -> bool {
+    to.address.parse().is_ok_and(|endpoint| !is_below(&endpoint, "push.apple.com"))
+}
+
+/// The plaintext to send, and the one for a service that finds it too large. Only the application's data makes it exceed what all services accept.
+fn payloads(to: &Registration, what: &Notification) -> Option<(Vec<u8>, Option<Vec<u8>>)> {
+    let render = |what: &Notification| {
+        let mut payload = what.fields();
+        payload["title"] = what.title.as_str().into();
+        payload["body"] = what.body.as_str().into();
+        if !to.url.is_empty() {
+            payload["url"] = to.url.as_str().into();
+        }
+        payload
+    };
+    if let Some(whole) = what.fit_with_data(encryption::PORTABLE_PLAINTEXT, render) {
+        return Some((whole, None));
+    }
+    let without_data = what.fit(encryption::PORTABLE_PLAINTEXT, render);
+    match what.fit_with_data(encryption::MAX_PLAINTEXT, render) {
+        Some(large) => Some((large, without_data)),
+        None => Some((without_data?, None)),
+    }
+}
+
 pub(super) struct WebPush {
     pub options: Options,
     client: Client,
@@ -50,15 +85,10 @@ pub(super) struct WebPush {
 
 impl WebPush {
     pub fn new(config: &Config, options: Options) -> Self {
-        let contact = match (config.push.contact.as_str(), config.mesh.public_url.as_str()) {
-            ("", url) if url.starts_with("https://") => url,
-            ("", _) => NO_CONTACT,
-            (contact, _) => contact,
-        };
         Self {
             client: Client::new(options.clone()),
             options,
-            contact: contact.into(),
+            contact: config.push_contact().into(),
             keys: Mutex::default(),
             creating: tokio::sync::Mutex::new(()),
             tokens: Mutex::default(),
@@ -119,26 +149,26 @@ impl WebPush {
             text: "cannot read the key".into(),
         })?;
         let endpoint: Uri = to.address.parse().map_err(Answer::failed)?;
-        let payload = what.fit(encryption::MAX_PLAINTEXT, |what| {
-            let mut payload = what.fields();
-            payload["title"] = what.title.as_str().into();
-            payload["body"] = what.body.as_str().into();
-            if !to.url.is_empty() {
-                payload["url"] = to.url.as_str().into();
+        let authorization = self.authorization(&key, &to.key, &origin(&endpoint))?;
+        let send = |payload: Vec<u8>| {
+            let body =
+                encryption::encrypt(&decode(&to.p256dh), &decode(&to.auth), &payload).map_err(Answer::failed);
+            let mut request = Request::post(endpoint.clone())
+                .header(header::AUTHORIZATION, &authorization)
+                .header(header::CONTENT_TYPE, "application/octet-stream")
+                .header(header::CONTENT_ENCODING, "aes128gcm")
+                .header("ttl", LIFETIME)
+                .header("urgency", if what.withdrawn.is_some() { "normal" } else { "high" });
+            if !throttles_topics(&endpoint) {
+                request = request.header("topic", what.collapse_id(to));
             }
-            payload
-        });
-        let payload = payload.ok_or_else(Answer::too_large)?;
-        let body =
-            encryption::encrypt(&decode(&to.p256dh), &decode(&to.auth), &payload).map_err(Answer::failed)?;
-        let request = Request::post(endpoint.clone())
-            .header(header::AUTHORIZATION, self.authorization(&key, &to.key, &origin(&endpoint))?)
-            .header(header::CONTENT_TYPE, "application/octet-stream")
-            .header(header::CONTENT_ENCODING, "aes128gcm")
-            .header("ttl", LIFETIME)
-            .header("urgency", "high")
-            .header("topic", what.collapse_id(to));
-        let response = post(&self.client, request, body, failures).await?;
+            async move { post(&self.client, request, body?, failures).await }
+        };
+        let (first, smaller) = payloads(to, what).ok_or_else(Answer::too_large)?;
+        let mut response = send(first).await?;
+        if let Some(smaller) = smaller.filter(|_| response.status() == StatusCode::PAYLOAD_TOO_LARGE) {
+            response = send(smaller).await?;
+        }
         let verdict = match response.status().as_u16() {
             200..=299 => Verdict::Sent,
             404 | 410 => Verdict::Gone,
@@ -160,4 +190,24 @@ async fn oldest_key(hub: &Hub) -> Result<Option<String>, StoreError> {
 fn new_key() -> Option<(String, String)> {
     let key = EcdsaKeyPair::generate(&ECDSA_P256_SHA256_FIXED_SIGNING).ok()?;
     Some((base64(key.public_key().as_ref()), base64(key.to_pkcs8v1().ok()?.as_ref())))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn google_gets_no_topic_and_safari_replaces_nothing() {
+        for (host, has_topic, is_replaced) in [
+            ("fcm.googleapis.com", false, true),
+            ("JMT17.google.com", false, true),
+            ("updates.push.services.mozilla.com", true, true),
+            ("web.push.apple.com", true, false),
+            ("notgoogle.com", true, true),
+        ] {
+            let to = Registration { address: format!("https://{host}/send/1"), ..Registration::default() };
+            assert_eq!(!throttles_topics(&to.address.parse().unwrap()), has_topic, "{host}");
+            assert_eq!(replaces(&to), is_replaced, "{host}");
+        }
+    }
 }
