@@ -16,7 +16,7 @@
 
   /**
    * @typedef {{title: string, body: string, user: string, tag?: string, kind?: number, target?: string, unread?: number, badge?: number,
-   *   at?: number, data?: string, url?: string}} Payload
+   *   at?: number, data?: string, url?: string, withdrawn?: string}} Payload
    */
 
   /** @param {any} data of a push event @returns {Payload | null} null: it is from another sender */
@@ -33,7 +33,9 @@
   async function show(payload) {
     const { title, body, kind, target, unread = 0, badge, at } = payload;
     const tag = payload.tag ?? (target === undefined ? 'hongyan' : `${kind}:${target}`);
-    const options = { ...worker.hongyanPush, body, tag, renotify: true, timestamp: at, data: { hongyan: payload } };
+    // The notice of a recall replaces a notification without alerting the user again.
+    const alert = payload.withdrawn ? { renotify: false, silent: true, vibrate: undefined } : { renotify: true };
+    const options = { ...worker.hongyanPush, ...alert, body, tag, timestamp: at, data: { hongyan: payload } };
     await worker.registration.showNotification(unread > 1 ? `${title} (${unread > 999 ? '999+' : unread})` : title, options);
     if (badge !== undefined) await worker.navigator.setAppBadge?.(badge).catch(() => {});
   }
