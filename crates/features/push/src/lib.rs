@@ -18,6 +18,7 @@ mod outcomes;
 mod owner;
 mod providers;
 mod queue;
+mod quiet_hours;
 mod recent;
 mod registrations;
 mod seen;
@@ -31,6 +32,7 @@ pub use admin::{PushStatus, ServiceStatus, Tested};
 pub use announcements::{Alert, Announcement, Audience, Platforms, TagFilter, TagItem};
 pub use hongyan_interfaces::push::{Ended, Registration, Removal, Service};
 pub use outcomes::{Outcome, Recent};
+pub use quiet_hours::QuietHours;
 pub use registrations::MAX_REGISTRATIONS;
 
 use holders::Holders;

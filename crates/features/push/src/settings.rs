@@ -1,37 +1,13 @@
 //! Users' settings that concern notifications.
 
-use super::Outcome;
+use super::{Outcome, QuietHours};
 use hongyan_core::{
     account::Account,
-    log::Table,
     model::{Conversation, Timestamp, UserKey},
     notification::{Level, Levels, Mention},
-    read::{View, records},
+    read::View,
     store::StoreError,
 };
-use serde::{Deserialize, Serialize};
-
-const DAY: i64 = 86_400;
-
-/// A daily period with fewer notifications.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct QuietHours {
-    /// Its begin, in seconds after midnight.
-    pub start: u32,
-    /// Its length.
-    pub minutes: u32,
-    /// The level during this time.
-    pub level: Level,
-}
-
-impl QuietHours {
-    /// Whether `now` is within the period. `utc_offset` is in seconds east of UTC.
-    #[must_use]
-    pub fn contains(&self, now: Timestamp, utc_offset: i64) -> bool {
-        let seconds = (now.0 / 1_000_000).cast_signed() + utc_offset;
-        (seconds - i64::from(self.start)).rem_euclid(DAY) < i64::from(self.minutes) * 60
-    }
-}
 
 /// What restricts a user's notifications at one time.
 pub(super) struct Restrictions {
@@ -50,7 +26,7 @@ impl Restrictions {
         conversation: Option<&Conversation>,
         (now, utc_offset): (Timestamp, i64),
     ) -> Result<Self, StoreError> {
-        let quiet = records::get::<QuietHours>(view, Table::QUIET_HOURS, user, "")?;
+        let quiet = QuietHours::read(view, user)?;
         let levels = conversation.map(|of| Levels::read(view, user, of)).transpose()?;
         Ok(Self {
             banned: Account::read(view, user)?.denies(now).is_some(),

@@ -1,7 +1,7 @@
 use crate::{
     notification::{Digest, Notification},
     providers::retry_after,
-    settings::QuietHours,
+    quiet_hours::QuietHours,
 };
 use hongyan_core::{
     log::{Body, Item, ItemId, Series},
@@ -26,7 +26,7 @@ fn retry_after_is_seconds_or_a_date() {
 
 #[test]
 fn quiet_hours_span_midnight_in_their_time_zone() {
-    let night = QuietHours { start: 22 * 3_600, minutes: 8 * 60, level: 5.into() };
+    let night = QuietHours::new(22 * 3_600, 8 * 60, 5.into());
     let quiet = |offset: i64| -> Vec<u64> {
         (0..24)
             .filter(|hour| night.contains(Timestamp::from_millis((240 + hour) * 3_600_000), offset * 3_600))

@@ -1,6 +1,6 @@
 //! Users' settings for push notifications: quiet hours, names for other users, and levels for kinds of conversations.
 
-use crate::settings::QuietHours;
+use crate::QuietHours;
 use hongyan_core::{
     log::Table,
     model::{UserKey, check_id},
@@ -32,14 +32,8 @@ impl Parameter for TimeOfDay {
 
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
         let Some(text) = params.text(name)? else { return Ok(None) };
-        let parts: Option<Vec<u32>> = text.trim().split(':').map(|part| part.parse().ok()).collect();
-        match parts.as_deref() {
-            Some(&[hour @ 0..24, minute @ 0..60]) => Ok(Some(Self(hour * 3_600 + minute * 60))),
-            Some(&[hour @ 0..24, minute @ 0..60, second @ 0..60]) => {
-                Ok(Some(Self(hour * 3_600 + minute * 60 + second)))
-            }
-            _ => Err(ApiError::parameter(name, "must be a time of day, such as 22:30:00")),
-        }
+        let invalid = || ApiError::parameter(name, "must be a time of day, such as 22:30:00");
+        Ok(Some(Self(QuietHours::parse_start(&text).ok_or_else(invalid)?)))
     }
 }
 
@@ -51,7 +45,7 @@ call! {
         /// When they begin, as `HH:MM:SS` in the time zone of `api.timezone`.
         start: TimeOfDay = "startTime",
         /// Their length in minutes.
-        minutes: Number<1, 1_440> = "period",
+        minutes: Number<1, { QuietHours::MAX_MINUTES as u64 }> = "period",
         /// Notifications during this time. 1 (default): only for mentions. 5: none.
         level: Option<Level> = "level",
     }
@@ -60,9 +54,8 @@ call! {
 
 impl SetQuietHours {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let level = self.level.filter(|level| *level != Level::Unset).unwrap_or(Level::Mentions);
-        let hours = QuietHours { start: self.start.0, minutes: self.minutes.0 as u32, level };
-        context.hub.set_record(Table::QUIET_HOURS, &self.user, "", Some(&hours)).await?;
+        let hours = QuietHours::new(self.start.0, self.minutes.0 as u32, self.level.unwrap_or_default());
+        QuietHours::write(&context.hub, &self.user, Some(&hours)).await?;
         Ok(Fields::none())
     }
 }
@@ -78,29 +71,32 @@ call! {
 
 impl RemoveQuietHours {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.hub.set_record(Table::QUIET_HOURS, &self.user, "", None::<&QuietHours>).await?;
+        QuietHours::write(&context.hub, &self.user, None).await?;
         Ok(Fields::none())
     }
 }
 
 call! {
-    /// Returns a user's quiet hours. `data` is empty if there are none.
+    /// Returns a user's quiet hours. `data` is empty if there are none. It has `timezone` if a client has set them in a zone of its own.
     QuietHoursOf("user/blockPushPeriod/get") {
         /// The user.
         user: UserKey = "userId",
     }
-    response: r#"{"data":{"startTime":"22:30:00","period":480,"unPushLevel":1}}"#
+    response: r#"{"data":{"startTime":"22:30:00","period":480,"level":1,"unPushLevel":1}}"#
 }
 
 impl QuietHoursOf {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let data = match context.hub.record::<QuietHours>(Table::QUIET_HOURS, &self.user, "").await? {
-            None => json!({}),
-            Some(QuietHours { start, minutes, level }) => {
-                let start = format!("{:02}:{:02}:{:02}", start / 3_600, start / 60 % 60, start % 60);
-                json!({"startTime": start, "period": minutes, "unPushLevel": level})
-            }
+        let Some(hours) = context.hub.read(move |view| QuietHours::read(view, &self.user)).await? else {
+            return Ok(Fields::none().with("data", json!({})));
         };
+        // The Java SDK reads `level`, and the Go SDK `unPushLevel`.
+        let mut data = json!({
+            "startTime": hours.start_text(), "period": hours.minutes, "level": hours.level, "unPushLevel": hours.level,
+        });
+        if let Some(zone) = hours.zone {
+            data["timezone"] = zone.into();
+        }
         Ok(Fields::none().with("data", data))
     }
 }
