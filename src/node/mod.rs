@@ -249,7 +249,7 @@ impl Node {
         let (api, documents) = services.server_api(api::Options::from_config(&config));
         let pages = edge
             .router()
-            .merge(rong::routes(&edge, vendor))
+            .merge(rong::routes(&edge, vendor.clone()))
             .merge(services.routes(&edge))
             .merge(documents)
             .fallback(axum::routing::get(assets::serve));
@@ -267,6 +267,7 @@ impl Node {
 
         services.tasks(&edge, &mut tasks);
         tasks.spawn("idle_sessions", &edge, Edge::end_idle_sessions);
+        tasks.spawn("vendor_sessions", &(vendor, hub.clone()), |(vendor, hub)| vendor.follow(hub));
         if config.sample_group_on()
             && let Some(app) = edge.local_app()
         {

@@ -4,7 +4,7 @@ use super::Hub;
 use futures_util::{FutureExt as _, future::select_all};
 use hongyan_core::{
     log::{Body, FactKey, Item, Table},
-    model::UserKey,
+    model::{Kind, UserKey},
 };
 use hongyan_support::throttle::Throttle;
 use parking_lot::Mutex;
@@ -21,7 +21,7 @@ const WAITING: usize = 1_024;
 /// The additional pause after a watcher has failed.
 const RETRY: Duration = Duration::from_secs(1);
 
-/// A change of one table, or of the registrations of users.
+/// A change of one table, of the registrations of users, or of what members have read.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Change {
     /// A write of the record with this owner and name was stored. A later write may have replaced it, so read the record.
@@ -131,6 +131,7 @@ impl Watch {
 enum Watched {
     Table(Table),
     Registrations,
+    GroupReads,
 }
 
 /// The subscriptions of a node.
@@ -142,7 +143,7 @@ impl Watchers {
         Changes(self.0.lock().entry(what).or_insert_with(|| broadcast::Sender::new(WAITING)).subscribe())
     }
 
-    /// Announces the records and registrations among items that were stored.
+    /// Announces the records, registrations and read marks of groups among items that were stored.
     pub fn stored(&self, items: &[Arc<Item>]) {
         for item in items {
             match &item.body {
@@ -151,6 +152,9 @@ impl Watchers {
                 }
                 Body::Fact(FactKey::Registered(user), _) => {
                     self.announce(Watched::Registrations, user, Arc::default());
+                }
+                Body::Read(mark) if mark.conversation.kind == Kind::Group => {
+                    self.announce(Watched::GroupReads, &mark.user, mark.conversation.target.clone());
                 }
                 _ => {}
             }
@@ -176,6 +180,12 @@ impl Hub {
     #[must_use]
     pub fn registrations(&self) -> Changes {
         self.inner.watchers.subscribe(Watched::Registrations)
+    }
+
+    /// The read marks of groups from now on. Each change has the reader as its owner, and the group as its name.
+    #[must_use]
+    pub fn group_reads(&self) -> Changes {
+        self.inner.watchers.subscribe(Watched::GroupReads)
     }
 }
 

@@ -94,6 +94,9 @@ pub struct RecallMarks {
     pub admin: bool,
     /// The message disappears without a notice in its place.
     pub delete: bool,
+    /// See [`Marks::keeps_last`]. An optional field of the item, after the other marks.
+    #[serde(skip)]
+    pub keeps_last: bool,
 }
 
 /// The users, the conversation and the message of an item. Computed once, because the ids are hashes.
@@ -390,9 +393,13 @@ fn decode(bytes: &[u8]) -> Option<Body> {
                 (push.options, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
             }
             (message.marks, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
-            message.marks.streamed = postcard::from_bytes(optional).unwrap_or_default();
+            (message.marks.streamed, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
+            message.marks.keeps_last = postcard::from_bytes(optional).unwrap_or_default();
         }
-        Body::Recall(recall) => recall.marks = postcard::from_bytes(optional).unwrap_or_default(),
+        Body::Recall(recall) => {
+            (recall.marks, optional) = postcard::take_from_bytes(optional).unwrap_or_default();
+            recall.marks.keeps_last = postcard::from_bytes(optional).unwrap_or_default();
+        }
         Body::Amendment(amendment) => amendment.locks = postcard::from_bytes(optional).unwrap_or_default(),
         Body::Read(_) | Body::Fact(..) | Body::Membership(_) | Body::Unreadable => {}
     }
@@ -415,12 +422,18 @@ fn encode(id: ItemId, body: &Body) -> Result<Bytes, postcard::Error> {
             if has_marks {
                 bytes = postcard::to_extend(marks, bytes)?;
             }
-            if marks.streamed {
+            if marks.streamed || marks.keeps_last {
+                bytes = postcard::to_extend(&marks.streamed, bytes)?;
+            }
+            if marks.keeps_last {
                 bytes = postcard::to_extend(&true, bytes)?;
             }
         }
         Body::Recall(Recall { marks, .. }) if *marks != RecallMarks::default() => {
             bytes = postcard::to_extend(marks, bytes)?;
+            if marks.keeps_last {
+                bytes = postcard::to_extend(&true, bytes)?;
+            }
         }
         Body::Amendment(amendment) if amendment.locks => bytes = postcard::to_extend(&true, bytes)?,
         _ => {}

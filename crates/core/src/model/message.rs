@@ -80,6 +80,9 @@ pub struct Marks {
     /// The message has ended a stream. An optional field of the item, after the other marks.
     #[serde(skip)]
     pub streamed: bool,
+    /// RongCloud's SDKs do not show it as the last message of its conversation. An optional field of the item, after `streamed`.
+    #[serde(skip)]
+    pub keeps_last: bool,
 }
 
 impl Marks {

@@ -247,37 +247,53 @@ pub fn members(view: View<'_>, group: &GroupKey, after: &str, limit: usize) -> R
     }
 }
 
-/// Ids of the members who have read a message of a group, and the number of members who have received it. `None` if there are more
-/// than `max` members.
+/// Who has read a message of a group.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Readers {
+    /// The members who have read it, and when each of them last marked the group as read.
+    pub users: Vec<(Arc<str>, Timestamp)>,
+    /// The number of members who have received it.
+    pub total: usize,
+}
+
+/// The readers of each of these messages of a group. `None` if there are more than `max` members.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn readers(
     view: View<'_>,
     group: &GroupKey,
-    message: &Item,
+    messages: &[&Item],
     max: usize,
-) -> Result<Option<(Vec<Arc<str>>, usize)>> {
+) -> Result<Option<Vec<Readers>>> {
     let (members, more) = members(view, group, "", max)?;
     if more {
         return Ok(None);
     }
     let since = dismissed(view, group)?;
-    let mut receivers = Vec::new();
-    for (id, joined) in members {
+    let keys: Vec<_> = members.iter().map(|(id, _)| FactKey::ReadUpto(group.clone(), id.clone())).collect();
+    let mut all = vec![Readers::default(); messages.len()];
+    for ((id, joined), mark) in members.into_iter().zip(view.store.facts_of(&keys)?) {
         let Ok(user) = group.key.sibling(&id) else { continue };
-        // The usual case needs no read: the user has been a member since before the message.
-        let access = if (joined.max(since)) <= message.at() { None } else { Some(access(view, group, &id)?) };
-        if message.message().is_some_and(|of| of.from != user)
-            && view.reader(&user)?.within(access.as_ref()).sees(message)
-        {
-            receivers.push(id);
+        // The usual case needs no read: the user has been a member since before the messages.
+        let is_earlier = |message: &Item| message.at() < joined.max(since);
+        let needs_access = messages.iter().any(|message| is_earlier(message));
+        let access = needs_access.then(|| access(view, group, &id)).transpose()?;
+        let reader = view.reader(&user)?;
+        for (message, readers) in messages.iter().zip(&mut all) {
+            let reader = reader.within(access.as_ref().filter(|_| is_earlier(message)));
+            if message.message().is_none_or(|of| of.from == user) || !reader.sees(message) {
+                continue;
+            }
+            readers.total += 1;
+            if let Some(Fact { at, value: Some(FactValue::Vector(read)) }) = &mark
+                && read.covers(message.id)
+            {
+                readers.users.push((id.clone(), *at));
+            }
         }
     }
-    let keys: Vec<_> = receivers.iter().map(|user| FactKey::ReadUpto(group.clone(), user.clone())).collect();
-    let has_read = |fact: &Option<Fact>| matches!(fact, Some(Fact { value: Some(FactValue::Vector(read)), .. }) if read.covers(message.id));
-    let readers = receivers.into_iter().zip(view.store.facts_of(&keys)?).filter(|(_, read)| has_read(read));
-    Ok(Some((readers.map(|(user, _)| user).collect(), keys.len())))
+    Ok(Some(all))
 }
 
 /// An attribute of a chatroom.

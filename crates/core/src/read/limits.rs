@@ -299,5 +299,7 @@ fn only_members_who_have_received_a_message_can_have_read_it() {
     let marks = ["bo", "cy"].map(|name| mark(&mut east, name, Kind::Group, "club", &node.end.vector, 4));
     node.add(marks.into(), Timestamp::from_millis(4));
     let club = GroupKey::new(Kind::Group, user("club"));
-    assert_eq!(readers(node.view(), &club, &message, 10).unwrap(), Some((vec!["bo".into()], 2)));
+    let found = readers(node.view(), &club, &[&message], 10).unwrap().unwrap().remove(0);
+    assert_eq!(found.users.iter().map(|(user, _)| &**user).collect::<Vec<_>>(), ["bo"]);
+    assert_eq!(found.total, 2);
 }

@@ -38,9 +38,9 @@ pub use copies::{message, receivers};
 pub use directory::{Profile, banned, blocks, cluster, profile, users};
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
-    Attribute, Member, Settings, all_classes, all_settings, attributes, classes, dismissed, group_name,
-    group_setting, groups_with, invitations, is_muted, member_setting, members, members_with, muted_in_all,
-    readers, settings, valid_facts,
+    Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, classes, dismissed,
+    group_name, group_setting, groups_with, invitations, is_muted, member_setting, members, members_with,
+    muted_in_all, readers, settings, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use memberships::{

@@ -45,6 +45,8 @@ parameters! {
         mentioned: Option<bool> = "isMentioned",
         /// 1: clients can neither edit the message nor change its expansion, not even those of the sender. Default: 0.
         locked: Option<bool> = "locked",
+        /// 1: in RongCloud's SDKs, the conversation list keeps showing the previous message. Default: 0.
+        keeps_last: Option<bool> = "disableUpdateLastMsg",
         /// A key that makes it safe to repeat the call. If the sender has sent this message to a receiver with the same key within the
         /// last minute, it is not sent again, and the response has its id. A different message with that key is refused. 0: no key.
         key: Option<RepeatKey> = "msgRandom",
@@ -101,6 +103,7 @@ impl Message {
             include_sender: None,
             mentioned: None,
             locked: None,
+            keeps_last: None,
             key: None,
         }
     }
@@ -124,6 +127,7 @@ impl Message {
             ),
             only: Arc::default(),
             locked: self.locked.unwrap_or(false),
+            keeps_last: self.keeps_last.unwrap_or(false),
             check_allowed: false,
             key: self.key.map(|key| key.0),
         }
@@ -175,6 +179,8 @@ pub struct Batch {
     pub only: Arc<[Arc<str>]>,
     /// See [`Marks::locked`].
     pub locked: bool,
+    /// See [`Marks::keeps_last`].
+    pub keeps_last: bool,
     /// Whether receivers who have blocked the sender are omitted.
     pub check_allowed: bool,
     /// `msgRandom`.
@@ -195,6 +201,7 @@ impl Batch {
             push: None,
             only: Arc::default(),
             locked: false,
+            keeps_last: false,
             check_allowed: false,
             key: None,
         }
@@ -262,7 +269,7 @@ impl Batch {
                     .with(Flags::FROM_SERVER, true),
                 push: self.push.clone(),
                 only: self.only.clone(),
-                marks: Marks { locked: self.locked, ..Marks::default() },
+                marks: Marks { locked: self.locked, keeps_last: self.keeps_last, ..Marks::default() },
                 check_allowed: self.check_allowed,
                 again,
                 follows: None,
