@@ -141,7 +141,9 @@ test('the log of an hour has all messages of the app, until it is deleted', asyn
   const [first, second, ...rest] = await download(link);
   assert.match(first.dateTime, /^\d{4}-\d\d-\d\d \d\d:\d\d:\d\d\.\d{3}$/);
   const common = { appId: 'other', fromUserId: 'ann', targetId: 'bo', targetType: 1, GroupId: '', classname: 'RC:TxtMsg' };
-  assert.deepEqual(first, { ...common, content: { content: '你好\n' }, dateTime: first.dateTime, msgUID: sent.id });
+  assert.deepEqual(first, { ...common, content: { content: '你好\n' }, dateTime: first.dateTime, timestamp: first.timestamp, msgUID: sent.id, source: 'Websocket' });
+  assert.equal(first.timestamp, Date.parse(`${first.dateTime}+08:00`));
+  assert.equal(second.source, 'Server');
   assert.deepEqual([second.GroupId, second.content, rest.length], ['club', { a: 1 }, 3000]);
   assert.deepEqual([await url(hour(Date.now() - 3_600_000)), await url(hour(Date.now() + 3_600_000)), await url('2018030613')], ['', '', '']);
   assert.equal((await fetch(link.replace('/logs/AA', '/logs/AB'))).status, 403);

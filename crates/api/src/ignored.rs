@@ -9,10 +9,6 @@ const PRIVATE_STATUS: &str = "statusmessage/private/publish";
 const GROUP_STATUS: &str = "statusmessage/group/publish";
 const RECALL: &str = "message/recall";
 
-/// The calls that can send a message with `bindNotifyMsg`.
-const GROUP_CHANGES: &[&str] =
-    &["group/create", "group/join", "group/quit", "group/dismiss", "group/refresh"];
-
 /// All of them.
 pub const IGNORED: &[Ignored] = &[
     Ignored {
@@ -29,16 +25,6 @@ pub const IGNORED: &[Ignored] = &[
         names: &["expansion", "extraContent"],
         paths: &[SYSTEM, "message/system/publish_template"],
         why: "System messages have no expansion.",
-    },
-    Ignored {
-        names: &["disableUpdateLastMsg"],
-        paths: &[PRIVATE, GROUP, SYSTEM, RECALL],
-        why: "The conversation list shows the newest stored message.",
-    },
-    Ignored {
-        names: &["disableUpdateLastMsg"],
-        paths: GROUP_CHANGES,
-        why: "The message of `bindNotifyMsg` is like any other group message.",
     },
     Ignored {
         names: &["needReadReceipt"],
@@ -75,9 +61,14 @@ pub const IGNORED: &[Ignored] = &[
         why: "All devices get the message and its notification.",
     },
     Ignored {
-        names: &["contentAvailable", "disableUpdateLastMsg"],
+        names: &["disableUpdateLastMsg"],
+        paths: &["message/broadcast"],
+        why: "A message to all users becomes the last message of its conversation.",
+    },
+    Ignored {
+        names: &["contentAvailable"],
         paths: &["message/private/publish_template", "message/system/publish_template"],
-        why: "Messages from templates have no such options.",
+        why: "Messages from templates have no such option.",
     },
     Ignored { names: &["verifyBlacklist"], paths: &[GROUP_STATUS], why: "Blocks do not apply to groups." },
 ];

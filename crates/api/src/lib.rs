@@ -12,6 +12,7 @@ mod messages;
 mod rooms;
 mod settings;
 pub mod subjects;
+pub mod tags;
 pub mod users;
 
 pub use context::Services;

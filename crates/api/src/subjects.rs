@@ -56,7 +56,7 @@ pub fn of_conversations(services: &Arc<Services>) -> Vec<Subject> {
         "Chatrooms" {
             rooms: Create, CreateWithSettings, SetClosing, Close, Rooms, Room, Members, AreMembers, IsMember,
                 Join;
-            rooms::attributes: SetAttribute, SetAttributes, RemoveAttribute, AttributesOf;
+            rooms::attributes: SetAttribute, SetAttributes, RemoveAttribute, RemoveAttributes, AttributesOf;
             rooms::options: KeepOpen, EndKeepOpen, KeptOpen, Keep, EndKeep, Kept;
         }
         "Moderation of chatrooms" {

@@ -200,6 +200,6 @@ async fn a_recall_has_the_marks_of_the_call() {
             .await;
         let last = api.inbox("bo").await.pop().unwrap();
         let Body::Recall(recall) = &last.body else { panic!("{last:?}") };
-        assert_eq!(recall.marks, RecallMarks { admin, delete });
+        assert_eq!(recall.marks, RecallMarks { admin, delete, keeps_last: false });
     }
 }

@@ -50,6 +50,12 @@ async fn attributes_of_a_closed_room_do_not_return() {
     assert_eq!((&some["userId"], &some["autoDelete"]), (&json!("ann"), &json!("1")));
     api.ok("chatroom/entry/remove", "chatroomId=a&userId=bo&key=x").await;
     assert_eq!(keys().await, ["mic", "y"]);
+    api.ok("chatroom/entry/batch/set", "chatroomId=a&entryOwnerId=ann&entryInfo={\"x\":1,\"z\":3}").await;
+    api.ok("chatroom/entry/batch/remove", "chatroomId=a&entryOwnerId=bo&entryKeys=[\"x\",\"y\",\"unknown\"]")
+        .await;
+    assert_eq!(keys().await, ["mic", "z"]);
+    let without_keys = api.error("/chatroom/entry/batch/remove.json", "chatroomId=a&entryOwnerId=bo").await;
+    assert_eq!(without_keys, (400, 1002));
     api.ok("chatroom/destroy", "chatroomId=a").await;
     api.ok("chatroom/create", "chatroom[a]=Again").await;
     assert!(keys().await.is_empty());

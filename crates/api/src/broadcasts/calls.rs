@@ -117,7 +117,11 @@ impl Recall {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let Some(id) = self.id.0 else { return Ok(Fields::none()) };
         let extra = self.extra.map_or_else(|| "".into(), |extra| extra.0);
-        let marks = RecallMarks { admin: self.admin.unwrap_or(false), delete: self.delete.unwrap_or(false) };
+        let marks = RecallMarks {
+            admin: self.admin.unwrap_or(false),
+            delete: self.delete.unwrap_or(false),
+            keeps_last: false,
+        };
         context.services.broadcasts.recall(&self.from, id, extra, marks).await?;
         Ok(Fields::none())
     }

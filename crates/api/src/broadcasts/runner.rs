@@ -226,7 +226,7 @@ impl Runner {
                     Ok((messages, page.next))
                 });
                 let (messages, next) = page.await?;
-                let marks = RecallMarks { admin: *admin, delete: *delete };
+                let marks = RecallMarks { admin: *admin, delete: *delete, keeps_last: false };
                 let size = (BATCH_BYTES / extra.len().max(1)).clamp(1, BATCH);
                 for messages in messages.chunks(size) {
                     let request = |(to, id): &(UserKey, MessageId)| Request::Recall {

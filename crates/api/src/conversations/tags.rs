@@ -1,9 +1,9 @@
-//! Tags with which a user's conversations are grouped.
-//!
-//! A tag is a record of its user, and so is each conversation that has it. A conversation belongs to the tag of its time: those of
-//! a deleted tag do not appear in a new one with the same id, even if another node has added them meanwhile.
+//! The calls for [tags of conversations](crate::tags).
 
-use crate::context::Context;
+use crate::{
+    context::Context,
+    tags::{self, Error, MAX_NAME, MAX_TAGGED, MAX_TAGS, Tag},
+};
 use hongyan_server::api::{
     call::{Outcome, call, parameters},
     conversations::ListedKind,
@@ -15,45 +15,31 @@ use hongyan_server::api::{
 };
 
 use hongyan_core::{
-    log::{ConversationSetting, FactKey, Table},
-    model::{Conversation, Timestamp, UserKey},
+    log::{ConversationSetting, FactKey},
+    model::{Conversation, UserKey},
     notification::{Level, Levels},
-    read::{
-        View,
-        records::{self, Record},
-    },
+    read::{View, records::Record},
     store::StoreError,
 };
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    sync::Arc,
-};
+use std::sync::Arc;
 
-const MAX_TAGS: usize = 200;
-const MAX_TAGGED: usize = 10_000;
-
-#[derive(Serialize, Deserialize)]
-struct Tag {
-    name: Arc<str>,
-    created: Timestamp,
-}
-
-#[derive(Serialize, Deserialize)]
-struct Tagged {
-    conversation: Conversation,
-    /// [`Tag::created`].
-    of: Timestamp,
-}
-
-/// The name of a record in [`Table::TAGGED_CONVERSATIONS`]. Ids have no line breaks.
-fn entry(tag: &str, conversation: &Conversation) -> Arc<str> {
-    format!("{tag}\n{}\n{}", conversation.kind.number(), conversation.target).into()
-}
-
-fn tagged(view: View<'_>, user: &UserKey, tag: &str) -> Result<Vec<Record<Tagged>>, StoreError> {
-    records::below(view, Table::TAGGED_CONVERSATIONS, user, &format!("{tag}\n"))
+impl From<Error> for ApiError {
+    fn from(error: Error) -> Self {
+        match error {
+            Error::TooManyTags => {
+                Self::parameter("tags", format!("would give the user more than {MAX_TAGS} tags"))
+            }
+            Error::TooManyConversations => {
+                Self::parameter("conversations", format!("would give the tag more than {MAX_TAGGED}"))
+            }
+            Error::UnknownTag => {
+                Self::parameter("tagId", "is not a tag of the user. Create it with user/conversation/tag/set")
+            }
+            Error::Store(error) => error.into(),
+            Error::Refused(why) => why.into(),
+        }
+    }
 }
 
 fn describe(tag: &Record<Tag>) -> Value {
@@ -80,7 +66,7 @@ pub(crate) struct NewTag(Arc<str>, Arc<str>);
 
 impl Object for NewTag {
     fn read(members: &Params<'_>, app: &str) -> Result<Self, ApiError> {
-        Ok(Self(TagId::read(members, app, "tagId")?.0, Text::<64>::read(members, app, "tagName")?.0))
+        Ok(Self(TagId::read(members, app, "tagId")?.0, Text::<MAX_NAME>::read(members, app, "tagName")?.0))
     }
 }
 
@@ -97,22 +83,8 @@ call! {
 
 impl SetTags {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let known = context.hub.records::<Tag>(Table::CONVERSATION_TAGS, &self.user).await?;
-        let mut created: BTreeMap<_, _> =
-            known.into_iter().map(|tag| (tag.name, tag.value.created)).collect();
-        let (before, now) = (created.len(), context.hub.now());
-        let record = |NewTag(id, name)| {
-            let tag = Tag { name, created: *created.entry(id.clone()).or_insert(now) };
-            (self.user.clone(), id, Some(tag))
-        };
-        let records = self.tags.0.into_iter().map(record).collect();
-        if created.len() > MAX_TAGS.max(before) {
-            return Err(ApiError::parameter(
-                "tags",
-                format!("would give the user more than {MAX_TAGS} tags"),
-            ));
-        }
-        context.hub.set_records(Table::CONVERSATION_TAGS, records).await?;
+        let named = self.tags.0.into_iter().map(|NewTag(id, name)| (id, name)).collect();
+        tags::set(&context.hub, &self.user, named).await?;
         Ok(Fields::none())
     }
 }
@@ -131,11 +103,7 @@ call! {
 impl DeleteTags {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         for TagId(tag) in self.tags.0 {
-            context.hub.set_record::<Tag>(Table::CONVERSATION_TAGS, &self.user, &tag, None).await?;
-            let user = self.user.clone();
-            let entries = context.hub.read(move |view| tagged(view, &user, &tag)).await?;
-            let removed = entries.into_iter().map(|entry| (entry.owner, entry.name, None));
-            context.hub.set_records::<Tagged>(Table::TAGGED_CONVERSATIONS, removed.collect()).await?;
+            tags::delete(&context.hub, &self.user, tag).await?;
         }
         Ok(Fields::none())
     }
@@ -152,8 +120,8 @@ call! {
 
 impl Tags {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let mut tags = context.hub.records::<Tag>(Table::CONVERSATION_TAGS, &self.user).await?;
-        tags.sort_by_key(|tag| tag.value.created);
+        let user = self.user.clone();
+        let tags = context.hub.read(move |view| tags::of_user(view, &user)).await?;
         let tags: Vec<_> = tags.iter().map(describe).collect();
         Ok(Fields::none().with("data", json!({"userId": self.user.id(), "tags": tags})))
     }
@@ -166,25 +134,6 @@ parameters! {
         user: UserKey = "userId",
         /// The id of the tag.
         tag: TagId = "tagId",
-    }
-}
-
-impl UsersTag {
-    /// When the tag was created, and its conversations. `None` if there is no such tag.
-    async fn conversations(
-        &self,
-        context: &Context,
-    ) -> Result<Option<(Timestamp, Vec<Record<Tagged>>)>, StoreError> {
-        let (user, tag) = (self.user.clone(), self.tag.0.clone());
-        let found = context.hub.read(move |view| {
-            let Some(Tag { created, .. }) = records::get(view, Table::CONVERSATION_TAGS, &user, &tag)? else {
-                return Ok(None);
-            };
-            let mut entries = tagged(view, &user, &tag)?;
-            entries.retain(|entry| entry.value.of == created);
-            Ok(Some((created, entries)))
-        });
-        found.await
     }
 }
 
@@ -201,27 +150,8 @@ call! {
 
 impl Add {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let Some((of, known)) = self.of.conversations(&context).await? else {
-            return Err(ApiError::parameter(
-                "tagId",
-                "is not a tag of the user. Create it with user/conversation/tag/set",
-            ));
-        };
-        let all: BTreeSet<_> =
-            known.iter().map(|entry| &entry.value.conversation).chain(&self.conversations.0).collect();
-        if all.len() > MAX_TAGGED {
-            return Err(ApiError::parameter(
-                "conversations",
-                format!("would give the tag more than {MAX_TAGGED}"),
-            ));
-        }
-        let record = |conversation| {
-            (self.of.user.clone(), entry(&self.of.tag.0, &conversation), Some(Tagged { conversation, of }))
-        };
-        context
-            .hub
-            .set_records(Table::TAGGED_CONVERSATIONS, self.conversations.0.into_iter().map(record).collect())
-            .await?;
+        let conversations = self.conversations.0.into_iter().map(|of| (of, None)).collect();
+        tags::add(&context.hub, &self.of.user, self.of.tag.0, conversations).await?;
         Ok(Fields::none())
     }
 }
@@ -239,9 +169,7 @@ call! {
 
 impl Remove {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let UsersTag { user, tag } = self.of;
-        let records = self.conversations.0.iter().map(|of| (user.clone(), entry(&tag.0, of), None)).collect();
-        context.hub.set_records::<Tagged>(Table::TAGGED_CONVERSATIONS, records).await?;
+        tags::remove(&context.hub, &self.of.user, &self.of.tag.0, &self.conversations.0).await?;
         Ok(Fields::none())
     }
 }
@@ -257,9 +185,9 @@ call! {
 
 impl Conversations {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let (_, mut entries) = self.of.conversations(&context).await?.unwrap_or_default();
-        entries.sort_by_key(|entry| entry.at);
-        let list = entries.into_iter().map(|entry| entry.value.conversation);
+        let (user, tag) = (self.of.user, self.of.tag.0.clone());
+        let found = context.hub.read(move |view| tags::contents(view, &user, &tag)).await?;
+        let list = found.into_iter().flat_map(|tag| tag.tagged).map(|entry| entry.value.conversation);
         let list: Vec<_> =
             list.map(|of| json!({"targetId": of.target, "conversationType": of.kind.number()})).collect();
         Ok(Fields::none().with("data", json!({"tagId": self.of.tag.0, "conversations": list})))
@@ -289,18 +217,8 @@ impl Attributes {
 impl Attributes {
     fn settings(&self, view: View<'_>) -> Result<Value, StoreError> {
         let conversation = Conversation { kind: self.kind.0, target: self.target.id().into() };
-        let mut tags = Vec::new();
-        for tag in records::of::<Tag>(view, Table::CONVERSATION_TAGS, &self.user)? {
-            let found = records::get::<Tagged>(
-                view,
-                Table::TAGGED_CONVERSATIONS,
-                &self.user,
-                &entry(&tag.name, &conversation),
-            )?;
-            if found.is_some_and(|found| found.of == tag.value.created) {
-                tags.push(describe(&tag));
-            }
-        }
+        let tags = tags::of_conversation(view, &self.user, &conversation)?;
+        let tags: Vec<_> = tags.iter().map(describe).collect();
         let mut data =
             json!({"targetId": self.target.id(), "conversationType": self.kind.0.number(), "tags": tags});
         let target = conversation.target.clone();

@@ -1,6 +1,6 @@
 //! A message as a line of a log. The fields are those of RongCloud's logs.
 
-use hongyan_core::log::Item;
+use hongyan_core::{log::Item, model::Flags};
 use hongyan_server::api::time::datetime;
 use serde::Serialize;
 use serde_json::value::RawValue;
@@ -18,8 +18,10 @@ struct Line<'a> {
     classname: &'a str,
     content: Option<&'a RawValue>,
     date_time: String,
+    timestamp: u64,
     #[serde(rename = "msgUID")]
     id: String,
+    source: &'static str,
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     group_user_ids: &'a [Arc<str>],
 }
@@ -36,7 +38,9 @@ pub(super) fn write(out: &mut Vec<u8>, item: &Item, offset: i32) {
         classname: &message.class,
         content: serde_json::from_slice(message.content.json()).ok(),
         date_time: format!("{}.{:03}", datetime(message.at, offset), message.at.millis() % 1_000),
+        timestamp: message.at.millis(),
         id: item.concerned().message.to_string(),
+        source: if message.flags.has(Flags::FROM_SERVER) { "Server" } else { "Websocket" },
         group_user_ids: &message.only,
     };
     let start = out.len();

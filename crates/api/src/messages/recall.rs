@@ -35,6 +35,8 @@ call! {
         admin: Option<bool> = "isAdmin",
         /// Whether devices remove the message without a notice. Default: 0.
         delete: Option<bool> = "isDelete",
+        /// 1: in RongCloud's SDKs, the notice does not become the last message of the conversation. Default: 0.
+        keeps_last: Option<bool> = "disableUpdateLastMsg",
     }
     response: r#"{}"#
 }
@@ -55,7 +57,11 @@ impl Recall {
         }
         // This node may not have the message yet. The recall then applies as soon as it arrives.
         let extra = self.extra.map_or_else(|| "".into(), |extra| extra.0);
-        let marks = RecallMarks { admin: self.admin.unwrap_or(false), delete: self.delete.unwrap_or(false) };
+        let marks = RecallMarks {
+            admin: self.admin.unwrap_or(false),
+            delete: self.delete.unwrap_or(false),
+            keeps_last: self.keeps_last.unwrap_or(false),
+        };
         context.call(self.from, Request::Recall { kind, to: self.to.id().into(), id, extra, marks }).await?;
         Ok(Fields::none())
     }

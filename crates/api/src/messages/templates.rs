@@ -119,6 +119,8 @@ parameters! {
         include_sender: Option<bool> = "isIncludeSender",
         /// Whether there are no push notifications. Default: 0.
         no_push: Option<bool> = "disablePush",
+        /// 1: in RongCloud's SDKs, the conversation list keeps showing the previous message. Default: 0.
+        keeps_last: Option<bool> = "disableUpdateLastMsg",
         /// A key that makes it safe to repeat the call within a minute. 0: no key.
         key: Option<RepeatKey> = "msgRandom",
     }
@@ -244,6 +246,7 @@ impl Template {
             ("isCounted", self.counted),
             ("isIncludeSender", self.include_sender),
             ("disablePush", self.no_push),
+            ("disableUpdateLastMsg", self.keeps_last),
         ];
         fields.push(("objectName", self.class.0.to_string()));
         fields.extend(flags.into_iter().filter_map(|(name, flag)| Some((name, flag?.to_string()))));

@@ -192,6 +192,27 @@ impl RemoveAttribute {
 }
 
 call! {
+    /// Removes several attributes of a chatroom, whoever has set them.
+    RemoveAttributes("chatroom/entry/batch/remove") {
+        /// The room.
+        room: UserKey = "chatroomId",
+        /// The user who removes the attributes.
+        _user: UserKey = "entryOwnerId",
+        /// The keys.
+        keys: Keys = "entryKeys",
+    }
+    response: r#"{}"#
+}
+
+impl RemoveAttributes {
+    pub(crate) async fn run(self, context: Context) -> Outcome {
+        let room = room(self.room);
+        let removal = |Key(key)| (FactKey::Attribute(room.clone(), key), None);
+        context.set(self.keys.0.into_iter().map(removal).collect()).await
+    }
+}
+
+call! {
     /// Lists the attributes of a chatroom.
     AttributesOf("chatroom/entry/query") {
         /// The room.

@@ -294,6 +294,8 @@ pub struct NewMessage {
     pub mentioned: bool,
     /// Whether it ends a stream. The node may not know that stream.
     pub streamed: bool,
+    /// See [`Marks::keeps_last`](hongyan_core::model::Marks::keeps_last).
+    pub keeps_last: bool,
     /// Its content.
     pub content: Content,
     /// The push notification.

@@ -13,7 +13,7 @@ use hongyan_core::{
     log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
     model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
     notification::{Level, Levels},
-    read::{self, FindFrom, names},
+    read::{self, FindFrom, Readers, names},
     replica::{Answer, Refused, Request},
 };
 use std::{collections::BTreeSet, sync::Arc};
@@ -324,25 +324,42 @@ pub(crate) async fn set(
 
 /// Who has read one of the user's messages.
 pub(crate) async fn readers(session: Arc<Session>, group: Conversation, id: MessageId) -> Result {
-    let (user, key) = (session.client.user.clone(), key(&session, &group)?);
-    let readers =
-        session.hub.read(move |view| match read::message(view, key.conversation(), id, |_| true)? {
-            None => Ok(Err(Code::NotFound)),
-            Some(item) if item.message().is_some_and(|message| message.from == user) => {
-                Ok(read::readers(view, &key, &item, MAX_READERS)?.ok_or(Code::NotSupported))
-            }
-            _ => Ok(Err(Code::NotAllowed)),
-        });
-    match readers.await? {
-        Ok((users, total)) => Ok(Response::Readers(users, total)),
-        Err(Code::NotSupported) => {
+    let Readers { users, total } = readers_of(&session, &group, vec![id]).await?.remove(0)?;
+    Ok(Response::Readers(users.into_iter().map(|(user, _)| user).collect(), total))
+}
+
+/// For each of these messages of a group: who has read it, or why the user may not know that.
+///
+/// # Errors
+/// If the store cannot be read.
+pub async fn readers_of(
+    session: &Session,
+    group: &Conversation,
+    ids: Vec<MessageId>,
+) -> Result<Vec<Result<Readers>>> {
+    let (user, key) = (session.client.user.clone(), key(session, group)?);
+    let found = session.hub.read(move |view| {
+        let mut messages = Vec::new();
+        for id in ids {
+            messages.push(match read::message(view, key.conversation(), id, |_| true)? {
+                Some(item) if item.message().is_some_and(|message| message.from == user) => Ok(item),
+                Some(_) => {
+                    Err(ClientError::new(Code::NotAllowed, "only the sender can see who has read a message"))
+                }
+                None => Err(ClientError::new(Code::NotFound, "there is no such message")),
+            });
+        }
+        let own: Vec<_> = messages.iter().flatten().map(|item| &**item).collect();
+        let readers = if own.is_empty() { None } else { read::readers(view, &key, &own, MAX_READERS)? };
+        let mut readers = readers.into_iter().flatten();
+        let too_large = || {
             let why =
                 format!("groups with more than {MAX_READERS} members do not show who has read a message");
-            Err(ClientError::new(Code::NotSupported, why))
-        }
-        Err(Code::NotFound) => Err(ClientError::new(Code::NotFound, "there is no such message")),
-        Err(code) => Err(ClientError::new(code, "only the sender can see who has read a message")),
-    }
+            ClientError::new(Code::NotSupported, why)
+        };
+        Ok(messages.into_iter().map(|own| own.and_then(|_| readers.next().ok_or_else(too_large))).collect())
+    });
+    Ok(found.await?)
 }
 
 /// Finds users by name.

@@ -13,6 +13,9 @@ pub mod rooms;
 mod search;
 pub mod texts;
 
+pub use groups::readers_of;
+pub use reads::history_page;
+
 use super::{
     protocol::{
         ClientFrame, ClientRequest, Decoded, InvalidFrame, NewMessage, PushRequest, Response, ServerFrame,
@@ -106,8 +109,7 @@ pub fn process(session: &Arc<Session>, bytes: usize, frames: Vec<Decoded>) -> Ve
                         ClientFrame::Request(r, _) | ClientFrame::Ping(Some(r)) => Some(r),
                         _ => None,
                     };
-                    let error = ClientError::new(Code::RateLimited, "too many requests");
-                    session.refuse(r, &error.retry_after(wait));
+                    session.refuse(r, &rate_limited(wait));
                 }
             },
         }
@@ -125,6 +127,19 @@ pub fn process_control(session: &Session, bytes: usize) {
         drop(rate);
         end_exceeded(session);
     }
+}
+
+/// Charges the user for a request that an adapter answers itself, and that writes `records` records.
+///
+/// # Errors
+/// If the user has exceeded the rate limit.
+pub fn admit(session: &Session, records: usize) -> Result<(), ClientError> {
+    let cost = Cost { send: records > 0, written: ITEM * records, ..Cost::default() };
+    session.quota.frames.lock().frame(cost).map_err(rate_limited)
+}
+
+fn rate_limited(wait: u64) -> ClientError {
+    ClientError::new(Code::RateLimited, "too many requests").retry_after(wait)
 }
 
 fn end_exceeded(session: &Session) {
@@ -479,7 +494,11 @@ fn outgoing(session: &Session, message: NewMessage) -> Result<Outgoing, ClientEr
         cid: message.cid,
         kind,
         to: target,
-        marks: Marks { streamed: message.streamed, ..Marks::of_client(&class) },
+        marks: Marks {
+            streamed: message.streamed,
+            keeps_last: message.keeps_last,
+            ..Marks::of_client(&class)
+        },
         class,
         content: message.content,
         flags,

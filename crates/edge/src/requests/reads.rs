@@ -9,9 +9,10 @@ use crate::{
 };
 use hongyan_core::{
     log::{FactKey, FactValue, GroupKey},
-    model::{Conversation, MessageId, UserKey},
-    read::{self, Direction, ListRequest},
+    model::{Conversation, MessageId, Timestamp, UserKey},
+    read::{self, Direction, HistoryPage, ListRequest, View},
     replica::{Answer, Caller, Input, Request},
+    store::StoreError,
 };
 use std::{sync::Arc, time::Duration};
 use tokio_util::task::AbortOnDropHandle;
@@ -94,27 +95,41 @@ pub(crate) async fn history(
     let user = session.client.user.clone();
     let bytes = PAGE_BYTES.min(session.edge.config.limits.outbox);
     let now = session.hub.now();
-    let page = session.hub.read(move |view| {
-        let id = conversation.id(&user);
-        let member = match (conversation.kind.is_between_two(), user.sibling(&conversation.target)) {
-            (true, _) => None,
-            (false, Ok(key)) => {
-                let group = GroupKey::new(conversation.kind, key);
-                let Some(member) = read::readable(view, &group, user.id(), now)? else { return Ok(None) };
-                Some(member)
-            }
-            (false, Err(_)) => return Ok(None),
-        };
-        read::history(view, id, view.reader(&user)?.within(member.as_ref()), direction, limit, bytes)
-            .map(Some)
-    });
+    let page = session
+        .hub
+        .read(move |view| history_page(view, &user, &conversation, direction, (limit, bytes), now));
     page.await?.map(Response::History).ok_or_else(not_member)
+}
+
+/// A page of a conversation's history, as `user` sees it. `None` if the user may not read it.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn history_page(
+    view: View<'_>,
+    user: &UserKey,
+    conversation: &Conversation,
+    direction: Direction,
+    (limit, bytes): (usize, usize),
+    now: Timestamp,
+) -> Result<Option<HistoryPage>, StoreError> {
+    let member = match (conversation.kind.is_between_two(), user.sibling(&conversation.target)) {
+        (true, _) => None,
+        (false, Ok(key)) => {
+            let group = GroupKey::new(conversation.kind, key);
+            let Some(member) = read::readable(view, &group, user.id(), now)? else { return Ok(None) };
+            Some(member)
+        }
+        (false, Err(_)) => return Ok(None),
+    };
+    let reader = view.reader(user)?.within(member.as_ref());
+    read::history(view, conversation.id(user), reader, direction, limit, bytes).map(Some)
 }
 
 pub(crate) async fn history_at(
     session: Arc<Session>,
     conversation: Conversation,
-    time: hongyan_core::model::Timestamp,
+    time: Timestamp,
     before: bool,
     limit: usize,
 ) -> Result {

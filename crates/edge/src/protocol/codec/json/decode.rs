@@ -417,6 +417,7 @@ fn new_message(frame: RawFrame<'_>, max_content: usize) -> Result<NewMessage, Cl
         status: frame.status,
         mentioned: frame.mentioned.unwrap_or(false),
         streamed: frame.streamed.is_some_and(|value| value.get() == "true"),
+        keeps_last: false,
         content,
         push: frame.push.map(|RawPush { text, data, title, disabled }| {
             Box::new(Push { text, data, options: PushOptions { disabled, title } })
