@@ -9,7 +9,7 @@ import { binary } from './support/server.js';
 import { SDKS, VendorSite } from './support/vendor.js';
 import { until } from './support/wait.js';
 
-const [PRIVATE, GROUP, ROOM, SYSTEM] = [1, 3, 4, 6];
+const [PRIVATE, GROUP, ROOM, CUSTOMER_SERVICE, SYSTEM] = [1, 3, 4, 5, 6];
 const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false' });
 let site;
 
@@ -171,6 +171,31 @@ for (const [number, sdk] of SDKS.entries()) {
       }
     });
 
+    it('shares tags with the server API and with a new browser', async () => {
+      const tagged = async (tagId) => (await api('tag/conversation/get', { userId: BO, tagId })).data.conversations;
+      await bo.call('createTag', 'work', '工作');
+      await bo.call('tag', 'work', GROUP, CLUB);
+      assert.deepEqual((await api('user/conversation/tag/get', { userId: BO })).data.tags.map(({ tagName }) => tagName), ['工作']);
+      assert.deepEqual(await tagged('work'), [{ targetId: CLUB, conversationType: GROUP }]);
+
+      await api('user/conversation/tag/set', { userId: BO, tags: JSON.stringify([{ tagId: 'home', tagName: 'Home' }]) });
+      await api('tag/conversation/set', { userId: BO, tagId: 'home', conversations: JSON.stringify([{ targetId: CY, conversationType: PRIVATE }]) });
+      await bo.reaches(['工作', 'Home'], 'tags');
+      await bo.reaches(['home'], 'tagsOf', PRIVATE, CY);
+      assert.equal((await listed(bo, CY)).isTop, true);
+
+      await reload(ann, BO);
+      await ann.reaches(['工作', 'Home'], 'tags');
+      await ann.reaches(['work'], 'tagsOf', GROUP, CLUB);
+      await ann.call('untag', 'work', GROUP, CLUB);
+      await ann.call('deleteTag', 'home');
+      await reload(ann, ANN);
+      await bo.reaches(['工作'], 'tags');
+      await bo.reaches([], 'tagsOf', GROUP, CLUB);
+      await bo.reaches([], 'tagsOf', PRIVATE, CY);
+      assert.deepEqual(await tagged('work'), []);
+    });
+
     it('expands, deletes and clears messages', async () => {
       const newest = async (app, target) => (await app.call('history', PRIVATE, target, 0, 20, 0)).list.at(-1);
       const first = await say(ann, PRIVATE, BO, 'first');
@@ -233,7 +258,8 @@ for (const [number, sdk] of SDKS.entries()) {
       assert.deepEqual([await code(PRIVATE, BO), await code(GROUP, CLUB), await code(GROUP, 'other'), await code(ROOM, HALL)], [405, 22408, 22406, 23408]);
       await ann.call('quit', HALL);
       assert.equal(await code(ROOM, HALL), 23406);
-      assert.equal((await ann.try('createTag')).code, 20606);
+      const unsupported = sdk.major === 5 && sdk.minor >= 38 ? ['sdk', 'setTranslationLanguage', 'en'] : ['history', CUSTOMER_SERVICE, 'desk', 0, 20, 0];
+      assert.equal((await ann.try(...unsupported)).code, 20606);
       // 2.9.2 throws instead of reporting a refused join.
       if (sdk.version < '4.6') return;
       await api('chatroom/user/block/add', { userId: ANN, chatroomId: HALL, minute: '5' });

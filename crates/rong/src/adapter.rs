@@ -10,6 +10,7 @@ use super::{
     link::Link,
     messages::PAGE_BYTES,
     notice::{Notice, REPEAT_AFTER},
+    receipts,
     schema::Pull,
     sending,
     status::Failure,
@@ -69,6 +70,8 @@ pub struct Adapter {
     out: Vec<Outgoing>,
     /// Runs while the client is expected to pull.
     repeat: Option<Pin<Box<Sleep>>>,
+    /// Counts the readers of the user's messages. Not a task, because a move does not wait for it.
+    recount: Option<BoxFuture<'static, ()>>,
     has_pulled: bool,
     /// The random part of the next message's id.
     next_id: u64,
@@ -114,13 +117,17 @@ impl Adapter {
             (token.split('@').next(), format!("rong-{:016x}", getrandom::u64().map_err(no_random)?));
         let hello =
             serde_json::json!({ "t": "hello", "v": 1, "token": token, "device": device, "amendments": true });
-        let (hello, tap) =
-            (Bytes::from(hello.to_string()), Arc::new(Tap::new(caller.base, edge.config.limits.outbox)));
+        let (hello, tap) = (
+            Bytes::from(hello.to_string()),
+            Arc::new(Tap::new(caller.base, edge.config.limits.outbox, dialect)),
+        );
         let session =
             open::open_with(edge, &Json, &hello, transport, caller.address, Some(tap.clone())).await?;
         let link = Link { session, shared: shared.clone(), tap, dialect };
+        shared.sessions.add(&link);
         let tasks = FuturesUnordered::new();
-        let adapter = Self { link, tasks, out: Vec::new(), repeat: None, has_pulled: false, next_id };
+        let adapter =
+            Self { link, tasks, out: Vec::new(), repeat: None, recount: None, has_pulled: false, next_id };
         let session = adapter.link.session.clone();
         let begun = wait_for(&session, |session| session.is_welcomed() || session.ended().is_some());
         let _ = timeout(edge.config.sessions.hello_timeout, begun).await;
@@ -218,6 +225,7 @@ impl Adapter {
         if let Some(after) = move_after {
             self.tasks.push(prepare_move(self.link.clone(), after).map(|()| None).boxed());
         }
+        self.poll_recount(cx);
         let was_full = self.tasks.len() >= MAX_TASKS;
         while self.out.len() < MAX_TASKS
             && self.out.iter().map(Outgoing::payload_size).sum::<usize>() < PAGE_BYTES
@@ -233,9 +241,11 @@ impl Adapter {
             state.notices().for_each(Notice::repeat);
         }
         if can_send {
-            if let Some((id, page)) = state.inbox.answer(&session.client.user) {
+            if let Some((id, mut page)) = state.inbox.answer(&session.client.user) {
+                let copies = dialect.receipts_v4.then(|| receipts::add_v4(&mut page.list, *dialect));
                 let confirm = !state.inbox.is_confirmed();
                 self.out.push(Outgoing::Answer { id, status: 0, confirm, payload: dialect.encode(&page) });
+                self.out.extend(copies.into_iter().flatten());
             }
             // A polling client would see a notice before it has processed an answer in the same response.
             let has_answer = self.out.iter().any(|frame| matches!(frame, Outgoing::Answer { .. }));
@@ -265,6 +275,17 @@ impl Adapter {
         }
     }
 
+    fn poll_recount(&mut self, cx: &mut Context<'_>) {
+        loop {
+            if self.recount.is_none() && self.link.tap.lock().watched.is_due() {
+                self.recount = Some(receipts::recount(self.link.clone()).boxed());
+            }
+            if self.recount.take_if(|recount| recount.poll_unpin(cx).is_ready()).is_none() {
+                return;
+            }
+        }
+    }
+
     /// Tells the state machine what the client has confirmed.
     pub async fn acknowledge(&mut self) {
         let confirmed = self.link.tap.lock().inbox.take_acknowledgement();
@@ -285,6 +306,7 @@ impl Adapter {
 impl Drop for Adapter {
     /// Closes the session, and writes the cursor of its browser. A drain waits for that.
     fn drop(&mut self) {
+        self.link.shared.sessions.remove(&self.link);
         if tokio::runtime::Handle::try_current().is_err() {
             return;
         }
@@ -317,18 +339,23 @@ async fn resume(link: &Link, time: i64) -> Result<(), StoreError> {
     let device = link.shared.devices.find(&session.hub, session.edge.node(), &user, time).await?;
     let (of, now, since) =
         (device.clone(), session.hub.now(), Timestamp::from_millis(time as u64).minus(MARGIN));
-    let catch_up = session.hub.read(move |view| {
+    let begun = session.hub.read(move |view| {
+        let mut known = of.cursor();
+        let missed = if known.is_none() { receipts::missed(view, &user)? } else { Vec::new() };
         // An unknown browser counts as a new device, unless it was away for longer than that would cover.
         if of.time != time && time >= FIRST_TIME && since < now.minus(NEW_DEVICE) {
             let start: &Vector = &view.last_checkpoint(|checkpoint| checkpoint.at <= since)?.vector;
-            let known = Some(start.clone());
+            known = Some(start.clone());
             of.advance(start);
-            return CatchUp::begin(view, &user, known, now, GROUP_LIMITS);
         }
-        CatchUp::begin(view, &user, of.cursor(), now, GROUP_LIMITS)
+        Ok((CatchUp::begin(view, &user, known, now, GROUP_LIMITS)?.0, missed))
     });
-    let (catch_up, _) = catch_up.await?;
-    link.tap.lock().inbox.device = Some(device);
+    let (catch_up, missed) = begun.await?;
+    {
+        let inbox = &mut link.tap.lock().inbox;
+        inbox.device = Some(device);
+        missed.into_iter().for_each(|receipt| inbox.add_command(receipt, usize::MAX));
+    }
     link.submit(vec![Input::Resume(session.id, Box::new(catch_up), session.client.window)]).await;
     Ok(())
 }

@@ -1,83 +1,28 @@
-//! The conversation list, and read marks.
-//!
-//! The vendor's list is sorted by time alone, and clients continue after a time. Pinned conversations therefore take their place by time.
+//! Read marks, and the removal of conversations from the list.
 
 use super::{
     amendments,
     frame::Call,
     history::{self, MAX_COUNT},
     link::{Link, Reply, conversation, first_id},
-    messages,
-    schema::{ListQuery, Relation, Relations, Removal, Removals},
+    schema::{ListQuery, Removal, Removals},
     status::Failure,
 };
 use hongyan_core::{
     model::{Conversation, MessageId},
-    read::{Direction, Listed},
+    read::Direction,
 };
-use hongyan_edge::protocol::{ClientRequest, Response};
-use std::cmp::Reverse;
+use hongyan_edge::protocol::ClientRequest;
 
-/// Most conversations in an answer.
-const MAX_LISTED: usize = 1_000;
-/// Conversations in one read.
-const READ: usize = 500;
-/// Reads for one answer. Clients that list from the oldest conversation on thus get at most the newest 10,000.
-const MAX_READS: usize = 20;
-/// Most conversations or messages in a request that changes them.
+/// Most conversations or messages that a request names.
 pub const MAX_CHANGES: usize = 100;
 
-fn time(listed: &Listed) -> i64 {
-    listed.last.as_ref().map_or(0, |item| history::time(item))
-}
-
-/// Answers a query for conversations, newest first.
-pub async fn list(link: &Link, call: &Call) -> Reply {
-    let query: ListQuery = link.dialect.decode(&call.payload)?;
-    let count = if query.count > 0 { MAX_LISTED.min(query.count as usize) } else { MAX_LISTED };
-    let (is_forward, start) = (query.order == 1, query.start_time);
-    let is_wanted = |listed: &Listed| {
-        listed.last.is_some()
-            && messages::is_known(listed.conversation.kind)
-            && if is_forward { time(listed) > start } else { start <= 0 || time(listed) < start }
-    };
-    // The first read is always that of the newest conversations, because only it has the pinned ones.
-    let (mut found, mut before, mut more) = (Vec::<Listed>::new(), None, false);
-    for _ in 0..MAX_READS {
-        let limit = Some(if is_forward { READ } else { READ.min(count + 1) } as u64);
-        let request = ClientRequest::Conversations { before, limit, preview: true };
-        let Response::Conversations(page) = link.call(request).await? else { return Err(Failure::INTERNAL) };
-        found.extend(page.listed.into_iter().filter(is_wanted));
-        more = !is_forward && page.next.is_some();
-        let Some(next) = page.next else { break };
-        let is_complete = |listed: &Listed| time(listed) > messages::time(next);
-        if is_forward && messages::time(next) <= start {
-            break;
-        }
-        if !is_forward && found.iter().filter(|listed| is_complete(listed)).count() >= count {
-            found.retain(is_complete);
-            break;
-        }
-        before = Some(if is_forward || start <= 0 { next } else { next.min(first_id(start)) });
+/// The conversations that a client has named.
+pub fn named(all: &[Removal]) -> Result<Vec<Conversation>, Failure> {
+    if all.len() > MAX_CHANGES {
+        return Err(Failure::INVALID);
     }
-    found.sort_by_key(|listed| if is_forward { time(listed) } else { -time(listed) });
-    let length = history::page_length(&found, count, time);
-    more |= length < found.len();
-    found.truncate(length);
-    let pull_time = found.last().map_or(start, time);
-    found.sort_by_key(|listed| Reverse(time(listed)));
-    let relation = |listed: &Listed| Relation {
-        kind: listed.conversation.kind.number().into(),
-        user_id: listed.conversation.target.to_string(),
-        msg: listed.last.as_ref().and_then(|item| messages::of_item(link.user(), item)),
-        unread_count: listed.unread as i64,
-        version_time: time(listed),
-    };
-    Ok(link.dialect.encode(&Relations {
-        info: found.iter().map(relation).collect(),
-        is_finished: !more,
-        pull_time,
-    }))
+    all.iter().map(|of| conversation(of.kind, &of.target_id)).collect()
 }
 
 /// Removes the conversation that is the target of the query.
@@ -93,11 +38,7 @@ pub async fn remove(link: &Link, call: &Call) -> Reply {
 
 pub async fn remove_many(link: &Link, call: &Call) -> Reply {
     let Removals { relation, clean_msg } = link.dialect.decode(&call.payload)?;
-    if relation.len() > MAX_CHANGES {
-        return Err(Failure::INVALID);
-    }
-    let all: Result<Vec<_>, _> = relation.iter().map(|of| conversation(of.kind, &of.target_id)).collect();
-    for conversation in all? {
+    for conversation in named(&relation)? {
         mark_read(link, conversation.clone(), i64::MAX, None, true).await?;
         if clean_msg {
             amendments::clear_until(link, conversation, 0).await?;

@@ -14,6 +14,8 @@ pub struct Dialect {
     version: (u16, u16),
     /// Whether payloads are JSON instead of protobuf.
     json: bool,
+    /// Whether the application has chosen the receipts of version 4, with its address.
+    pub receipts_v4: bool,
 }
 
 impl Dialect {
@@ -21,7 +23,7 @@ impl Dialect {
     pub fn new(version: &str, json: bool) -> Self {
         let mut numbers = version.split('.').map(|number| number.parse().ok());
         let version = numbers.next().flatten().zip(numbers.next().flatten());
-        Self { version: version.unwrap_or((u16::MAX, 0)), json }
+        Self { version: version.unwrap_or((u16::MAX, 0)), json, receipts_v4: false }
     }
 
     /// Earlier versions replace the time that names their device, and drop late messages.
@@ -37,6 +39,26 @@ impl Dialect {
     /// Whether the client has notification levels besides 0 and 1.
     pub fn knows_levels(self) -> bool {
         self.version >= (5, 3)
+    }
+
+    /// Whether the client has levels for kinds of conversations. Others would take one for a conversation without a target.
+    pub fn knows_levels_of_kinds(self) -> bool {
+        self.version >= (5, 28)
+    }
+
+    /// Whether the client has events for mutes and bans in chatrooms.
+    pub fn knows_room_notices(self) -> bool {
+        self.version >= (5, 8)
+    }
+
+    /// Whether the client knows messages that do not become the last one of their conversation.
+    pub fn knows_keeping_last(self) -> bool {
+        self.version >= (5, 28)
+    }
+
+    /// Whether the client gives a message the status "unread", unless the server says that a device has had it.
+    pub fn starts_as_unread(self) -> bool {
+        self.version >= (5, 8)
     }
 
     /// Whether the client puts the scheme of its page before the address for uploads, even if that has one.

@@ -17,6 +17,8 @@ const PINGRESP: u8 = 0xd0;
 const DISCONNECT: u8 = 0xe0;
 /// The receiver has to confirm the frame.
 const QOS_1: u8 = 0x02;
+/// The frame repeats a request of another device.
+const COPY: u8 = 0x08;
 
 /// Why bytes are not a frame.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, thiserror::Error)]
@@ -130,13 +132,22 @@ pub enum Outgoing {
     },
     /// The connection is refused with this status.
     Refused(u8),
-    /// Tells the client to pull something.
+    /// Tells the client to pull something, or carries a message that cannot be pulled.
     Notice {
         /// Its kind.
         topic: &'static str,
         /// The user or chatroom.
         target: String,
         /// What to pull.
+        payload: Vec<u8>,
+    },
+    /// Repeats a request of the user's other device. Clients act on it when [`Self::Published`] with the number 0 follows.
+    Copy {
+        /// Its kind.
+        topic: &'static str,
+        /// The other user or the group.
+        target: String,
+        /// The request.
         payload: Vec<u8>,
     },
     /// The response to [`Incoming::Publish`].
@@ -178,9 +189,15 @@ impl Outgoing {
     #[must_use]
     pub const fn payload_size(&self) -> usize {
         match self {
-            Self::Notice { payload, .. } | Self::Answer { payload, .. } => payload.len(),
+            Self::Notice { payload, .. } | Self::Copy { payload, .. } | Self::Answer { payload, .. } => {
+                payload.len()
+            }
             _ => 0,
         }
+    }
+
+    const fn publish_header(&self) -> u8 {
+        if matches!(self, Self::Copy { .. }) { PUBLISH | COPY } else { PUBLISH }
     }
 
     /// The WebSocket message.
@@ -196,8 +213,8 @@ impl Outgoing {
                 out.put_u64(now);
             }
             Self::Refused(status) => out.put_slice(&[CONNACK, 0, *status]),
-            Self::Notice { topic, target, payload } => {
-                out.put_u8(PUBLISH);
+            Self::Notice { topic, target, payload } | Self::Copy { topic, target, payload } => {
+                out.put_u8(self.publish_header());
                 out.put_u32(seconds(now));
                 put_text(&mut out, topic);
                 put_text(&mut out, target);
@@ -236,8 +253,8 @@ impl Outgoing {
                 "userId": user, "sessionid": session, "timestamp": now,
             }),
             Self::Refused(status) => json!({ "headerCode": CONNACK, "messageId": 0, "status": status }),
-            Self::Notice { topic, target, payload } => json!({
-                "headerCode": PUBLISH, "messageId": 0, "date": date,
+            Self::Notice { topic, target, payload } | Self::Copy { topic, target, payload } => json!({
+                "headerCode": self.publish_header(), "messageId": 0, "date": date,
                 "topic": topic, "targetId": target, "data": String::from_utf8_lossy(payload),
             }),
             Self::Published { id, status, time, uid } => json!({

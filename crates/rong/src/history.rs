@@ -4,9 +4,9 @@
 
 use super::{
     frame::Call,
-    link::{Link, Reply, conversation, first_id},
-    messages,
-    schema::{History, HistoryQuery},
+    link::{Link, Reply, conversation, first_id, message_id},
+    messages, receipts,
+    schema::{Down, FoundMessages, History, HistoryQuery, MessagesQuery},
     status::Failure,
 };
 use hongyan_core::{
@@ -14,14 +14,17 @@ use hongyan_core::{
     model::{Conversation, Kind, MessageId},
     read::{Direction, HistoryPage},
 };
-use hongyan_edge::protocol::{ClientRequest, Response};
+use hongyan_edge::{
+    protocol::{ClientRequest, Response},
+    requests::history_page,
+};
 use std::sync::Arc;
 
 /// Most messages that a client can ask for, and most that a request of a native client returns.
 pub const MAX_COUNT: usize = 100;
 const DEFAULT_COUNT: usize = 20;
 /// A page ends with the millisecond that makes it exceed this size, in bytes.
-const PAGE_BYTES: usize = 256 << 10;
+pub const PAGE_BYTES: usize = 256 << 10;
 /// Reads for one page, and their size in bytes. A millisecond with more than about 3,000 messages or this size is cut.
 const MAX_READS: usize = 32;
 const MAX_BYTES: usize = 8 << 20;
@@ -60,6 +63,37 @@ pub async fn read(
 pub async fn find(link: &Link, of: &Conversation, id: MessageId) -> Result<Option<Arc<Item>>, Failure> {
     let mut page = read(link, of, Direction::After(MessageId(id.0.saturating_sub(1))), 1).await?;
     Ok(page.messages.pop().filter(|item| item.concerned().message == id))
+}
+
+/// Answers a query for messages by their ids. One that the user cannot see counts as missing.
+pub async fn by_ids(link: &Link, call: &Call) -> Reply {
+    let MessagesQuery { target_id, kind, query } = link.dialect.decode(&call.payload)?;
+    if query.len() > MAX_COUNT {
+        return Err(Failure::INVALID);
+    }
+    let (of, now) = (conversation(kind, &target_id)?, link.session.hub.now());
+    let found = link.read(move |view, user| {
+        let (mut found, mut bytes) = (FoundMessages::default(), 0);
+        for wanted in query {
+            let mut item = None;
+            if let Some(id) = message_id(&wanted.id) {
+                let from = Direction::After(MessageId(id.0.saturating_sub(1)));
+                let page = history_page(view, user, &of, from, (1, 0), now)?.unwrap_or_default();
+                item = page.messages.into_iter().find(|item| item.concerned().message == id);
+            }
+            bytes += item.as_ref().map_or(0, |item| item.weight());
+            if bytes > MAX_BYTES {
+                return Ok(Err(Failure::TOO_LARGE));
+            }
+            match item.and_then(|item| messages::of_item(user, &item)) {
+                // Clients look for the id that they have asked for.
+                Some(down) => found.list.push(Down { msg_id: wanted.id, ..down }),
+                None => found.not_exist_msg_id.push(wanted.id),
+            }
+        }
+        Ok(Ok(found))
+    });
+    Ok(link.dialect.encode(&found.await??))
 }
 
 /// Answers a query for a page. The application gets it oldest first.
@@ -106,6 +140,7 @@ pub async fn page(link: &Link, call: &Call, kind: Kind) -> Reply {
     if is_forward == link.dialect.reverses_history(kind == Kind::Chatroom, is_forward) {
         found.reverse();
     }
-    let list = found.iter().filter_map(|item| messages::of_item(link.user(), item)).collect();
+    receipts::report_readers(link, &of, &found);
+    let list = found.iter().filter_map(|item| messages::of_stored(link.user(), item, link.dialect)).collect();
     Ok(link.dialect.encode(&History { list, sync_time, has_msg: more.into() }))
 }

@@ -33,23 +33,29 @@ use std::sync::Arc;
 /// A larger response can take long on a slow line, in bytes.
 const LARGE: usize = 16 * 1_024;
 
+/// The start of the paths for applications that use the receipts of version 4. They exclude the earlier receipts of groups.
+pub const RECEIPTS_V4: &str = "/receipts-v4";
+
 /// Whether this path belongs to the vendor's protocol.
 #[must_use]
 pub fn has_route(path: &str) -> bool {
+    let path = path.strip_prefix(RECEIPTS_V4).unwrap_or(path);
     matches!(path, "/navi.js" | "/cometnavi.js" | "/v2/navi.json" | "/ping" | "/websocket" | "/pullmsg.js")
 }
 
 /// The routes. `shared` is the adapter of `edge`.
 pub fn routes(edge: &Arc<Edge>, shared: Arc<Shared>) -> Router {
-    let routes = Router::new()
-        .route("/navi.js", get(navigation::script))
-        .route("/cometnavi.js", get(navigation::script))
-        .route("/v2/navi.json", post(navigation::json))
-        .route("/ping", get(ping))
-        .route("/websocket", any(connect_or_send))
-        .route("/pullmsg.js", get(receive))
-        .layer(DefaultBodyLimit::max(edge.config.limits.frame))
-        .layer(Extension(shared));
+    let mut routes = Router::new();
+    for start in ["", RECEIPTS_V4] {
+        routes = routes
+            .route(&format!("{start}/navi.js"), get(navigation::script))
+            .route(&format!("{start}/cometnavi.js"), get(navigation::script))
+            .route(&format!("{start}/v2/navi.json"), post(navigation::json))
+            .route(&format!("{start}/ping"), get(ping))
+            .route(&format!("{start}/websocket"), any(connect_or_send))
+            .route(&format!("{start}/pullmsg.js"), get(receive));
+    }
+    let routes = routes.layer(DefaultBodyLimit::max(edge.config.limits.frame)).layer(Extension(shared));
     edge.with_cors(routes).layer(map_response(add_headers)).with_state(edge.clone())
 }
 
@@ -68,6 +74,13 @@ async fn add_headers(mut response: Response) -> Response {
 pub fn parameter(uri: &Uri, name: &str) -> String {
     let mut pairs = uri.query().unwrap_or_default().split('&');
     unescape(pairs.find_map(|pair| pair.strip_prefix(name)?.strip_prefix('=')).unwrap_or_default())
+}
+
+/// What a request tells about its client. `version` is the name of a parameter.
+pub fn dialect(uri: &Uri, version: &str, json: bool) -> Dialect {
+    let mut dialect = Dialect::new(&parameter(uri, version), json);
+    dialect.receipts_v4 = uri.path().starts_with(RECEIPTS_V4);
+    dialect
 }
 
 fn unescape(text: &str) -> String {
@@ -102,7 +115,7 @@ async fn connect_or_send(
         return send(&edge, &uri, body).await.into_response();
     }
     let token = parameter(&uri, "token");
-    let dialect = Dialect::new(&parameter(&uri, "sdkVer"), upgrade.is_err());
+    let dialect = dialect(&uri, "sdkVer", upgrade.is_err());
     if let Ok(upgrade) = upgrade {
         return limited(&edge, upgrade)
             .on_upgrade(move |socket| socket::run(edge, shared, socket, token, dialect, caller, connection));

@@ -9,7 +9,7 @@ use super::{
     devices::Device,
     messages::{self, Delivery, PAGE_BYTES},
     notice::Notice,
-    schema::Pulled,
+    schema::{Down, Pulled},
 };
 use hongyan_core::{
     log::{Amend, Body, Item, Vector},
@@ -97,8 +97,18 @@ impl Inbox {
 
     /// Drops the message if more than `limit` bytes of such messages are waiting.
     pub fn add_status(&mut self, message: &Message, limit: usize) {
-        if self.status_bytes <= limit && messages::is_known(message.kind) {
-            let delivery = Delivery::Status(Arc::new(message.clone()));
+        if messages::is_known(message.kind) {
+            self.add_unstored(Delivery::Status(Arc::new(message.clone())), limit);
+        }
+    }
+
+    /// Adds a command of the adapter. It counts as a status message.
+    pub fn add_command(&mut self, command: Down, limit: usize) {
+        self.add_unstored(Delivery::Command(Box::new(command)), limit);
+    }
+
+    fn add_unstored(&mut self, delivery: Delivery, limit: usize) {
+        if self.status_bytes <= limit {
             self.status_bytes += delivery.size();
             self.queue.push_back(Queued::Status(delivery));
             self.count_visible();

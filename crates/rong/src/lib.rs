@@ -10,6 +10,7 @@
 //! | `frame`, `schema`, `dialect`, `status` | frames, payloads, differences of versions, error codes |
 //! | `adapter`, `link`, `tap` | a session, its requests, and what it receives |
 //! | `inbox`, `notice`, `messages`, `devices` | delivery, and the cursors of browsers |
+//! | `sessions` | tells sessions of changes that the state machine does not deliver |
 //! | `harmful` | messages that the SDKs cannot process |
 //! | `sending`, `topics` and the others | requests of clients |
 
@@ -25,16 +26,22 @@ mod history;
 mod http;
 mod inbox;
 mod link;
+mod lists;
 mod messages;
 mod navigation;
 mod notice;
 mod polling;
+mod quiet_hours;
+mod receipts;
+mod room_notices;
 mod rooms;
 mod schema;
 mod sending;
+mod sessions;
 mod settings;
 mod socket;
 mod status;
+mod tags;
 mod tap;
 mod topics;
 mod uploads;
@@ -57,7 +64,11 @@ use hongyan_edge::{
 
 use bytes::Bytes;
 use frame::Incoming;
-use std::sync::atomic::{AtomicU32, Ordering};
+use hongyan_hub::Hub;
+use std::sync::{
+    Arc,
+    atomic::{AtomicU32, Ordering},
+};
 
 /// These clients do not read the history when messages are missing, so they get many more than native ones.
 const GROUP_LIMITS: GroupLimits = GroupLimits { each: 5_000, all: 20_000, counted: 10_000 };
@@ -69,11 +80,18 @@ const REFUSE_FOR: u32 = 10;
 pub struct Shared {
     devices: devices::Devices,
     polls: polling::Sessions,
+    sessions: sessions::Sessions,
     /// In seconds since the edge started.
     refuse_until: AtomicU32,
 }
 
 impl Shared {
+    /// Tells sessions of changed tags, levels and read marks of groups. A background task of the node.
+    pub async fn follow(self: Arc<Self>, hub: Hub) {
+        futures_util::future::join(self.sessions.follow_settings(&hub), self.sessions.follow_reads(&hub))
+            .await;
+    }
+
     fn refuse_for_a_while(&self, now: u32) {
         self.refuse_until.store(now + REFUSE_FOR, Ordering::Relaxed);
     }

@@ -8,7 +8,9 @@ use super::{
 };
 use hongyan_core::{
     model::{Conversation, Kind, MessageId, Timestamp, UserKey},
+    read::View,
     replica::Input,
+    store::StoreError,
 };
 use hongyan_edge::{
     protocol::{
@@ -75,12 +77,36 @@ impl Link {
     pub async fn call(&self, request: ClientRequest) -> Outcome {
         self.start(request).await.response().await
     }
+
+    /// Charges the user for a request that the native protocol does not have, and that writes this many records.
+    pub fn admit(&self, records: usize) -> Result<(), Failure> {
+        Ok(requests::admit(&self.session, records)?)
+    }
+
+    /// Reads the store for the user. That counts as one request.
+    pub async fn read<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(View<'_>, &UserKey) -> Result<T, StoreError> + Send + 'static,
+    ) -> Result<T, Failure> {
+        self.admit(0)?;
+        let user = self.user().clone();
+        Ok(self.session.hub.read(move |view| read(view, &user)).await?)
+    }
+}
+
+/// The kind of conversation that a client has named.
+pub fn kind(number: i32) -> Result<Kind, Failure> {
+    u64::try_from(number).ok().and_then(Kind::from_number).ok_or(Failure::NOT_SUPPORTED)
 }
 
 /// The conversation that a client has named.
-pub fn conversation(kind: i32, target: &str) -> Result<Conversation, Failure> {
-    let kind = u64::try_from(kind).ok().and_then(Kind::from_number).ok_or(Failure::NOT_SUPPORTED)?;
-    Conversation::new(kind, target).map_err(|_| Failure::INVALID)
+pub fn conversation(number: i32, target: &str) -> Result<Conversation, Failure> {
+    Conversation::new(kind(number)?, target).map_err(|_| Failure::INVALID)
+}
+
+/// The id of a message that a client has named.
+pub fn message_id(text: &str) -> Option<MessageId> {
+    text.parse().ok()
 }
 
 /// The first id of a time that a client has named.

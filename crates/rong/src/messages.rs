@@ -3,7 +3,7 @@
 //! The vendor's protocol has only messages, so recalls, read marks and gaps become commands. The time of a message is that of its id,
 //! because histories are sorted by it.
 
-use super::{harmful, schema::Down};
+use super::{dialect::Dialect, harmful, schema::Down};
 use hongyan_core::{
     log::{Amend, Amendment, Body, Item, ReadMark, RecallMarks},
     model::{Content, Conversation, Flags, Kind, Message, MessageId, UserKey},
@@ -18,17 +18,20 @@ pub const RECALL: &str = "RC:RcCmd";
 pub const RECEIPT: &str = "RC:ReadNtf";
 /// The class of a receipt in a group.
 pub const GROUP_RECEIPT: &str = "RC:RRRspMsg";
+/// The class of a receipt of version 4.
+pub const READ_STATE: &str = "RC:RSMsg";
 /// The class that tells a user's other devices what was read.
 pub const READ_ELSEWHERE: &str = "RC:SRSMsg";
 /// The class that changes the expansion of a message.
 pub const EXPANSION: &str = "RC:MsgExMsg";
 /// The classes that RongCloud's SDKs obey, because there only the server sends them. They upload logs and the token, remove a message,
-/// change an expansion, or report changes of a chatroom.
-const COMMANDS: [&str; 11] = [
+/// change an expansion, show a message as read, or report changes of a chatroom.
+const COMMANDS: [&str; 12] = [
     "RC:LogCmdMsg",
     "RC:CCConfigChangeRequestMsg",
     RECALL,
     EXPANSION,
+    READ_STATE,
     "RC:InterceptMsg",
     "RC:ChrmBlockMsg",
     "RC:ChrmBanMsg",
@@ -41,13 +44,20 @@ const COMMANDS: [&str; 11] = [
 /// A page of new messages ends with the one that makes it exceed this size, in bytes. It takes 8 s at 64 kbit/s.
 pub const PAGE_BYTES: usize = 64 << 10;
 
+// Values of `Down::direction`.
+pub const OWN: i32 = 1;
+pub const RECEIVED: i32 = 2;
+
 // Flags of `Down::status` and `Down::ext_status`.
+const RETRIEVED: i64 = 2;
 const STORED: i64 = 16;
 const COUNTED: i64 = 32;
 const MENTIONED: i64 = 64;
 const SILENT: i64 = 512;
 const EXPANDABLE: i64 = 1_024;
 const STATUS_MESSAGE: i64 = 64;
+/// The flag of `Up::option_bits` and `Down::option_bits` for `disableUpdateLastMessage`.
+pub const KEEPS_LAST: i64 = 1;
 
 /// Something that waits until the client pulls it.
 #[derive(Clone, Debug)]
@@ -55,6 +65,8 @@ pub enum Delivery {
     Item(Arc<Item>),
     Status(Arc<Message>),
     Gap(Box<Gap>),
+    /// A command that the adapter has made.
+    Command(Box<Down>),
 }
 
 impl Delivery {
@@ -64,6 +76,7 @@ impl Delivery {
             Self::Item(item) => item.weight(),
             Self::Status(message) => message.content.json().len(),
             Self::Gap(_) => 0,
+            Self::Command(down) => down.content.len(),
         }
     }
 
@@ -74,10 +87,9 @@ impl Delivery {
                 Some(amendment) => list.extend(of_amendment(user, amendment, item.id.number)),
                 None => list.extend(of_item(user, item)),
             },
-            Self::Status(message) => {
-                list.push(of_message(user, message, MessageId::of(&message.from, message.cid)));
-            }
+            Self::Status(message) => list.push(of_status(user, message)),
             Self::Gap(gap) => list.push(of_gap(gap)),
+            Self::Command(down) => list.push(Down::clone(down)),
         }
     }
 }
@@ -86,6 +98,9 @@ impl Delivery {
 pub const fn is_known(kind: Kind) -> bool {
     matches!(kind, Kind::Private | Kind::Group | Kind::Chatroom | Kind::System)
 }
+
+/// The kinds that are in the conversation list of the vendor's clients.
+pub const LISTED: [Kind; 3] = [Kind::Private, Kind::Group, Kind::System];
 
 /// The time of a message, in milliseconds since 1970.
 pub const fn time(id: MessageId) -> i64 {
@@ -126,6 +141,16 @@ pub fn of_item(user: &UserKey, item: &Item) -> Option<Down> {
     })
 }
 
+/// An item of a history or of the conversation list, as `user` sees it.
+pub fn of_stored(user: &UserKey, item: &Item, dialect: Dialect) -> Option<Down> {
+    let mut down = of_item(user, item)?;
+    // IMKit compares an own message with its receipts only if the SDK does not call it unread.
+    if dialect.starts_as_unread() && down.direction == OWN && down.group_id.is_empty() {
+        down.status |= RETRIEVED;
+    }
+    Some(down)
+}
+
 /// A message without class and content. In a private conversation, clients take `from_user_id` for the other user.
 fn addressed(user: &UserKey, kind: Kind, from: &str, to: &str) -> Down {
     let is_own = from == user.id() && kind != Kind::System;
@@ -133,16 +158,23 @@ fn addressed(user: &UserKey, kind: Kind, from: &str, to: &str) -> Down {
         from_user_id: if is_own && kind == Kind::Private { to } else { from }.to_owned(),
         kind: kind.number().into(),
         group_id: if kind.is_between_two() { "" } else { to }.to_owned(),
-        direction: if is_own { 1 } else { 2 },
+        direction: if is_own { OWN } else { RECEIVED },
         ..Down::default()
     }
+}
+
+/// A status message as `user` sees it.
+pub fn of_status(user: &UserKey, message: &Message) -> Down {
+    of_message(user, message, MessageId::of(&message.from, message.cid))
 }
 
 fn of_message(user: &UserKey, message: &Message, id: MessageId) -> Down {
     let mut down = addressed(user, message.kind, message.from.id(), &message.to);
     (down.msg_id, down.data_time) = (id.to_string(), time(id));
+    let keeps_last = message.marks.keeps_last;
+    down.option_bits = if keeps_last { KEEPS_LAST } else { 0 };
     if message.flags.has(Flags::RECALLED) {
-        make_recall(&mut down, id, "", RecallMarks::default());
+        make_recall(&mut down, id, "", RecallMarks { keeps_last, ..RecallMarks::default() });
         return down;
     }
     let content = text(&message.content);
@@ -187,6 +219,7 @@ fn make_recall(down: &mut Down, id: MessageId, extra: &str, marks: RecallMarks) 
         "extra": extra, "isAdmin": marks.admin, "isDelete": marks.delete,
     });
     (down.classname, down.content, down.status) = (RECALL.into(), content.to_string(), STORED);
+    down.option_bits = if marks.keeps_last { KEEPS_LAST } else { 0 };
 }
 
 /// The commands for a change of an expansion. Some clients read either the keys that are set or those that are removed, so each has its own.
@@ -214,42 +247,55 @@ fn of_amendment(user: &UserKey, amendment: &Amendment, number: u64) -> Vec<Down>
     contents.into_iter().flatten().zip(0..).map(command).collect()
 }
 
+/// The receipt with which the user `reader` tells `user` that `newest` and the messages before it were read.
+pub fn receipt(user: &UserKey, reader: &str, newest: MessageId, at: i64) -> Down {
+    let content = json!({ "messageUId": newest.to_string(), "lastMessageSendTime": time(newest), "type": 1 });
+    Down {
+        classname: RECEIPT.into(),
+        content: content.to_string(),
+        data_time: at,
+        msg_id: receipt_id(newest).to_string(),
+        ..addressed(user, Kind::Private, reader, user.id())
+    }
+}
+
 fn of_read_mark(user: &UserKey, mark: &ReadMark, number: u64) -> Down {
-    let Conversation { kind, target } = &mark.conversation;
+    let (Conversation { kind, target }, at) = (&mark.conversation, mark.at.millis() as i64);
+    if let Some(newest) = mark.newest.filter(|_| mark.user != *user) {
+        return receipt(user, mark.user.id(), newest, at);
+    }
     let mut down = addressed(user, *kind, mark.user.id(), target);
-    down.data_time = mark.at.millis() as i64;
-    let read = mark.newest.map_or(down.data_time, time);
-    let (class, id, content) = match mark.newest.filter(|_| mark.user != *user) {
-        Some(newest) => {
-            let content = json!({ "messageUId": newest.to_string(), "lastMessageSendTime": read, "type": 1 });
-            (RECEIPT, receipt_id(newest), content)
-        }
-        None => {
-            if *kind == Kind::System {
-                (down.from_user_id, down.direction) = (target.to_string(), 1);
-            }
-            (
-                READ_ELSEWHERE,
-                MessageId(number.into()).with_time(mark.at),
-                json!({ "lastMessageSendTime": read }),
-            )
-        }
-    };
-    Down { classname: class.into(), msg_id: id.to_string(), content: content.to_string(), ..down }
+    if *kind == Kind::System {
+        (down.from_user_id, down.direction) = (target.to_string(), OWN);
+    }
+    Down {
+        classname: READ_ELSEWHERE.into(),
+        content: json!({ "lastMessageSendTime": mark.newest.map_or(at, time) }).to_string(),
+        data_time: at,
+        msg_id: MessageId(number.into()).with_time(mark.at).to_string(),
+        ..down
+    }
+}
+
+/// A message of the server in a conversation, without class and content.
+pub fn from_server(conversation: &Conversation) -> Down {
+    Down {
+        from_user_id: "__system__".into(),
+        kind: conversation.kind.number().into(),
+        group_id: conversation.target.to_string(),
+        direction: RECEIVED,
+        ..Down::default()
+    }
 }
 
 /// A command that tells the application to read the history.
 fn of_gap(Gap { conversation, missed, since }: &Gap) -> Down {
     let data = json!({ "missed": missed, "since": time(*since) });
     Down {
-        from_user_id: "__system__".into(),
-        kind: conversation.kind.number().into(),
-        group_id: conversation.target.to_string(),
         classname: "RC:CmdMsg".into(),
         content: json!({ "name": "hongyan:gap", "data": data.to_string() }).to_string(),
         data_time: time(*since),
         msg_id: MessageId(since.0 ^ 3).to_string(),
-        direction: 2,
-        ..Down::default()
+        ..from_server(conversation)
     }
 }

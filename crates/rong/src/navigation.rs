@@ -5,7 +5,7 @@
 use super::{
     Shared,
     dialect::Dialect,
-    http::{json_response, parameter},
+    http::{RECEIPTS_V4, dialect, json_response, parameter},
 };
 use axum::{
     Extension,
@@ -35,9 +35,7 @@ pub async fn script(
     {
         return (StatusCode::BAD_REQUEST, "callBack must be the name of a function.\n").into_response();
     }
-    let dialect = Dialect::new(&parameter(&uri, "v"), false);
-    let body =
-        format!("{callback}({});", answer(&edge, &shared, base.as_str(), dialect.adds_upload_scheme()));
+    let body = format!("{callback}({});", answer(&edge, &shared, base.as_str(), dialect(&uri, "v", false)));
     ([(header::CONTENT_TYPE, "application/javascript; charset=utf-8")], body).into_response()
 }
 
@@ -46,13 +44,14 @@ pub async fn json(
     State(edge): State<Arc<Edge>>,
     Extension(shared): Extension<Arc<Shared>>,
     Caller { base, .. }: Caller,
+    uri: Uri,
     _body: bytes::Bytes,
 ) -> Response {
-    json_response(answer(&edge, &shared, base.as_str(), false))
+    json_response(answer(&edge, &shared, base.as_str(), dialect(&uri, "v", false)))
 }
 
 /// `base` is the address of this node.
-fn answer(edge: &Edge, shared: &Shared, base: &str, adds_upload_scheme: bool) -> String {
+fn answer(edge: &Edge, shared: &Shared, base: &str, dialect: Dialect) -> String {
     let (scheme, own) = base.split_once("://").unwrap_or(("http", base));
     let mut others = nodes::list(edge).split_off(1);
     others.sort_by_key(|node| (*node.region != *edge.config.region, node.load));
@@ -66,10 +65,15 @@ fn answer(edge: &Edge, shared: &Shared, base: &str, adds_upload_scheme: bool) ->
     }
     // Clients keep the list for hours, so a node that refuses them at the moment stays in it.
     hosts.insert(if shared.accepts_clients(edge) { 0 } else { hosts.len() }, own);
-    let uploads = if adds_upload_scheme { own } else { base };
+    // The numbers of the kinds of receipts count from 0.
+    let (path, receipts) = if dialect.receipts_v4 { (RECEIPTS_V4, 3) } else { ("", 0) };
+    let hosts: Vec<_> = hosts.into_iter().map(|host| format!("{host}{path}")).collect();
+    // 5.7 takes an empty list for a host without a name. Clients ignore a host that is repeated.
+    let backups = if hosts.len() > 1 { &hosts[1..] } else { &hosts[..] };
+    let uploads = if dialect.adds_upload_scheme() { own } else { base };
     let answer = json!({
-        "code": 200, "server": hosts[0], "backupServer": hosts[1..].join(","),
-        "kvStorage": 1, "joinMChrm": true, "historyMsg": true, "chatroomMsg": true, "grpRRVer": 0, "logSwitch": 0,
+        "code": 200, "server": hosts[0], "backupServer": backups.join(","),
+        "kvStorage": 1, "joinMChrm": true, "historyMsg": true, "chatroomMsg": true, "grpRRVer": receipts, "logSwitch": 0,
         // Without these, 5.7 uploads files to the vendor's storage.
         "uploadServer": base, "ossConfig": json!([{ "qiniu": uploads, "p": "1" }]).to_string(),
     });

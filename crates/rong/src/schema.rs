@@ -35,7 +35,7 @@ payloads! {
         #[prost(string, optional, tag = "3")] pub chrm_id: Option<String>,
     }
 
-    /// A message of a client. `session_id` contains flags, and `user_id` the receivers of a directed message.
+    /// A message of a client. `session_id` and `option_bits` contain flags, and `user_id` the receivers of a directed message.
     struct Up {
         #[prost(int32, tag = "1")] pub session_id: i32,
         #[prost(string, tag = "2")] pub classname: String,
@@ -46,6 +46,7 @@ payloads! {
         #[prost(string, tag = "11")] pub extra_content: String,
         #[prost(message, optional, tag = "12")] pub push_ext: Option<PushExtra>,
         #[prost(string, tag = "13")] pub bus_channel: String,
+        #[prost(int64, tag = "22")] pub option_bits: i64,
     }
 
     /// Settings of a push notification.
@@ -53,7 +54,7 @@ payloads! {
         #[prost(string, tag = "1")] pub title: String,
     }
 
-    /// A message for a client. `status` and `ext_status` contain flags.
+    /// A message for a client. `status`, `ext_status` and `option_bits` contain flags.
     struct Down {
         #[prost(string, required, tag = "1")] pub from_user_id: String,
         #[prost(int32, required, tag = "2")] #[serde(rename = "type")] pub kind: i32,
@@ -68,6 +69,7 @@ payloads! {
         #[prost(string, tag = "16")] pub push_content: String,
         #[prost(int64, tag = "20")] pub ext_status: i64,
         #[prost(string, repeated, tag = "21")] pub to_user_ids: Vec<String>,
+        #[prost(int64, tag = "23")] pub option_bits: i64,
     }
 
     /// Asks for new messages.
@@ -105,12 +107,42 @@ payloads! {
         #[prost(int32, required, tag = "3")] pub has_msg: i32,
     }
 
+    /// A message that a client asks for.
+    struct WantedMessage {
+        #[prost(string, tag = "2")] #[serde(rename = "msgUID")] pub id: String,
+    }
+
+    /// Asks for messages of a conversation by their ids.
+    struct MessagesQuery {
+        #[prost(string, tag = "1")] pub target_id: String,
+        #[prost(int32, tag = "2")] #[serde(rename = "type")] pub kind: i32,
+        #[prost(message, repeated, tag = "3")] pub query: Vec<WantedMessage>,
+    }
+
+    /// The answer to [`MessagesQuery`].
+    struct FoundMessages {
+        #[prost(message, repeated, tag = "1")] pub list: Vec<Down>,
+        #[prost(string, repeated, tag = "2")] pub not_exist_msg_id: Vec<String>,
+    }
+
     /// Asks for conversations before `start_time`, or after it if `order` is 1.
     struct ListQuery {
         #[prost(int32, tag = "1")] #[serde(rename = "type")] pub kind: i32,
         #[prost(int32, tag = "2")] pub count: i32,
         #[prost(int64, tag = "3")] pub start_time: i64,
         #[prost(int32, tag = "4")] pub order: i32,
+        #[prost(int32, repeated, tag = "9")] #[serde(rename = "channelType")] pub kinds: Vec<i32>,
+        #[prost(int32, tag = "10")] pub bot_type: i32,
+    }
+
+    /// Asks for the next page of the conversations that have one of `kinds` and one of `tags`. An empty list allows all.
+    struct FilterQuery {
+        #[prost(int32, repeated, tag = "1")] #[serde(rename = "type")] pub kinds: Vec<i32>,
+        #[prost(int32, tag = "2")] pub count: i32,
+        #[prost(int32, tag = "3")] pub order: i32,
+        #[prost(string, repeated, tag = "4")] pub tags: Vec<String>,
+        #[prost(bool, tag = "5")] pub is_tag_top: bool,
+        #[prost(string, tag = "6")] pub page_token: String,
     }
 
     /// A conversation of the list. `user_id` is its target.
@@ -127,18 +159,68 @@ payloads! {
         #[prost(message, repeated, tag = "1")] pub info: Vec<Relation>,
         #[prost(bool, required, tag = "2")] pub is_finished: bool,
         #[prost(int64, required, tag = "3")] pub pull_time: i64,
+        #[prost(string, tag = "6")] pub page_token: String,
     }
 
-    /// A conversation to be removed.
+    /// A conversation to be read or removed.
     struct Removal {
         #[prost(string, tag = "1")] pub target_id: String,
         #[prost(int32, tag = "2")] #[serde(rename = "type")] pub kind: i32,
     }
 
-    /// Conversations to be removed, with their messages if `clean_msg` is set.
+    /// Conversations to be read or removed. `clean_msg` also removes their messages.
     struct Removals {
         #[prost(message, repeated, tag = "1")] pub relation: Vec<Removal>,
         #[prost(bool, tag = "2")] pub clean_msg: bool,
+    }
+
+    /// The user has read a conversation up to `msg_time` on another device. `channel_id` is its target.
+    struct ReadTime {
+        #[prost(int32, required, tag = "1")] #[serde(rename = "type")] pub kind: i32,
+        #[prost(int64, required, tag = "2")] pub msg_time: i64,
+        #[prost(string, required, tag = "3")] pub channel_id: String,
+    }
+
+    /// A receipt of version 4, for all messages up to one.
+    struct Receipt {
+        #[prost(string, tag = "1")] pub target_id: String,
+        #[prost(int32, tag = "2")] #[serde(rename = "type")] pub kind: i32,
+        #[prost(string, tag = "5")] pub end_msg_id: String,
+    }
+
+    /// Asks who has read a message of a group.
+    struct ReadersQuery {
+        #[prost(string, tag = "1")] pub msg_id: String,
+    }
+
+    /// A member who has read a message.
+    struct Reader {
+        #[prost(int64, tag = "1")] pub receipt_time: i64,
+        #[prost(string, tag = "2")] pub user_id: String,
+    }
+
+    /// Who has read a message. `num` members have received it.
+    struct ReaderList {
+        #[prost(int32, required, tag = "1")] pub num: i32,
+        #[prost(message, repeated, tag = "2")] pub list: Vec<Reader>,
+        #[prost(int32, required, tag = "3")] pub read_cnt: i32,
+    }
+
+    /// Asks how many members have read messages of a group.
+    struct ReadCountsQuery {
+        #[prost(string, repeated, tag = "4")] pub msg_id: Vec<String>,
+    }
+
+    /// `cnt` of `tmn` members have read a message.
+    struct ReadCount {
+        #[prost(string, tag = "1")] pub msg_id: String,
+        #[prost(int32, required, tag = "2")] pub cnt: i32,
+        #[prost(int32, required, tag = "3")] pub tmn: i32,
+    }
+
+    /// The answer to [`ReadCountsQuery`].
+    struct ReadCounts {
+        #[prost(message, repeated, tag = "1")] pub result: Vec<ReadCount>,
     }
 
     /// A message to be deleted.
@@ -191,9 +273,10 @@ payloads! {
     struct StateItem {
         #[prost(int32, required, tag = "1")] pub session_state_type: i32,
         #[prost(string, required, tag = "2")] pub value: String,
+        #[prost(message, repeated, tag = "3")] pub tags: Vec<TagItem>,
     }
 
-    /// The settings of a conversation. `channel_id` is its target.
+    /// The settings of a conversation. `channel_id` is its target. Without one, they apply to its kind.
     struct State {
         #[prost(int32, required, tag = "1")] #[serde(rename = "type")] pub kind: i32,
         #[prost(string, required, tag = "2")] pub channel_id: String,
@@ -205,6 +288,65 @@ payloads! {
     struct States {
         #[prost(int64, required, tag = "1")] pub version: i64,
         #[prost(message, repeated, tag = "2")] pub state: Vec<State>,
+    }
+
+    /// Sets the notification level of a kind of conversations.
+    struct KindLevel {
+        #[prost(int32, tag = "1")] #[serde(rename = "type")] pub kind: i32,
+        #[prost(int32, tag = "3")] pub unpush_level: i32,
+    }
+
+    /// A tag. For a conversation, `is_top` tells whether it is pinned within the tag.
+    struct TagItem {
+        #[prost(string, required, tag = "1")] pub tag_id: String,
+        #[prost(string, tag = "2")] pub name: String,
+        #[prost(int64, tag = "3")] pub created_time: i64,
+        #[prost(bool, optional, tag = "4")] pub is_top: Option<bool>,
+    }
+
+    /// Tags to be created, renamed or deleted.
+    struct TagChanges {
+        #[prost(message, repeated, tag = "2")] pub tags: Vec<TagItem>,
+    }
+
+    /// The time of a user's settings: in a notice, a pull, and the answer to a change.
+    struct Version {
+        #[prost(int64, required, tag = "1")] pub version: i64,
+        #[prost(bool, required, tag = "2")] pub reserve: bool,
+    }
+
+    /// A setting of a user. Clients need all fields, but only `key` and `tags` have a meaning here.
+    struct UserSetting {
+        #[prost(string, required, tag = "1")] pub target_id: String,
+        #[prost(int32, required, tag = "2")] #[serde(rename = "type")] pub kind: i32,
+        #[prost(string, required, tag = "4")] pub key: String,
+        #[prost(string, required, tag = "5")] pub value: String,
+        #[prost(int64, required, tag = "6")] pub version: i64,
+        #[prost(int32, required, tag = "7")] pub status: i32,
+        #[prost(message, repeated, tag = "8")] pub tags: Vec<TagItem>,
+    }
+
+    /// The settings of a user that have changed.
+    struct UserSettings {
+        #[prost(message, repeated, tag = "1")] pub items: Vec<UserSetting>,
+        #[prost(int64, required, tag = "2")] pub version: i64,
+    }
+
+    /// Sets quiet hours.
+    struct NewPeriod {
+        #[prost(string, tag = "1")] pub start_time: String,
+        #[prost(int32, tag = "2")] pub span_minutes: i32,
+        #[prost(int32, tag = "3")] pub level: i32,
+        #[prost(string, tag = "4")] pub timezone: String,
+    }
+
+    /// A user's quiet hours. `is_unpush` is 0 if there are none.
+    struct Period {
+        #[prost(int32, required, tag = "1")] pub is_unpush: i32,
+        #[prost(string, tag = "2")] pub start_time: String,
+        #[prost(int32, tag = "3")] pub span_minutes: i32,
+        #[prost(int32, tag = "4")] pub level: i32,
+        #[prost(string, tag = "5")] pub timezone: String,
     }
 
     /// The result of a request about a chatroom.

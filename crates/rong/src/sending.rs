@@ -10,7 +10,8 @@ use super::{
     frame::{Call, Outgoing},
     history,
     link::{Link, Pending, conversation},
-    messages::{self, EXPANSION, GROUP_RECEIPT, READ_ELSEWHERE, RECEIPT},
+    messages::{self, EXPANSION, GROUP_RECEIPT, KEEPS_LAST, READ_ELSEWHERE, RECEIPT},
+    receipts,
     schema::Up,
     status::Failure,
 };
@@ -57,6 +58,11 @@ pub async fn publish(link: Link, call: Call, random: u64) -> Task {
             Ok(up) => async move { respond(recall(&link, &up).await) }.boxed(),
             Err(failure) => fail(&link, failure),
         };
+    }
+    if call.topic == "sendMsgRead" {
+        requests::process_control(&link.session, 0);
+        let id = new_id(&link, random);
+        return async move { respond(receipts::mark(&link, &call).await.map(|()| (id, now))) }.boxed();
     }
     let (to, is_status, up) = match parse(&link, &call) {
         Ok(parsed) => parsed,
@@ -156,7 +162,11 @@ pub async fn start(
     let cid = new_id(link, random);
     if !is_status && to.kind != Kind::Chatroom {
         // During a catch-up, a session gets its own messages.
-        link.tap.lock().inbox.remember(to.id(link.user()), MessageId::of(link.user(), cid));
+        let (id, mut state) = (MessageId::of(link.user(), cid), link.tap.lock());
+        state.inbox.remember(to.id(link.user()), id);
+        if link.dialect.receipts_v4 && up.session_id & STORED != 0 {
+            state.watched.add(&to, id);
+        }
     }
     let options =
         PushOptions { disabled: up.session_id & SILENT != 0, title: up.push_ext.unwrap_or_default().title };
@@ -172,6 +182,7 @@ pub async fn start(
         status: is_status.then_some(true),
         mentioned: up.session_id & MENTIONED != 0,
         streamed: false,
+        keeps_last: up.option_bits & KEEPS_LAST != 0,
         content,
         push: (push != Push::default()).then(|| Box::new(push)),
         only,
@@ -204,7 +215,11 @@ async fn recall(link: &Link, up: &Up) -> Sent {
     let message =
         item.message().filter(|message| message.from == *link.user()).ok_or(Failure::NOT_THE_SENDER)?;
     let (kind, extra) = (conversation.kind, text("extra").into());
-    let marks = RecallMarks { admin: false, delete: content["isDelete"] == true };
+    let marks = RecallMarks {
+        admin: false,
+        delete: content["isDelete"] == true,
+        keeps_last: up.option_bits & KEEPS_LAST != 0,
+    };
     let recalled = link.call(ClientRequest::MarkedRecall(conversation, message.cid, extra, marks)).await;
     recalled.map_err(|error| Failure::of(&error, kind))?;
     link.tap.lock().inbox.remember(item.concerned().conversation, messages::recall_id(id));

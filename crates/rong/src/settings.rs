@@ -1,4 +1,4 @@
-//! Pinned conversations and do-not-disturb.
+//! The settings of conversations: pins, notification levels and tags.
 //!
 //! A setting can arrive late from another region, so the time of a client cannot tell what it has. The first pull of a session gets all
 //! settings, and later pulls get those that have changed.
@@ -6,25 +6,30 @@
 use super::{
     conversations::MAX_CHANGES,
     frame::Call,
-    link::{Link, Reply, conversation},
+    link::{Link, Reply, conversation, kind},
     messages,
     notice::Notice,
-    schema::{State, StateItem, States, StatesQuery},
+    schema::{KindLevel, State, StateItem, States, StatesQuery, TagItem},
     status::Failure,
 };
+use hongyan_api::tags::{self, Tags};
 use hongyan_core::{
     log::{ConversationSetting, FactKey},
     model::{Conversation, Kind, UserKey},
-    notification::{Level, Levels},
+    notification::{self, Level, Levels},
     read::View,
     store::StoreError,
 };
 use hongyan_edge::protocol::{ClientRequest, errors::ClientError};
-use std::collections::{BTreeMap, BTreeSet};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
 
 // Values of `StateItem::session_state_type`.
 const SILENT: i32 = 1;
 const PINNED: i32 = 2;
+const TAGS: i32 = 3;
 /// A client learns of settings that were removed up to this long before its newest one, in milliseconds: seven days.
 const MARGIN: i64 = 7 * 86_400_000;
 const ROWS: usize = 256;
@@ -45,6 +50,12 @@ impl Changes {
         self.conversations.take_if(|changed| changed.len() > MAX_CHANGES);
         self.notice.raise();
     }
+
+    /// Any setting may have changed.
+    pub fn add_all(&mut self) {
+        self.conversations = None;
+        self.notice.raise();
+    }
 }
 
 /// The settings of a conversation, and when the last of them was changed.
@@ -52,7 +63,46 @@ impl Changes {
 struct Found {
     level: Level,
     pinned: bool,
+    /// `None` if it has never had a tag.
+    tags: Option<Tags>,
     time: i64,
+}
+
+impl Found {
+    fn is_set(&self) -> bool {
+        let has_tag = self.tags.as_ref().is_some_and(|tags| !tags.pinned_by_id.is_empty());
+        self.level != Level::Unset || self.pinned || has_tag
+    }
+}
+
+fn item(which: i32, value: i64) -> StateItem {
+    StateItem { session_state_type: which, value: value.to_string(), tags: Vec::new() }
+}
+
+fn tags_item(tags: &Tags) -> StateItem {
+    let tag = |(id, pinned): (&Arc<str>, &bool)| TagItem {
+        tag_id: id.to_string(),
+        is_top: Some(*pinned),
+        ..TagItem::default()
+    };
+    StateItem {
+        session_state_type: TAGS,
+        value: String::new(),
+        tags: tags.pinned_by_id.iter().map(tag).collect(),
+    }
+}
+
+/// The user's level for each kind of conversations.
+fn of_kinds(view: View<'_>, user: &UserKey) -> Result<Vec<State>, StoreError> {
+    let state = |kind: &Kind| {
+        let level = notification::of_kind(view, user, kind.number())?;
+        Ok(State {
+            kind: kind.number().into(),
+            state_item: vec![item(SILENT, level.into())],
+            ..State::default()
+        })
+    };
+    messages::LISTED.iter().map(state).collect()
 }
 
 /// All settings of a user, including removed ones.
@@ -82,6 +132,11 @@ fn read(view: View<'_>, user: &UserKey) -> Result<BTreeMap<Conversation, Found>,
             }
         }
     }
+    for (of, tags) in tags::by_conversation(view, user)? {
+        let found = all.entry(of).or_default();
+        found.time = found.time.max(tags.changed.millis() as i64);
+        found.tags = Some(tags);
+    }
     Ok(all)
 }
 
@@ -93,13 +148,18 @@ pub async fn pull(link: &Link, call: &Call) -> Reply {
         changes.conversations.replace(BTreeSet::new())
     };
     let (hub, user, now) = (&link.session.hub, link.user().clone(), link.now());
-    let all = hub.read(move |view| read(view, &user)).await.map_err(ClientError::from)?;
+    let with_kinds = link.dialect.knows_levels_of_kinds();
+    let found = hub.read(move |view| {
+        let kinds = if with_kinds { of_kinds(view, &user)? } else { Vec::new() };
+        Ok((read(view, &user)?, kinds))
+    });
+    let (all, kinds) = found.await?;
     let removed_since = if time > 0 { time.min(now) } else { now } - MARGIN;
-    let mut states = States { version: time.max(now), state: Vec::new() };
+    let mut states = States { version: time.max(now), state: kinds };
     for (of, found) in all.iter().filter(|(of, _)| messages::is_known(of.kind)) {
         let is_wanted = match &changed {
             Some(changed) => changed.contains(of),
-            None => found.level != Level::Unset || found.pinned || found.time >= removed_since,
+            None => found.is_set() || found.time >= removed_since,
         };
         if !is_wanted {
             continue;
@@ -107,14 +167,13 @@ pub async fn pull(link: &Link, call: &Call) -> Reply {
         let level =
             if link.dialect.knows_levels() { found.level.into() } else { found.level.is_muted().into() };
         // Clients up to 5.7 reset a setting that is missing.
-        let items = [(SILENT, level), (PINNED, found.pinned.into())];
-        let item =
-            |(which, value): (i32, i64)| StateItem { session_state_type: which, value: value.to_string() };
+        let mut state_item = vec![item(SILENT, level), item(PINNED, found.pinned.into())];
+        state_item.extend(found.tags.as_ref().map(tags_item));
         states.state.push(State {
             kind: of.kind.number().into(),
             channel_id: of.target.to_string(),
             time: found.time,
-            state_item: items.into_iter().map(item).collect(),
+            state_item,
         });
     }
     Ok(link.dialect.encode(&states))
@@ -140,5 +199,18 @@ pub async fn set(link: &Link, call: &Call) -> Reply {
         }
         link.call(ClientRequest::Setting { conversation, level, pinned }).await?;
     }
+    Ok(link.dialect.encode(&States { version: link.now(), state: Vec::new() }))
+}
+
+/// Sets the level of all conversations of a kind.
+pub async fn set_kind(link: &Link, call: &Call) -> Reply {
+    let KindLevel { kind: number, unpush_level } = link.dialect.decode(&call.payload)?;
+    let kind = kind(number)?;
+    if !messages::LISTED.contains(&kind) {
+        return Err(Failure::NOT_SUPPORTED);
+    }
+    link.admit(1)?;
+    let fact = notification::set_kind(link.user(), kind.number(), i64::from(unpush_level).into());
+    link.session.hub.set(vec![fact]).await.map_err(ClientError::from)?;
     Ok(link.dialect.encode(&States { version: link.now(), state: Vec::new() }))
 }

@@ -1,7 +1,8 @@
 //! The vendor's codes for errors.
 
 use super::{dialect::Dialect, frame::Outgoing};
-use hongyan_core::model::Kind;
+use hongyan_api::tags;
+use hongyan_core::{model::Kind, replica::Refused, store::StoreError};
 use hongyan_edge::{
     protocol::errors::{ClientError, Code},
     session::End,
@@ -25,6 +26,8 @@ impl Failure {
     pub const BAD_EXPANSION: Self = Self(22_203);
     pub const SOME_ATTRIBUTES_FAILED: Self = Self(23_428);
     pub const TOO_MANY_CHANGES: Self = Self(23_429);
+    pub const TOO_MANY_TAGS: Self = Self(26_004);
+    pub const NO_TAG: Self = Self(33_100);
 
     /// The status for an error in a conversation of this kind.
     pub const fn of(error: &ClientError, kind: Kind) -> Self {
@@ -72,6 +75,29 @@ impl Failure {
 impl From<ClientError> for Failure {
     fn from(error: ClientError) -> Self {
         Self::of(&error, Kind::Private)
+    }
+}
+
+impl From<StoreError> for Failure {
+    fn from(error: StoreError) -> Self {
+        ClientError::from(error).into()
+    }
+}
+
+impl From<Refused> for Failure {
+    fn from(why: Refused) -> Self {
+        ClientError::from(&why).into()
+    }
+}
+
+impl From<tags::Error> for Failure {
+    fn from(error: tags::Error) -> Self {
+        match error {
+            tags::Error::TooManyTags | tags::Error::TooManyConversations => Self::TOO_MANY_TAGS,
+            tags::Error::UnknownTag => Self::NO_TAG,
+            tags::Error::Store(error) => error.into(),
+            tags::Error::Refused(why) => why.into(),
+        }
     }
 }
 

@@ -8,9 +8,11 @@ use super::{
     inbox::Inbox,
     messages::Delivery,
     notice::Notice,
+    receipts::Watched,
+    room_notices,
     rooms::Rooms,
-    schema::Notify,
-    settings::Changes,
+    schema::{Down, Notify, Version},
+    settings, tags,
 };
 use hongyan_config::BaseUrl;
 use hongyan_core::{
@@ -26,6 +28,8 @@ use tokio::sync::{Semaphore, oneshot};
 
 /// Queries of a session that run at a time. Sessions refuse more than 16 reads.
 const QUERIES: usize = 8;
+/// Notices of mutes and bans that wait for the transport. Further ones are dropped, like other status messages.
+const MAX_ROOM_NOTICES: usize = 16;
 
 /// The response to a request, or why it was refused.
 pub(super) type Outcome = Result<Response, ClientError>;
@@ -38,14 +42,18 @@ pub struct Tap {
     /// The address of this node, for links.
     pub(super) base: BaseUrl,
     /// Bytes of status messages, and of messages of chatrooms, above which further ones are dropped.
-    limit: usize,
+    pub(super) limit: usize,
+    dialect: Dialect,
 }
 
 #[derive(Debug, Default)]
 pub(super) struct State {
     pub inbox: Inbox,
     pub rooms: Rooms,
-    pub settings: Changes,
+    pub settings: settings::Changes,
+    pub tags: tags::Changes,
+    pub watched: Watched,
+    room_notices: Vec<Down>,
     /// The client has to change nodes after this many milliseconds.
     pub move_after: Option<u64>,
     /// Everything is prepared for that.
@@ -57,8 +65,8 @@ pub(super) struct State {
 }
 
 impl Tap {
-    pub(super) fn new(base: BaseUrl, limit: usize) -> Self {
-        Self { state: Mutex::default(), queries: Semaphore::new(QUERIES), base, limit }
+    pub(super) fn new(base: BaseUrl, limit: usize, dialect: Dialect) -> Self {
+        Self { state: Mutex::default(), queries: Semaphore::new(QUERIES), base, limit, dialect }
     }
 
     pub(super) fn lock(&self) -> MutexGuard<'_, State> {
@@ -78,6 +86,11 @@ impl hongyan_edge::Tap for Tap {
             ServerFrame::Entry(entry) => {
                 if let Entry::Item(item) = entry {
                     state.newest = state.newest.max(item.concerned().message.time().millis());
+                    if let Some(own) =
+                        item.message().filter(|of| self.dialect.receipts_v4 && of.from == *user)
+                    {
+                        state.watched.add(&own.conversation(user), item.concerned().message);
+                    }
                 }
                 state.inbox.add_entry(user, entry);
             }
@@ -86,7 +99,16 @@ impl hongyan_edge::Tap for Tap {
             ServerFrame::Status(message) if message.kind == Kind::Chatroom => {
                 state.rooms.add(&message.to, Delivery::Status(Arc::new(Message::clone(message))), self.limit);
             }
-            ServerFrame::Status(message) => state.inbox.add_status(message, self.limit),
+            ServerFrame::Status(message) => {
+                let is_known = self.dialect.knows_room_notices();
+                match is_known.then(|| room_notices::convert(user, message, &mut state.rooms)).flatten() {
+                    Some(notice) if state.room_notices.len() < MAX_ROOM_NOTICES => {
+                        state.room_notices.extend(notice);
+                    }
+                    Some(_) => {}
+                    None => state.inbox.add_status(message, self.limit),
+                }
+            }
             ServerFrame::RoomItem(item) => {
                 if let Body::Message(Message { to, .. }) | Body::Recall(Recall { to, .. }) = &item.body {
                     state.rooms.add(to, Delivery::Item(Arc::new((*item).clone())), self.limit);
@@ -124,11 +146,24 @@ impl State {
     }
 
     pub fn notices(&mut self) -> impl Iterator<Item = &mut Notice> {
-        [&mut self.inbox.notice, &mut self.settings.notice].into_iter().chain(self.rooms.notices())
+        [&mut self.inbox.notice, &mut self.settings.notice, &mut self.tags.notice]
+            .into_iter()
+            .chain(self.rooms.notices())
     }
 
     /// Adds the notices that are due to `out`.
     pub fn take_notices(&mut self, user: &UserKey, dialect: Dialect, out: &mut Vec<Outgoing>) {
+        for notice in std::mem::take(&mut self.room_notices) {
+            out.push(Outgoing::Notice {
+                topic: "s_msg",
+                payload: dialect.encode(&notice),
+                target: notice.group_id,
+            });
+        }
+        if self.tags.notice.take() {
+            let payload = dialect.encode(&Version { version: FAR, reserve: false });
+            out.push(Outgoing::Notice { topic: "s_us", target: user.id().to_owned(), payload });
+        }
         let mut notify = |topic: &'static str, what: i32, time: i64, room: Option<&str>| {
             let payload = dialect.encode(&Notify { what, time, chrm_id: room.map(str::to_owned) });
             out.push(Outgoing::Notice { topic, target: room.unwrap_or(user.id()).to_owned(), payload });

@@ -57,7 +57,7 @@ fn frames_have_a_fixed_encoding() {
     );
     assert_eq!(Incoming::decode(Bytes::from_static(b"\x20")), Err(BadFrame::UnknownType(2)));
     assert_eq!(Incoming::decode(Bytes::from_static(b"\x50\0\x01\xff")), Err(BadFrame::NotText));
-    let encodings: [(Outgoing, &[u8]); 7] = [
+    let encodings: [(Outgoing, &[u8]); 8] = [
         (
             Outgoing::Accepted { user: "u".into(), session: "s".into() },
             b"\x20\0\0\0\x01u\0\x01s\0\0\0\0\0\0\x07\xd1",
@@ -74,6 +74,10 @@ fn frames_have_a_fixed_encoding() {
         (
             Outgoing::Answer { id: 7, status: 0, confirm: true, payload: vec![9] },
             b"\x62\0\x07\0\0\0\x02\0\0\x09",
+        ),
+        (
+            Outgoing::Copy { topic: "t", target: "u".into(), payload: vec![9] },
+            b"\x38\0\0\0\x02\0\x01t\0\x01u\0\0\x09",
         ),
         (Outgoing::Pong, b"\xd0"),
         (Outgoing::Disconnect(2), b"\xe0\0\x02"),

@@ -4,9 +4,9 @@
  * They contact the vendor's hosts, some with the user's token. Three things prevent that: the browser resolves no address but
  * 127.0.0.1, other requests are aborted, and the page has the Content Security Policy of docs/migrating.md.
  *
- * TEST_RONG_VERSIONS selects versions, such as `5.28.0,4.5.1/polling`. Install others under the same aliases as in package.json:
+ * TEST_RONG_VERSIONS selects versions, such as `5.36.7,4.5.1/polling`. Install others under the same aliases as in package.json:
  *
- *     npm install --no-save imlib-5.28.0@npm:@rongcloud/imlib-next@5.28.0 engine-for-5.28.0@npm:@rongcloud/engine@5.28.0
+ *     npm install --no-save imlib-5.36.7@npm:@rongcloud/imlib-next@5.36.7 engine-for-5.36.7@npm:@rongcloud/engine@5.36.7
  */
 
 import assert from 'node:assert/strict';
@@ -15,6 +15,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createServer } from 'node:http';
 import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { launch } from './browser.js';
 import { until } from './wait.js';
 
@@ -27,9 +28,21 @@ export const SDKS = (process.env.TEST_RONG_VERSIONS ?? '5.38.0,5.7.3,4.6.4,2.9.2
   return { name, version, major, minor, polling: Boolean(polling) };
 });
 
+/** The newest of them. */
+export const [NEWEST] = SDKS;
+
+/** The UI kits, and what they import besides the SDK. */
+const KITS = {
+  '@rongcloud/global-im-uikit': 'dist/index.esm.js',
+  '@rongcloud/imkit': 'dist/custom-elements/index.js',
+  '@stencil/core/internal/client': 'index.js',
+  '@stencil/core/internal/app-data': 'index.js',
+};
+
 function source(path) {
   const [, kind, name] = path.split('/');
   if (kind === 'app') return join(root, 'pages/vendor', name);
+  if (kind === 'kit') return join(root, 'node_modules', path.slice('/kit/'.length));
   return ['index.esm.js', 'dist/index.esm.js'].map((file) => join(root, 'node_modules', name, file)).find(existsSync);
 }
 
@@ -37,7 +50,9 @@ async function serve(request, response) {
   const { pathname, searchParams } = new URL(request.url, 'http://host');
   if (pathname === '/') {
     const version = searchParams.get('version');
-    const imports = { imlib: `/package/imlib-${version}`, '@rongcloud/engine': `/package/engine-for-${version}` };
+    const imlib = `/package/imlib-${version}`;
+    const kits = Object.fromEntries(Object.entries(KITS).map(([name, file]) => [name, `/kit/${name}/${file}`]));
+    const imports = { imlib, '@rongcloud/imlib-next': imlib, '@rongcloud/engine': `/package/engine-for-${version}`, ...kits };
     response.writeHead(200, { 'Content-Type': 'text/html; charset=utf-8', 'Content-Security-Policy': POLICY });
     return response.end(`<link rel="icon" href="data:,"><script type="importmap">${JSON.stringify({ imports })}</script>`);
   }
@@ -72,7 +87,7 @@ export class VendorSite {
     return context.newPage();
   }
 
-  /** Such a page with the application for this SDK. */
+  /** Such a page with the application for this SDK, or for its `kit`. */
   async open(sdk, navigator) {
     const app = new App(await this.newPage(), `${this.origin}/?version=${sdk.version}`, sdk, navigator);
     await app.load();
@@ -100,8 +115,8 @@ class App {
   /** Loads or reloads the page. */
   async load() {
     await this.page.goto(this.url);
-    await this.page.evaluate(async ([{ major, polling }, navigator]) => {
-      const { start } = await import(`/app/v${major}.js`);
+    await this.page.evaluate(async ([{ major, kit, polling }, navigator]) => {
+      const { start } = await import(`/app/${kit ?? `v${major}`}.js`);
       window.seen = { messages: [], typing: [], rooms: [], states: [], expansions: [] };
       window.app = start({ appkey: 'test', navigator, polling }, window.seen);
     }, [this.sdk, this.navigator]);
@@ -117,6 +132,15 @@ class App {
     const { code, data } = await this.try(name, ...values);
     assert.equal(code, 0, `${name} has failed`);
     return data;
+  }
+
+  /** Waits until a call resolves with this data. */
+  async reaches(expected, name, ...values) {
+    let actual;
+    const isEqual = async () => isDeepStrictEqual((actual = await this.try(name, ...values)).data, expected);
+    await until(`${name} is as expected`, isEqual).catch((error) => {
+      throw new Error(`${error.message}\nexpected: ${JSON.stringify(expected)}\nlast result: ${JSON.stringify(actual)}`);
+    });
   }
 
   /** What the SDK has reported since the page was loaded. */

@@ -1,0 +1,255 @@
+//! The conversation list.
+//!
+//! The vendor's list is sorted by time alone, and clients continue after a time. Pinned conversations therefore take their place by time.
+
+use super::{
+    conversations,
+    frame::Call,
+    history::{self, MAX_COUNT},
+    link::{Link, Reply, first_id},
+    messages,
+    schema::{FilterQuery, ListQuery, Relation, Relations, Removals},
+    status::Failure,
+};
+use hongyan_api::tags;
+use hongyan_core::{
+    log::Item,
+    model::{Conversation, Timestamp, UserKey},
+    read::{self, Direction, Listed, View},
+    store::StoreError,
+};
+use hongyan_edge::{
+    protocol::{ClientRequest, Response},
+    requests::history_page,
+};
+use std::{cmp::Reverse, collections::BTreeMap, sync::Arc};
+
+/// Most conversations in an answer.
+pub const MAX_LISTED: usize = 1_000;
+/// Conversations in one read.
+const READ: usize = 500;
+/// Reads for one answer. Clients that list from the oldest conversation on thus get at most the newest 10,000.
+const MAX_READS: usize = 20;
+/// The value of `ListQuery::bot_type` that asks for conversations with the vendor's robots. There are none.
+const ONLY_ROBOTS: i32 = 2;
+
+/// Which part of the list a client asks for.
+#[derive(Clone, Copy)]
+struct Range {
+    count: usize,
+    /// Whether older conversations come first.
+    is_forward: bool,
+    /// The page begins after this time. 0: at the end of the list.
+    start: i64,
+}
+
+impl Range {
+    fn new(count: i32, order: i32, start: i64) -> Self {
+        let count = if count > 0 { MAX_LISTED.min(count as usize) } else { MAX_LISTED };
+        Self { count, is_forward: order == 1, start }
+    }
+
+    fn contains(self, time: i64) -> bool {
+        if self.is_forward { time > self.start } else { self.start <= 0 || time < self.start }
+    }
+}
+
+/// Conversations in the direction of their range.
+struct Page {
+    listed: Vec<Listed>,
+    /// The start of the next page, if there may be one.
+    next: Option<i64>,
+}
+
+fn time(listed: &Listed) -> i64 {
+    listed.last.as_ref().map_or(0, |item| history::time(item))
+}
+
+fn has_kind(kinds: &[i32], conversation: &Conversation) -> bool {
+    kinds.is_empty() || kinds.contains(&conversation.kind.number().into())
+}
+
+/// Reads a page of the conversations that pass `filter`.
+async fn select(link: &Link, range: Range, filter: impl Fn(&Conversation) -> bool) -> Result<Page, Failure> {
+    let Range { count, is_forward, start } = range;
+    let is_wanted = |listed: &Listed| {
+        listed.last.is_some()
+            && messages::is_known(listed.conversation.kind)
+            && range.contains(time(listed))
+            && filter(&listed.conversation)
+    };
+    // All conversations with a later time than `reached` have been read. `None`: all in the range.
+    let (mut found, mut before, mut reached) = (Vec::<Listed>::new(), None, None);
+    for reads in 0..MAX_READS {
+        // The first read is always that of the newest conversations, because only it has the pinned ones. The second begins at `start`.
+        let limit = Some(if is_forward || reads > 1 { READ } else { READ.min(count + 1) } as u64);
+        let request = ClientRequest::Conversations { before, limit, preview: true };
+        let Response::Conversations(page) = link.call(request).await? else { return Err(Failure::INTERNAL) };
+        found.extend(page.listed.into_iter().filter(is_wanted));
+        reached = page.next.map(messages::time).filter(|_| !is_forward);
+        let Some(next) = page.next else { break };
+        let complete = found.iter().filter(|listed| time(listed) > messages::time(next)).count();
+        let is_done = if is_forward { messages::time(next) <= start } else { complete >= count };
+        if is_done {
+            break;
+        }
+        before = Some(if is_forward || start <= 0 { next } else { next.min(first_id(start)) });
+    }
+    found.retain(|listed| reached.is_none_or(|reached| time(listed) > reached));
+    found.sort_by_key(|listed| if is_forward { time(listed) } else { -time(listed) });
+    let length = history::page_length(&found, count, time);
+    let next = if length < found.len() { Some(time(&found[length - 1])) } else { reached.map(|at| at + 1) };
+    found.truncate(length);
+    Ok(Page { listed: found, next })
+}
+
+fn keeps_last(item: &Item) -> bool {
+    item.message().is_some_and(|message| message.marks.keeps_last)
+}
+
+/// The newest message that may be the last one of a conversation. `None` if there is none on one page of the history.
+fn earlier_last(
+    view: View<'_>,
+    user: &UserKey,
+    of: &Conversation,
+    newest: &Item,
+    now: Timestamp,
+) -> Result<Option<Arc<Item>>, StoreError> {
+    let before = Direction::Before(newest.concerned().message);
+    // The previous message usually is the one.
+    for limit in [1, MAX_COUNT] {
+        let page = history_page(view, user, of, before, (limit, history::PAGE_BYTES), now)?;
+        if let Some(item) = page.and_then(|page| page.messages.into_iter().rfind(|item| !keeps_last(item))) {
+            return Ok(Some(item.preview().unwrap_or(item)));
+        }
+    }
+    Ok(None)
+}
+
+/// The conversations as the client gets them.
+async fn relations(link: &Link, all: Vec<Listed>) -> Result<Vec<Relation>, Failure> {
+    let is_replaced = |item: &Arc<Item>| link.dialect.knows_keeping_last() && keeps_last(item);
+    let replaced: Vec<_> = all
+        .iter()
+        .filter_map(|of| Some((of.conversation.clone(), of.last.clone().filter(is_replaced)?)))
+        .collect();
+    let mut earlier = BTreeMap::new();
+    if !replaced.is_empty() {
+        let now = link.session.hub.now();
+        let read = link.read(move |view, user| {
+            let find =
+                |(of, newest): (_, Arc<Item>)| earlier_last(view, user, &of, &newest, now).map(|it| (of, it));
+            replaced.into_iter().map(find).collect()
+        });
+        earlier = read.await?;
+    }
+    let relation = |listed: &Listed| {
+        // IMKit throws if a conversation has no message.
+        let last = earlier.get(&listed.conversation).and_then(Option::as_ref).or(listed.last.as_ref());
+        Relation {
+            kind: listed.conversation.kind.number().into(),
+            user_id: listed.conversation.target.to_string(),
+            msg: last.and_then(|item| messages::of_stored(link.user(), item, link.dialect)),
+            unread_count: listed.unread as i64,
+            version_time: time(listed),
+        }
+    };
+    Ok(all.iter().map(relation).collect())
+}
+
+/// Answers a query for the conversations before or after a time, newest first.
+pub async fn by_time(link: &Link, call: &Call) -> Reply {
+    let ListQuery { count, start_time, order, kinds, bot_type, .. } = link.dialect.decode(&call.payload)?;
+    if bot_type == ONLY_ROBOTS {
+        return Ok(link.dialect.encode(&Relations { is_finished: true, ..Relations::default() }));
+    }
+    let Page { mut listed, next } =
+        select(link, Range::new(count, order, start_time), |of| has_kind(&kinds, of)).await?;
+    let pull_time = listed.last().map_or(start_time, time);
+    listed.sort_by_key(|listed| Reverse(time(listed)));
+    let info = relations(link, listed).await?;
+    Ok(link.dialect.encode(&Relations {
+        info,
+        is_finished: next.is_none(),
+        pull_time,
+        ..Relations::default()
+    }))
+}
+
+/// Where a filtered list continues.
+#[derive(Clone, Copy)]
+struct Token {
+    /// Whether the conversations that are pinned within a tag are being listed. The others follow them.
+    is_pinned: bool,
+    start: i64,
+}
+
+impl Token {
+    fn parse(text: &str) -> Option<Self> {
+        let (is_pinned, start) = text.split_once(':')?;
+        Some(Self { is_pinned: is_pinned.parse().ok()?, start: start.parse().ok()? })
+    }
+
+    fn text(self) -> String {
+        format!("{}:{}", self.is_pinned, self.start)
+    }
+}
+
+/// The conversations that have one of these tags, and whether each is pinned within one of them.
+async fn with_tags(link: &Link, ids: Vec<String>) -> Result<BTreeMap<Conversation, bool>, Failure> {
+    let all = link.read(tags::by_conversation).await?;
+    let pin = |tags: &tags::Tags| ids.iter().filter_map(|id| tags.pinned_by_id.get(&**id).copied()).max();
+    Ok(all.into_iter().filter_map(|(of, tags)| Some((of, pin(&tags)?))).collect())
+}
+
+/// Answers a query of a client's loader, in the order that it asks for.
+pub async fn by_filter(link: &Link, call: &Call) -> Reply {
+    let FilterQuery { kinds, count, order, tags, is_tag_top, page_token } =
+        link.dialect.decode(&call.payload)?;
+    if tags.len() > tags::MAX_TAGS {
+        return Err(Failure::INVALID);
+    }
+    let tagged = if tags.is_empty() { None } else { Some(with_tags(link, tags).await?) };
+    let first = Token { is_pinned: is_tag_top && tagged.is_some(), start: 0 };
+    let mut next = Some(if page_token.is_empty() {
+        first
+    } else {
+        Token::parse(&page_token).ok_or(Failure::INVALID)?
+    });
+    let (mut range, mut all) = (Range::new(count, order, 0), Vec::new());
+    while let Some(Token { is_pinned, start }) = next {
+        let is_in_part = |pinned: &bool| (*pinned && is_tag_top) == is_pinned;
+        let has_tag =
+            |of: &Conversation| tagged.as_ref().is_none_or(|all| all.get(of).is_some_and(is_in_part));
+        let page = select(link, Range { start, ..range }, |of| has_kind(&kinds, of) && has_tag(of)).await?;
+        let rest = is_pinned.then_some(Token { is_pinned: false, start: 0 });
+        next = page.next.map(|start| Token { is_pinned, start }).or(rest);
+        range.count = range.count.saturating_sub(page.listed.len());
+        all.extend(page.listed);
+        if page.next.is_some() || range.count == 0 {
+            break;
+        }
+    }
+    let info = relations(link, all).await?;
+    let page_token = next.map(Token::text).unwrap_or_default();
+    Ok(link.dialect.encode(&Relations { info, is_finished: next.is_none(), pull_time: 0, page_token }))
+}
+
+/// Answers a query for the last messages of some conversations.
+pub async fn named(link: &Link, call: &Call) -> Reply {
+    let Removals { relation, .. } = link.dialect.decode(&call.payload)?;
+    let wanted = conversations::named(&relation)?;
+    let found = link.read(move |view, user| {
+        let mut found = Vec::new();
+        for of in &wanted {
+            if let Some(mut listed) = read::conversation(view, user, of)? {
+                listed.shorten();
+                found.push(listed);
+            }
+        }
+        Ok(found)
+    });
+    let listed = found.await?;
+    let info = relations(link, listed).await?;
+    Ok(link.dialect.encode(&Relations { info, is_finished: true, ..Relations::default() }))
+}
