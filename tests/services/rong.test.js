@@ -7,7 +7,7 @@ import { until as waitFor } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { ulid } from '../../sdk/js/ulid.js';
-import { RongClient, decode, toMessage } from './support/rong-client.js';
+import { RongClient, decode, encode, toMessage } from './support/rong-client.js';
 
 const node = new RealNode(process.env.TEST_HONGYAN, { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SENDS_PER_SECOND: '0', HONGYAN_LIMITS_FRAMES_PER_SECOND: '0' });
 before(() => node.start());
@@ -184,4 +184,28 @@ test('these sessions have the quotas of native ones', async (t) => {
   assert.deepEqual([statuses[0], statuses.at(-1)], [0, 20604]);
   const second = await connect('ann', {}, strict);
   assert.deepEqual([second.status, second.closed], [undefined, 4429]);
+});
+
+test('tags are refused beyond their limits, and so are invalid ones', async () => {
+  const ann = await connect('tagger');
+  const status = async (topic, ...payloads) => (await ann.query(topic, '', Buffer.concat(payloads))).status;
+  const tag = (id, name = 'name') => encode({ 2: encode({ 1: id, 2: name }) });
+  const tagged = (id, kind = 1) => encode({ 2: encode({ 1: kind, 2: 'bo', 4: encode({ 1: 3, 3: encode({ 1: id }) }) }) });
+  const many = (prefix, count) => numbered(count).map((n) => tag(prefix + n));
+  assert.equal(await status('addTag', tagged('a0')), 33100);
+  assert.equal(await status('addSeTag', tag('two\nlines')), 33003);
+  assert.equal(await status('addSeTag', tag('long', 'x'.repeat(65))), 33003);
+  assert.equal(await status('addSeTag', ...many('a', 101)), 33003);
+  assert.deepEqual([await status('addSeTag', ...many('a', 100)), await status('addSeTag', ...many('b', 100))], [0, 0]);
+  assert.equal(await status('addSeTag', tag('c')), 26004);
+  assert.deepEqual([await status('addTag', tagged('a0')), await status('addTag', tagged('a0', 4))], [0, 20606]);
+  await ann.close();
+});
+
+test('a client cannot forge a receipt of version 4', async () => {
+  const [ann, bo] = [await connect('forger'), await connect('deceived')];
+  await ann.publish('ppMsgP', 'deceived', { 1: 0, 2: 'RC:RSMsg', 3: '{"endMsgTime":1}' });
+  await until(() => bo.messages.length === 1);
+  assert.deepEqual(bo.messages[0].content, { name: 'hongyan:withheld', data: 'RC:RSMsg' });
+  await Promise.all([ann.close(), bo.close()]);
 });
