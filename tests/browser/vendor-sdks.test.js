@@ -258,7 +258,7 @@ for (const [number, sdk] of SDKS.entries()) {
       assert.deepEqual([await code(PRIVATE, BO), await code(GROUP, CLUB), await code(GROUP, 'other'), await code(ROOM, HALL)], [405, 22408, 22406, 23408]);
       await ann.call('quit', HALL);
       assert.equal(await code(ROOM, HALL), 23406);
-      const unsupported = sdk.major === 5 && sdk.minor >= 38 ? ['sdk', 'setTranslationLanguage', 'en'] : ['history', CUSTOMER_SERVICE, 'desk', 0, 20, 0];
+      const unsupported = sdk.major === 5 && sdk.minor >= 28 ? ['sdk', 'setTranslationLanguage', 'en'] : ['history', CUSTOMER_SERVICE, 'desk', 0, 20, 0];
       assert.equal((await ann.try(...unsupported)).code, 20606);
       // 2.9.2 throws instead of reporting a refused join.
       if (sdk.version < '4.6') return;

@@ -44,6 +44,7 @@ test('navigation answers any token, allows the headers of 5.x, and refuses a cal
   const host = new URL(node.url).host;
   const script = await (await fetch(`${node.url}/navi.js?appId=a&token=bad&callBack=x`)).text();
   assert.equal(JSON.parse(/^x\((.*)\);$/.exec(script)[1]).server, host);
+  assert.doesNotMatch(script, /backupServer/, 'a single node has no backups, not even itself');
   const uploads = async (version) => JSON.parse(JSON.parse(/\((.*)\)/.exec(await (await fetch(`${node.url}/navi.js?v=${version}`)).text())[1]).ossConfig)[0].qiniu;
   assert.deepEqual([await uploads('5.3.4'), await uploads('5.7.3')], [host, node.url]);
   const headers = { Origin: 'https://app.example' };

@@ -68,14 +68,16 @@ fn answer(edge: &Edge, shared: &Shared, base: &str, dialect: Dialect) -> String 
     // The numbers of the kinds of receipts count from 0.
     let (path, receipts) = if dialect.receipts_v4 { (RECEIPTS_V4, 3) } else { ("", 0) };
     let hosts: Vec<_> = hosts.into_iter().map(|host| format!("{host}{path}")).collect();
-    // 5.7 takes an empty list for a host without a name. Clients ignore a host that is repeated.
-    let backups = if hosts.len() > 1 { &hosts[1..] } else { &hosts[..] };
     let uploads = if dialect.adds_upload_scheme() { own } else { base };
-    let answer = json!({
-        "code": 200, "server": hosts[0], "backupServer": backups.join(","),
+    let mut answer = json!({
+        "code": 200, "server": hosts[0],
         "kvStorage": 1, "joinMChrm": true, "historyMsg": true, "chatroomMsg": true, "grpRRVer": receipts, "logSwitch": 0,
         // Without these, 5.7 uploads files to the vendor's storage.
         "uploadServer": base, "ossConfig": json!([{ "qiniu": uploads, "p": "1" }]).to_string(),
     });
+    // 5.7 takes an empty list for a host without a name, and 3.0 does not reconnect if a host is repeated.
+    if hosts.len() > 1 {
+        answer["backupServer"] = hosts[1..].join(",").into();
+    }
     answer.to_string()
 }
