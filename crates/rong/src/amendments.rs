@@ -39,12 +39,12 @@ fn checked(keys: Keys) -> Result<Keys, Failure> {
     check_keys(&keys).map(|()| keys).map_err(|_| Failure::BAD_EXPANSION)
 }
 
-/// The message and the keys that a command changes.
-pub fn parse_command(content: &str) -> Result<(MessageId, Keys), Failure> {
+/// The message, as the client calls it, and the keys that a command changes.
+pub fn parse_command(content: &str) -> Result<(String, Keys), Failure> {
     let Command { mid, put, del } = serde_json::from_str(content).map_err(|_| Failure::BAD_EXPANSION)?;
     let put = put.into_iter().flatten().map(|(key, value)| (key, Some(value)));
     let keys = put.chain(del.into_iter().flatten().map(|key| (key, None))).collect();
-    Ok((mid.parse().map_err(|_| Failure::NO_MESSAGE_TO_EXPAND)?, checked(keys)?))
+    Ok((mid, checked(keys)?))
 }
 
 /// The expansion that is sent with a message, if it has keys. A sensitive word in it refuses the message before that is sent.
@@ -77,8 +77,14 @@ pub async fn amend(
 pub async fn delete(link: &Link, call: &Call) -> Reply {
     let Deletion { kind, conversation_id, msgs } = link.dialect.decode(&call.payload)?;
     let of = conversation(kind, &conversation_id)?;
-    let ids: Result<Vec<MessageId>, _> = msgs.iter().map(|message| message.msg_id.parse()).collect();
-    for id in ids.ok().filter(|ids| ids.len() <= MAX_CHANGES).ok_or(Failure::INVALID)? {
+    if msgs.len() > MAX_CHANGES {
+        return Err(Failure::INVALID);
+    }
+    let mut ids = Vec::new();
+    for message in msgs {
+        ids.push(link.message_id(&message.msg_id).await?.ok_or(Failure::INVALID)?);
+    }
+    for id in ids {
         amend(link, of.clone(), Some(id), Amend::Hide).await?;
     }
     Ok(Vec::new())

@@ -83,6 +83,11 @@ impl Link {
         Ok(requests::admit(&self.session, records)?)
     }
 
+    /// The id of a message that the client has named, perhaps by its id from before an import.
+    pub async fn message_id(&self, text: &str) -> Result<Option<MessageId>, Failure> {
+        Ok(self.session.hub.message_id(self.user().app(), text).await?)
+    }
+
     /// Reads the store for the user. That counts as one request.
     pub async fn read<T: Send + 'static>(
         &self,
@@ -102,11 +107,6 @@ pub fn kind(number: i32) -> Result<Kind, Failure> {
 /// The conversation that a client has named.
 pub fn conversation(number: i32, target: &str) -> Result<Conversation, Failure> {
     Conversation::new(kind(number)?, target).map_err(|_| Failure::INVALID)
-}
-
-/// The id of a message that a client has named.
-pub fn message_id(text: &str) -> Option<MessageId> {
-    text.parse().ok()
 }
 
 /// The first id of a time that a client has named.

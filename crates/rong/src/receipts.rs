@@ -7,7 +7,7 @@ use super::{
     conversations::{MAX_CHANGES, mark_read},
     dialect::Dialect,
     frame::{Call, Outgoing},
-    link::{Link, Reply, conversation, message_id},
+    link::{Link, Reply, conversation},
     lists::MAX_LISTED,
     messages::{self, OWN, READ_ELSEWHERE, READ_STATE, RECEIPT, RECEIVED},
     schema::{
@@ -51,7 +51,7 @@ pub fn missed(view: View<'_>, user: &UserKey) -> Result<Vec<Down>, StoreError> {
 pub async fn mark(link: &Link, call: &Call) -> Result<(), Failure> {
     let _turn = link.tap.queries.acquire().await;
     let Receipt { target_id, kind, end_msg_id } = link.dialect.decode(&call.payload)?;
-    let newest = message_id(&end_msg_id).ok_or(Failure::INVALID)?;
+    let newest = link.message_id(&end_msg_id).await?.ok_or(Failure::INVALID)?;
     mark_read(link, conversation(kind, &target_id)?, messages::time(newest), Some(newest), false).await
 }
 
@@ -103,8 +103,8 @@ fn group(id: Arc<str>) -> Conversation {
 pub async fn readers(link: &Link, call: &Call) -> Reply {
     let ReadersQuery { msg_id } = link.dialect.decode(&call.payload)?;
     let of = conversation(Kind::Group.number().into(), &call.target)?;
-    let id = message_id(&msg_id).ok_or(Failure::INVALID)?;
     link.admit(0)?;
+    let id = link.message_id(&msg_id).await?.ok_or(Failure::INVALID)?;
     let Readers { users, total } = readers_of(&link.session, &of, vec![id]).await?.remove(0)?;
     let list: Vec<_> = users
         .iter()
@@ -120,9 +120,14 @@ pub async fn counts(link: &Link, call: &Call) -> Reply {
         return Err(Failure::INVALID);
     }
     let of = conversation(Kind::Group.number().into(), &call.target)?;
-    let (names, ids): (Vec<_>, Vec<_>) =
-        msg_id.into_iter().filter_map(|name| message_id(&name).map(|id| (name, id))).unzip();
     link.admit(0)?;
+    let (mut names, mut ids) = (Vec::new(), Vec::new());
+    for name in msg_id {
+        if let Some(id) = link.message_id(&name).await? {
+            names.push(name);
+            ids.push(id);
+        }
+    }
     // A member can read a message during the count.
     ids.iter().for_each(|id| link.tap.lock().watched.add(&of, *id));
     let counted = readers_of(&link.session, &of, ids.clone()).await?;

@@ -80,6 +80,12 @@ pub async fn publish(link: Link, call: Call, random: u64) -> Task {
             Ok(change) => change,
             Err(failure) => return fail(&link, failure),
         };
+        // The id is looked up here, so that changes keep their order.
+        let message = match link.message_id(&message).await {
+            Ok(Some(message)) => message,
+            Ok(None) => return fail(&link, Failure::NO_MESSAGE_TO_EXPAND),
+            Err(failure) => return fail(&link, failure),
+        };
         let id = new_id(&link, random);
         return async move {
             respond(
@@ -208,8 +214,8 @@ async fn recall(link: &Link, up: &Up) -> Sent {
     let text = |key: &str| content[key].as_str().unwrap_or_default();
     let kind = content["conversationType"].as_i64().and_then(|kind| kind.try_into().ok());
     let conversation = conversation(kind.unwrap_or_default(), text("targetId"))?;
-    let id: MessageId = text("messageUId").parse().map_err(|_| Failure::NO_MESSAGE_TO_RECALL)?;
     let _turn = link.tap.queries.acquire().await;
+    let id = link.message_id(text("messageUId")).await?.ok_or(Failure::NO_MESSAGE_TO_RECALL)?;
     // Recalls name the id that the sender has chosen, which only the stored message has.
     let item = history::find(link, &conversation, id).await?.ok_or(Failure::NO_MESSAGE_TO_RECALL)?;
     let message =

@@ -20,7 +20,7 @@ impl FileStore for Files {
         mut bytes: Source<'static>,
     ) -> Result<FileInfo, FileError> {
         let spool = self.receive_all(owner, size, &mut bytes).await?;
-        self.store(owner.clone(), None, name, spool).await
+        self.store(FileId::random(), owner.clone(), None, name, spool).await
     }
 
     async fn info(&self, id: FileId) -> Result<FileInfo, FileError> {
