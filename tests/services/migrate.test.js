@@ -63,7 +63,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       assert.equal(Math.floor(found.at / 1000), NOW - 400 * DAY);
       // Old messages have their read ticks, but the live one has none.
       const { messages } = await ann.history(1, 'bo');
-      assert.equal((await ann.conversations()).conversations[0].receipt, messages[3].id);
+      assert.equal((await ann.conversations()).conversations[0].peer_read, messages[3].id);
 
       await away.connect(await west.token('bo'));
       const fresh = await users.connect(east, 'bo', 'fresh');
@@ -73,8 +73,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
         await eventually(() => one.texts().includes('end'));
         assert.deepEqual(one.texts(), ['live', 'end']);
       }
-      await subscription.next();
-      assert.equal(subscription.requests.length, 1);
+      assert.deepEqual([(await subscription.next()).body, subscription.requests], ['end', []]);
       await eventually(() => receiver.texts().length >= 3);
       assert.deepEqual([receiver.texts().sort(), ann.events('receipt'), bo.events('recall')], [['end', 'end', 'live'], [], []]);
       await vendor.close();
@@ -147,7 +146,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
   });
 
   test('bad lines are reported and stop nothing, and expired messages are counted', async (t) => {
-    const { node, users } = await start(t, { settings: () => ({ 'retention.messages': 30 * 86_400 }) });
+    const { node, users } = await start(t, { settings: () => ({ 'retention.messages': 30 }) });
     const path = file(node, [line('expired', NOW - 31 * DAY), '{"cut', line('x'.repeat(200_000), NOW - DAY, { msgUID: 'large' }), line('kept', NOW - 29 * DAY)]);
     for (const [flags, imported] of [[['--dry-run'], 'would be imported'], [[], 'imported']]) {
       const { text, counts } = await migrate(node, 'messages', [`${path}-missing`, path, ...flags], 1);
