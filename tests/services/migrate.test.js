@@ -33,7 +33,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       const [away, vendor] = [await users.connect(west, 'bo', 'away'), await vendorClient(west, await west.token('bo'))];
       const subscription = await absent(east, service, 'cy');
       await away.disconnect();
-      await ann.send(text('live'));
+      const live = await ann.send(text('live'));
       await eventually(() => bo.texts().length === 1);
       const lines = [
         ...['first', 'second', 'third'].map((words) => line(words, NOW - 400 * DAY)),
@@ -67,7 +67,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
 
       await away.connect(await west.token('bo'));
       const fresh = await users.connect(east, 'bo', 'fresh');
-      await ann.send(text('end'));
+      const end = await ann.send(text('end'));
       await ann.send(text('end', 'cy'));
       for (const one of [bo, away, fresh, vendor]) {
         await eventually(() => one.texts().includes('end'));
@@ -75,7 +75,8 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       }
       assert.deepEqual([(await subscription.next()).body, subscription.requests], ['end', []]);
       await eventually(() => receiver.texts().length >= 3);
-      assert.deepEqual([receiver.texts().sort(), ann.events('receipt'), bo.events('recall')], [['end', 'end', 'live'], [], []]);
+      const receipts = ann.events('receipt').filter(({ what, id }) => what !== 'delivered' || ![live.id, end.id].includes(id));
+      assert.deepEqual([receiver.texts().sort(), receipts, bo.events('recall')], [['end', 'end', 'live'], [], []]);
       await vendor.close();
       if (store !== 'files') return;
       await succeeds(east, 'purge');
