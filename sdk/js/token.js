@@ -10,7 +10,8 @@ const SIGNATURE = 32;
 export function ownerOf(token) {
   try {
     const bytes = atob(token.replace(/-/g, '+').replace(/_/g, '/'));
-    return bytes[0] === '\x01' ? bytes.slice(HEADER, -SIGNATURE) : '';
+    // The version, and the first byte of a time. An imported token consists of random bytes.
+    return bytes.startsWith('\x01\0') ? bytes.slice(HEADER, -SIGNATURE) : '';
   } catch {
     return '';
   }

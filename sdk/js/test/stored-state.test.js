@@ -242,7 +242,7 @@ test('a session that ends with keepUnsent leaves its messages, and the next page
 });
 
 test('users of two apps who have the same id have their own state, and the first app keeps the keys of earlier versions', () => {
-  const tokenOf = (app) => Buffer.concat([Buffer.of(1), Buffer.alloc(16, 0xfb), Buffer.of(app.length), Buffer.from(`${app}ann`), Buffer.alloc(32, 0xff)]).toString('base64url');
+  const tokenOf = (app) => Buffer.concat([Buffer.of(1, 0), Buffer.alloc(15, 0xfb), Buffer.of(app.length), Buffer.from(`${app}ann`), Buffer.alloc(32, 0xff)]).toString('base64url');
   const storage = limitedStorage();
   const storeOf = (token) => {
     const { store } = new Tab({ url: 'https://im.example.com', storage }, () => {});
@@ -250,6 +250,7 @@ test('users of two apps who have the same id have their own state, and the first
     return store;
   };
   const records = [{ key: 'k', frame: { t: 'send' } }];
+  storeOf(btoa(`\x01${'random bytes'.repeat(6)}`));
   storeOf('of another format').setUnsent('ann', 'phone', records);
   assert.deepEqual(['one', 'two', 'one'].map((app) => storeOf(tokenOf(app)).unsentRecords('ann', 'phone')), [records, [], records]);
 });
