@@ -61,11 +61,6 @@ pub const IGNORED: &[Ignored] = &[
         why: "All devices get the message and its notification.",
     },
     Ignored {
-        names: &["disableUpdateLastMsg"],
-        paths: &["message/broadcast"],
-        why: "A message to all users becomes the last message of its conversation.",
-    },
-    Ignored {
         names: &["contentAvailable"],
         paths: &["message/private/publish_template", "message/system/publish_template"],
         why: "Messages from templates have no such option.",

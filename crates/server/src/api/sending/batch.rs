@@ -45,7 +45,7 @@ parameters! {
         mentioned: Option<bool> = "isMentioned",
         /// 1: clients can neither edit the message nor change its expansion, not even those of the sender. Default: 0.
         locked: Option<bool> = "locked",
-        /// 1: in RongCloud's SDKs, the conversation list keeps showing the previous message. Default: 0.
+        /// 1: in RongCloud's SDKs, the conversation list keeps showing the previous message. Not for `message/broadcast`. Default: 0.
         keeps_last: Option<bool> = "disableUpdateLastMsg",
         /// A key that makes it safe to repeat the call. If the sender has sent this message to a receiver with the same key within the
         /// last minute, it is not sent again, and the response has its id. A different message with that key is refused. 0: no key.
