@@ -108,7 +108,7 @@ impl Operator {
     async fn message_id(&self, text: &str) -> anyhow::Result<MessageId> {
         let parsed = text.parse::<MessageId>();
         for app in self.services.apps.now().iter() {
-            let id = self.services.hub.message_id(&app.key, text).await?;
+            let id = self.services.hub.message_id(&app.key, None, text).await?;
             if let Some(id) = id.filter(|id| parsed != Ok(*id)) {
                 return Ok(id);
             }

@@ -19,7 +19,7 @@ pub const IGNORED: &[Ignored] = &[
     Ignored {
         names: &["disablePush", "pushExt"],
         paths: &[RECALL],
-        why: "A recall causes no push notification.",
+        why: "A recall only withdraws the notification of its message.",
     },
     Ignored {
         names: &["expansion", "extraContent"],

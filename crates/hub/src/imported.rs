@@ -11,8 +11,11 @@ use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKe
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hongyan_core::{
     log::{Fact, FactKey, FactValue, Table},
-    model::{MessageId, Timestamp, UserKey},
+    model::{
+        Content, Conversation, ConversationId, Flags, Marks, Message, MessageId, OldId, Timestamp, UserKey,
+    },
     read::{self, records},
+    replica::{Refused, Request},
     store::StoreError,
     token::{Claims, TokenError},
 };
@@ -104,9 +107,43 @@ impl Hub {
     ///
     /// # Errors
     /// If the store cannot be read.
-    pub async fn message_id(&self, app: &str, text: &str) -> Result<Option<MessageId>, StoreError> {
+    pub async fn message_id(
+        &self,
+        app: &str,
+        conversation: Option<ConversationId>,
+        text: &str,
+    ) -> Result<Option<MessageId>, StoreError> {
         let (app, text) = (app.to_owned(), text.to_owned());
-        self.read(move |view| read::message_id(view, &app, &text)).await
+        self.read(move |view| read::message_id(view, &app, conversation, &text)).await
+    }
+
+    /// Keeps a message of the other service from being imported later. Its place is taken by an empty one that no history shows.
+    ///
+    /// # Errors
+    /// If the node cannot write, or the cluster has no imports yet.
+    pub async fn recall_before_import(
+        &self,
+        from: UserKey,
+        to: Conversation,
+        old_id: &str,
+        sent: Timestamp,
+    ) -> Result<(), Refused> {
+        let (conversation, at) =
+            (ConversationId::of(to.kind, from.app(), from.id(), &to.target), sent.min(self.now()));
+        let message = Message {
+            cid: OldId::of(from.app(), old_id).cid(conversation, at, 0),
+            kind: to.kind,
+            from: from.clone(),
+            to: to.target,
+            at,
+            class: "RC:TxtMsg".into(),
+            content: Content::empty(),
+            flags: Flags::RECALLED,
+            push: None,
+            only: Default::default(),
+            marks: Marks::default(),
+        };
+        self.call(from, Request::Import(Box::new(message))).await.map(drop)
     }
 }
 

@@ -82,7 +82,7 @@ pub async fn delete(link: &Link, call: &Call) -> Reply {
     }
     let mut ids = Vec::new();
     for message in msgs {
-        ids.push(link.message_id(&message.msg_id).await?.ok_or(Failure::INVALID)?);
+        ids.push(link.message_id(&of, &message.msg_id).await?.ok_or(Failure::INVALID)?);
     }
     for id in ids {
         amend(link, of.clone(), Some(id), Amend::Hide).await?;

@@ -76,7 +76,7 @@ pub async fn by_ids(link: &Link, call: &Call) -> Reply {
         let (mut found, mut bytes) = (FoundMessages::default(), 0);
         for wanted in query {
             let mut item = None;
-            if let Some(id) = message_id(view, user.app(), &wanted.id)? {
+            if let Some(id) = message_id(view, user.app(), Some(of.id(user)), &wanted.id)? {
                 let from = Direction::After(MessageId(id.0.saturating_sub(1)));
                 let page = history_page(view, user, &of, from, (1, 0), now)?.unwrap_or_default();
                 item = page.messages.into_iter().find(|item| item.concerned().message == id);

@@ -84,8 +84,8 @@ impl Link {
     }
 
     /// The id of a message that the client has named, perhaps by its id from before an import.
-    pub async fn message_id(&self, text: &str) -> Result<Option<MessageId>, Failure> {
-        Ok(self.session.hub.message_id(self.user().app(), text).await?)
+    pub async fn message_id(&self, of: &Conversation, text: &str) -> Result<Option<MessageId>, Failure> {
+        Ok(self.session.hub.message_id(self.user().app(), Some(of.id(self.user())), text).await?)
     }
 
     /// Reads the store for the user. That counts as one request.

@@ -51,8 +51,9 @@ pub fn missed(view: View<'_>, user: &UserKey) -> Result<Vec<Down>, StoreError> {
 pub async fn mark(link: &Link, call: &Call) -> Result<(), Failure> {
     let _turn = link.tap.queries.acquire().await;
     let Receipt { target_id, kind, end_msg_id } = link.dialect.decode(&call.payload)?;
-    let newest = link.message_id(&end_msg_id).await?.ok_or(Failure::INVALID)?;
-    mark_read(link, conversation(kind, &target_id)?, messages::time(newest), Some(newest), false).await
+    let of = conversation(kind, &target_id)?;
+    let newest = link.message_id(&of, &end_msg_id).await?.ok_or(Failure::INVALID)?;
+    mark_read(link, of, messages::time(newest), Some(newest), false).await
 }
 
 /// Adds the forms of version 4 to a page of new messages. Returns the frames that have to follow the page.
@@ -104,7 +105,7 @@ pub async fn readers(link: &Link, call: &Call) -> Reply {
     let ReadersQuery { msg_id } = link.dialect.decode(&call.payload)?;
     let of = conversation(Kind::Group.number().into(), &call.target)?;
     link.admit(0)?;
-    let id = link.message_id(&msg_id).await?.ok_or(Failure::INVALID)?;
+    let id = link.message_id(&of, &msg_id).await?.ok_or(Failure::INVALID)?;
     let Readers { users, total } = readers_of(&link.session, &of, vec![id]).await?.remove(0)?;
     let list: Vec<_> = users
         .iter()
@@ -123,7 +124,7 @@ pub async fn counts(link: &Link, call: &Call) -> Reply {
     link.admit(0)?;
     let (mut names, mut ids) = (Vec::new(), Vec::new());
     for name in msg_id {
-        if let Some(id) = link.message_id(&name).await? {
+        if let Some(id) = link.message_id(&of, &name).await? {
             names.push(name);
             ids.push(id);
         }

@@ -81,7 +81,7 @@ pub async fn publish(link: Link, call: Call, random: u64) -> Task {
             Err(failure) => return fail(&link, failure),
         };
         // The id is looked up here, so that changes keep their order.
-        let message = match link.message_id(&message).await {
+        let message = match link.message_id(&to, &message).await {
             Ok(Some(message)) => message,
             Ok(None) => return fail(&link, Failure::NO_MESSAGE_TO_EXPAND),
             Err(failure) => return fail(&link, failure),
@@ -215,7 +215,8 @@ async fn recall(link: &Link, up: &Up) -> Sent {
     let kind = content["conversationType"].as_i64().and_then(|kind| kind.try_into().ok());
     let conversation = conversation(kind.unwrap_or_default(), text("targetId"))?;
     let _turn = link.tap.queries.acquire().await;
-    let id = link.message_id(text("messageUId")).await?.ok_or(Failure::NO_MESSAGE_TO_RECALL)?;
+    let id =
+        link.message_id(&conversation, text("messageUId")).await?.ok_or(Failure::NO_MESSAGE_TO_RECALL)?;
     // Recalls name the id that the sender has chosen, which only the stored message has.
     let item = history::find(link, &conversation, id).await?.ok_or(Failure::NO_MESSAGE_TO_RECALL)?;
     let message =

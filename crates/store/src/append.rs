@@ -280,8 +280,12 @@ impl<'a> Tables<'a> {
 }
 
 impl Lookup for Tables<'_> {
-    fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let rows = self.view.history(HISTORY, conversation, id..=id, false, Seq::MAX, usize::MAX)?;
+    fn rows(
+        &self,
+        conversation: ConversationId,
+        ids: std::ops::RangeInclusive<MessageId>,
+    ) -> Result<Vec<Row>> {
+        let rows = self.view.history(HISTORY, conversation, ids, false, Seq::MAX, usize::MAX)?;
         Ok(rows.into_iter().map(|(_, row)| row).collect())
     }
 

@@ -34,7 +34,8 @@ impl Context {
     ) -> Result<(MessageId, Target), ApiError> {
         let unknown =
             || ApiError::parameter("msgUID", "is not a message of this conversation, or was recalled");
-        let id = self.hub.message_id(by.app(), &id.0).await?.ok_or_else(unknown)?;
+        let id =
+            self.hub.message_id(by.app(), Some(conversation.id(by)), &id.0).await?.ok_or_else(unknown)?;
         for _ in 0..WAITS {
             let (by, conversation) = (by.clone(), conversation.clone());
             if let Some(target) = self
@@ -234,13 +235,13 @@ impl Expansion {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         const PAGE: usize = 300;
         let app = context.app.key.clone();
-        let id = context.hub.message_id(&app, &self.id.0).await?.unwrap_or_default();
         let conversation = match (self.user, self.kind.and_then(|kind| kind.0), self.to) {
             (Some(user), Some(kind), Some(to)) => {
                 Some(Conversation { kind, target: to.id().into() }.id(&user))
             }
             _ => None,
         };
+        let id = context.hub.message_id(&app, conversation, &self.id.0).await?.unwrap_or_default();
         let keys =
             context.hub.read(move |view| read::expansion(view, &app, conversation, id)).await?.expansion;
         let page = keys.iter().skip(self.page.map_or(0, |page| page.0 as usize - 1) * PAGE).take(PAGE);

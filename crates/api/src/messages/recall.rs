@@ -5,7 +5,7 @@ use hongyan_core::{
     log::RecallMarks,
     model::{Conversation, Kind, Timestamp, UserId, UserKey},
     read,
-    replica::Request,
+    replica::{Refused, Request},
 };
 use hongyan_server::api::{
     call::{Outcome, call},
@@ -17,7 +17,7 @@ use hongyan_server::api::{
 
 call! {
     /// Recalls a message: its content is removed from the history, and devices replace it with a notice. Messages that do not exist
-    /// are ignored.
+    /// are ignored, and are left out if they are imported later.
     Recall("message/recall") {
         /// The sender of the message.
         from: UserKey = "fromUserId",
@@ -26,7 +26,7 @@ call! {
         /// The id of the message: `messageUID` from the response to the call that has sent it. An imported message also has its old id.
         id: StoredUid = "messageUID",
         /// `sentTime` from the same response.
-        _sent: Number<0, { Timestamp::MAX.millis() }> = "sentTime",
+        sent: Number<0, { Timestamp::MAX.millis() }> = "sentTime",
         /// The kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom, 6 system. There are no messages of kind 10, so nothing
         /// is recalled.
         kind: ConversationType = "conversationType",
@@ -44,12 +44,19 @@ call! {
 
 impl Recall {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let id = context.hub.message_id(self.from.app(), &self.id.0).await?;
-        let (Some(kind), Some(id)) = (self.kind.0, id) else { return Ok(Fields::none()) };
+        let Some(kind) = self.kind.0 else { return Ok(Fields::none()) };
         let conversation = match kind {
             // System messages are stored in the conversation of the receiver, whose target is the sender.
             Kind::System => Conversation { kind, target: self.from.id().into() }.id(&self.to),
             _ => Conversation { kind, target: self.to.id().into() }.id(&self.from),
+        };
+        let Some(id) = context.hub.message_id(self.from.app(), Some(conversation), &self.id.0).await? else {
+            let (to, sent) =
+                (Conversation { kind, target: self.to.id().into() }, Timestamp::from_millis(self.sent.0));
+            return match context.hub.recall_before_import(self.from, to, &self.id.0, sent).await {
+                Err(why @ Refused::Busy(_)) => Err(why.into()),
+                _ => Ok(Fields::none()),
+            };
         };
         let item = context.hub.read(move |view| read::message(view, conversation, id, |_| true)).await?;
         if item.is_some_and(|item| item.concerned().user != UserId::of(&self.from)) {

@@ -147,6 +147,10 @@ fn written(view: View<'_>, user: &UserKey, mut after: Seq) -> StoreResult<(Vec<V
                 || about.other == Some(reader.id())
                     && reader.sees(&item)
                     && !shown.is_deleted(reader, &item)?;
+            // Two nodes can have imported the same message.
+            let chosen = || read::message(view, about.conversation, about.message, |_| true);
+            let is_exported =
+                is_exported && (!item.is_imported() || chosen()?.is_some_and(|chosen| chosen.id == item.id));
             if let Some(value) = is_exported.then(|| exported(&item)).flatten() {
                 found.push(value);
                 bytes += item.weight();

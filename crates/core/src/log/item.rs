@@ -132,6 +132,12 @@ impl Concerned {
     pub const fn recall_key(&self) -> RecallKey {
         (self.message, self.conversation, self.user)
     }
+
+    /// The key that all copies of an imported message share. It has no sender, because the log of a recall does not always name that.
+    #[must_use]
+    pub fn imported_recall_key(&self) -> RecallKey {
+        (self.message.without_place(), self.conversation, UserId::default())
+    }
 }
 
 /// A new item without its id.
@@ -325,6 +331,12 @@ impl Item {
             }
             _ => None,
         }
+    }
+
+    /// The key under which a store looks for that recall.
+    #[must_use]
+    pub fn sought_recall(&self) -> Option<RecallKey> {
+        if self.is_imported() { Some(self.concerned.imported_recall_key()) } else { self.erased_by() }
     }
 
     /// Whether `user` can see the message that this is, amends or recalls, if it is directed at some members of a group.

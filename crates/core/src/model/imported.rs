@@ -4,7 +4,7 @@
 //!
 //! | bits | content |
 //! | --- | --- |
-//! | 16 | its place among the messages of one millisecond |
+//! | 16 | its place: 15 bits of the conversation's id, plus its rank among the conversation's messages of this millisecond |
 //! | 56 | the [`OldId`] |
 //! | 8 | [`SUFFIX`] |
 //!
@@ -12,11 +12,14 @@
 
 use super::{ConversationId, Message, MessageId, Timestamp, UserKey};
 use sha2::{Digest as _, Sha256};
+use std::ops::RangeInclusive;
 
 /// Readers look for an imported message only if an id ends with this byte.
 const SUFFIX: u8 = 0xa5;
 const CID_BIT: u128 = 1 << 127;
 const OLD_ID_MASK: u64 = (1 << 56) - 1;
+const PLACE_MASK: u128 = 0xffff << 64;
+const MAX_RANK: u16 = 0x7fff;
 
 /// The hash of the id that a message had in the other service, and of its app.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -36,10 +39,12 @@ impl OldId {
         self.0.to_be_bytes()
     }
 
-    /// The `cid` of the message. `place` orders the messages of one millisecond.
+    /// The `cid` of the message. `rank` orders the messages of one conversation and millisecond.
     #[must_use]
-    pub const fn cid(self, sent: Timestamp, place: u16) -> MessageId {
-        let tail = (place as u128) << 64 | (self.0 as u128) << 8 | SUFFIX as u128;
+    pub fn cid(self, conversation: ConversationId, sent: Timestamp, rank: u16) -> MessageId {
+        // One old id can be in several conversations, and a list of conversations pages by id.
+        let place = (conversation.0 as u16 & MAX_RANK) + rank.min(MAX_RANK);
+        let tail = u128::from(place) << 64 | u128::from(self.0) << 8 | u128::from(SUFFIX);
         MessageId(CID_BIT | MessageId::at(sent).0 | tail)
     }
 }
@@ -48,7 +53,25 @@ impl MessageId {
     /// The id of a message that is stored: like [`Self::of`], but `cid` can be that of an imported message.
     #[must_use]
     pub fn of_stored(sender: &UserKey, cid: Self) -> Self {
-        if cid.0 & CID_BIT == 0 { Self::of(sender, cid) } else { Self(cid.0 & !CID_BIT) }
+        if cid.is_imported_cid() { Self(cid.0 & !CID_BIT) } else { Self::of(sender, cid) }
+    }
+
+    /// Whether it is the `cid` of an imported message. Unlike others, it proves nothing about the sender.
+    #[must_use]
+    pub const fn is_imported_cid(self) -> bool {
+        self.0 & CID_BIT != 0
+    }
+
+    /// What the copies of an imported message have in common. Their ranks differ if two nodes have imported it from different inputs.
+    #[must_use]
+    pub const fn without_place(self) -> Self {
+        Self(self.0 & !PLACE_MASK)
+    }
+
+    /// The ids that the copies of an imported message can have.
+    #[must_use]
+    pub const fn places(self) -> RangeInclusive<Self> {
+        self.without_place()..=Self(self.0 | PLACE_MASK)
     }
 
     /// The old id, if this can be the id of an imported message. One in 256 other ids has this form, too.
@@ -62,7 +85,7 @@ impl Message {
     /// Whether it was sent through another service.
     #[must_use]
     pub const fn is_imported(&self) -> bool {
-        self.cid.0 & CID_BIT != 0
+        self.cid.is_imported_cid()
     }
 }
 
@@ -82,15 +105,22 @@ mod tests {
     fn the_id_has_the_time_the_place_and_the_old_id() {
         let (ann, old) = (UserKey::new("app", "ann").unwrap(), OldId::of("app", "5GSB-RPM1-KP8H-9JHF"));
         let sent = Timestamp::from_millis(1_461_071_448_000);
-        let id = MessageId::of_stored(&ann, old.cid(sent, 7));
+        let of = ConversationId(u128::MAX);
+        let id = MessageId::of_stored(&ann, old.cid(of, sent, 7));
         assert_eq!((id.time(), id.old_id()), (sent, Some(old)));
-        assert!(id < MessageId::of_stored(&ann, OldId::of("app", "other").cid(sent, 8)));
+        assert!(id < MessageId::of_stored(&ann, OldId::of("app", "other").cid(of, sent, 8)));
+        let elsewhere = MessageId::of_stored(&ann, old.cid(ConversationId(1), sent, 7));
+        assert!(
+            id != elsewhere
+                && id.without_place() == elsewhere.without_place()
+                && id.places().contains(&elsewhere)
+        );
         assert_ne!(old, OldId::of("other", "5GSB-RPM1-KP8H-9JHF"));
     }
 
     #[test]
     fn the_cid_survives_as_text_and_is_too_late_for_a_new_message() {
-        let cid = OldId::of("app", "x").cid(Timestamp::ZERO, 0);
+        let cid = OldId::of("app", "x").cid(ConversationId(1), Timestamp::ZERO, 0);
         assert_eq!(cid.to_string().parse(), Ok(cid));
         assert!(cid.time() > Timestamp::MAX);
     }

@@ -256,7 +256,7 @@ pub struct Readers {
     pub total: usize,
 }
 
-/// The readers of each of these messages of a group. `None` if there are more than `max` members.
+/// The readers of each of these messages of a group. All have read an imported one. `None` if there are more than `max` members.
 ///
 /// # Errors
 /// If the store cannot be read.
@@ -286,7 +286,9 @@ pub fn readers(
                 continue;
             }
             readers.total += 1;
-            if let Some(Fact { at, value: Some(FactValue::Vector(read)) }) = &mark
+            if message.is_imported() {
+                readers.users.push((id.clone(), message.at()));
+            } else if let Some(Fact { at, value: Some(FactValue::Vector(read)) }) = &mark
                 && read.covers(message.id)
             {
                 readers.users.push((id.clone(), *at));

@@ -23,12 +23,39 @@ pub fn imported(view: View<'_>, ids: &[OldId]) -> Result<Vec<Option<Arc<Item>>>>
         .collect())
 }
 
+/// The message with the old id and the time of `found` in a conversation. One old id can stand for the messages to several receivers.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn imported_in(
+    view: View<'_>,
+    conversation: ConversationId,
+    found: Arc<Item>,
+) -> Result<Option<Arc<Item>>> {
+    let id = found.concerned().message;
+    if found.concerned().conversation == conversation {
+        return Ok(Some(found));
+    }
+    let rows =
+        view.store.messages(conversation.imported(), id.places(), false, view.end.seq, i32::MAX as usize)?;
+    let row = rows.iter().find(|(other, _)| other.without_place() == id.without_place());
+    row.map_or(Ok(None), |(_, row)| view.item(row.seq))
+}
+
 /// The id of the message that an application calls `text`: by its old id, if it was imported, or by its id.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn message_id(view: View<'_>, app: &str, text: &str) -> Result<Option<MessageId>> {
-    let item = imported(view, &[OldId::of(app, text)])?.pop().flatten();
+pub fn message_id(
+    view: View<'_>,
+    app: &str,
+    conversation: Option<ConversationId>,
+    text: &str,
+) -> Result<Option<MessageId>> {
+    let item = match (imported(view, &[OldId::of(app, text)])?.pop().flatten(), conversation) {
+        (Some(found), Some(conversation)) => imported_in(view, conversation, found)?,
+        (found, _) => found,
+    };
     Ok(item.map(|item| item.concerned().message).or_else(|| text.parse().ok()))
 }
 

@@ -3,7 +3,7 @@
 use super::world::{BEGIN, World};
 use crate::{
     log::GroupKey,
-    model::{Content, Flags, Kind, Marks, Message, MessageId, OldId, Timestamp},
+    model::{Content, ConversationId, Flags, Kind, Marks, Message, MessageId, OldId, Timestamp},
     replica::{Caller, Input, Request},
     store::Store as _,
 };
@@ -46,7 +46,11 @@ impl World {
             others => (Kind::Private, user(number + others).id()),
         };
         Message {
-            cid: OldId::of("app", &number.to_string()).cid(at, 0),
+            cid: OldId::of("app", &number.to_string()).cid(
+                ConversationId::of(kind, "app", user(number).id(), to),
+                at,
+                0,
+            ),
             kind,
             from: user(number).clone(),
             to: to.into(),

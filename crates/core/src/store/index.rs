@@ -6,7 +6,7 @@ use crate::{
     log::{Body, Concerned, Fact, FactKey, FactValue, GroupKey, Item, Membership, ReadMark, RecallKey},
     model::{ConversationId, Flags, Message, MessageId, Timestamp, UserId},
 };
-use std::sync::Arc;
+use std::{ops::RangeInclusive, sync::Arc};
 
 mod amendments;
 mod imported;
@@ -17,8 +17,8 @@ pub use kinds::{is_kept, is_placeholder, is_recent_kind, is_superseded, placehol
 /// What the index needs to know of earlier batches.
 #[expect(clippy::missing_errors_doc, reason = "every method fails if the disk or the database does")]
 pub trait Lookup {
-    /// The rows of the message with this id and of its duplicates.
-    fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>>;
+    /// The rows of the messages with these ids, and of their duplicates.
+    fn rows(&self, conversation: ConversationId, ids: RangeInclusive<MessageId>) -> Result<Vec<Row>>;
     /// The item at this position.
     fn item(&self, seq: Seq) -> Result<Option<Arc<Item>>>;
     /// The fact with this key.
@@ -252,7 +252,7 @@ impl<'a> Planner<'a> {
 
     /// Whether an item is a message or an amendment that arrives after the recall.
     fn is_recalled(&self, item: &Item) -> Result<bool> {
-        item.erased_by()
+        item.sought_recall()
             .map_or(Ok(false), |key| Ok(self.recalled.contains(&key) || self.tables.is_recalled(&key)?))
     }
 
@@ -372,7 +372,7 @@ impl<'a> Planner<'a> {
 
     /// The rows of a message, from the tables and from this batch.
     fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let mut rows = self.tables.rows(conversation, id)?;
+        let mut rows = self.tables.rows(conversation, id..=id)?;
         rows.extend(self.messages.iter().filter_map(|messages| messages.get(&id)).flatten().cloned());
         rows.retain(|row| row.what == What::Message && row.message == id && row.conversation == conversation);
         Ok(rows)
@@ -389,28 +389,30 @@ impl<'a> Planner<'a> {
 
     /// Records that a message is recalled, and erases what is stored of it.
     fn recall(&mut self, about: &Concerned) -> Result<()> {
-        self.erase(about.conversation, about)?;
+        for row in self.rows(about.conversation, about.message)? {
+            if row.sender == about.user.short() {
+                self.erase(row)?;
+            }
+        }
         if about.message.old_id().is_some() {
-            self.erase(about.conversation.imported(), about)?;
+            self.recall_imported(about)?;
         }
         self.erase_amendments(about)?;
-        self.recalled.insert(about.recall_key());
-        self.changes.push(Change::Recalled(about.recall_key()));
+        self.note_recall(about.recall_key());
         Ok(())
     }
 
-    /// Erases the content of the recalled message and of its duplicates, as far as their rows are under `home`.
-    fn erase(&mut self, home: ConversationId, recall: &Concerned) -> Result<()> {
-        let id = recall.message;
-        for row in self.rows(home, id)? {
-            if row.sender != recall.user.short() {
-                continue;
-            }
-            let Some(item) = self.stored(row.seq)? else { continue };
-            self.changes.push(Change::Log(row.seq, item.erased()));
-            let flags = row.flags.with(Flags::RECALLED, true);
-            self.changes.push(Change::History(id, Row { flags, ..row }));
-        }
-        Ok(())
+    fn note_recall(&mut self, key: RecallKey) {
+        self.recalled.insert(key);
+        self.changes.push(Change::Recalled(key));
+    }
+
+    /// Erases the content of a message. Returns its item, unless that was deleted.
+    fn erase(&mut self, row: Row) -> Result<Option<Arc<Item>>> {
+        let Some(item) = self.stored(row.seq)? else { return Ok(None) };
+        self.changes.push(Change::Log(row.seq, item.erased()));
+        let flags = row.flags.with(Flags::RECALLED, true);
+        self.changes.push(Change::History(row.message, Row { flags, ..row }));
+        Ok(Some(item))
     }
 }

@@ -10,8 +10,9 @@ use crate::{
 };
 use hongyan_core::{
     amendments::{check_emoji, check_keys},
-    log::Amend,
-    model::{Content, Conversation, Flags, MessageId},
+    log::{Amend, Item},
+    model::{Content, Conversation, Flags, MessageId, UserId},
+    read,
     replica::{self, Caller, Input, NewPiece, Outgoing, Refused, Request},
 };
 use hongyan_hub::streams;
@@ -76,6 +77,22 @@ pub(crate) async fn edit(
         checked.map_err(|why| checks::refusal(&why))?;
     }
     submit(&session, r, Request::Amend { conversation, id, change: Amend::Edit(edited.content) }).await
+}
+
+/// Passes on the recall of an imported message, if the user has sent that. Its id does not tell.
+pub(crate) async fn recall_imported(
+    session: Arc<Session>,
+    r: u64,
+    (conversation, id): (Conversation, MessageId),
+    recall: Request,
+) -> Result<Option<Response>, ClientError> {
+    let user = session.client.user.clone();
+    let found = session.hub.read(move |view| {
+        let is_own = |item: &Item| item.is_imported() && item.concerned().user == UserId::of(&user);
+        read::message(view, conversation.id(&user), id, is_own)
+    });
+    found.await?.ok_or_else(|| ClientError::from(&Refused::NoMessage))?;
+    submit(&session, r, recall).await
 }
 
 /// Passes a request to the state machine, which answers it.

@@ -235,8 +235,18 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
             if extra.len() > MAX_PUSH {
                 return Err(ClientError::field("extra", format_args!("exceeds {MAX_PUSH} bytes")));
             }
+            let id = MessageId::of_stored(&session.client.user, cid);
+            let conversation = Conversation { kind, target: to.clone() };
+            let recall = Request::Recall { kind, to, id, extra, marks };
+            if cid.is_imported_cid() {
+                return start(
+                    session,
+                    r,
+                    amending::recall_imported(session.clone(), r, (conversation, id), recall),
+                );
+            }
             // A recall names its sender, so nobody can recall the messages of others.
-            Request::Recall { kind, to, id: MessageId::of_stored(&session.client.user, cid), extra, marks }
+            recall
         }
         ClientRequest::Amend(conversation, id, change) => {
             match amending::amend(session, supported(conversation)?, id, change)? {

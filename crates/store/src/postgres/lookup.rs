@@ -15,6 +15,7 @@ use hongyan_core::{
 use std::{
     cell::RefCell,
     collections::{HashMap, HashSet},
+    ops::RangeInclusive,
     sync::Arc,
 };
 use tokio::runtime::Runtime;
@@ -31,8 +32,9 @@ pub(super) struct Tables<'a> {
 }
 
 impl Lookup for Tables<'_> {
-    fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let [from, upto] = [0, Seq::MAX].map(|seq| codec::history_key(conversation, id, seq).to_vec());
+    fn rows(&self, conversation: ConversationId, ids: RangeInclusive<MessageId>) -> Result<Vec<Row>> {
+        let [from, upto] = [(*ids.start(), 0), (*ids.end(), Seq::MAX)]
+            .map(|(id, seq)| codec::history_key(conversation, id, seq).to_vec());
         let sql = "select key, value from only history where key >= $1 and key <= $2 order by key";
         let found = run(self.runtime, self.session.borrow_mut().query(sql, &[&from, &upto]))?;
         let rows = found.iter().map(|row| codec::read_history(row.get(0), row.get(1)));
@@ -89,7 +91,7 @@ pub(super) async fn look_up<'a>(
         }
     }
     // Messages that are newer than the newest recall cannot have been recalled.
-    let messages = items.iter().filter_map(|item| item.erased_by()).filter(|key| key.0 <= newest_recall);
+    let messages = items.iter().filter_map(|item| item.sought_recall()).filter(|key| key.0 <= newest_recall);
     let messages: Vec<_> = messages.map(|key| codec::recall_key(&key).to_vec()).collect();
     if !messages.is_empty() {
         let found =

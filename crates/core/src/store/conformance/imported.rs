@@ -12,7 +12,7 @@ impl Author {
     /// An imported message from ann to bo. Its text is its old id.
     fn imported(&mut self, ms: u64, id: &str, change: fn(&mut Message)) -> Arc<Item> {
         let template = Author::new(0).message("ann", Kind::Private, "bo", ms, id);
-        let cid = OldId::of("app", id).cid(Timestamp::from_millis(ms), 0);
+        let cid = OldId::of("app", id).cid(private("ann", "bo"), Timestamp::from_millis(ms), 0);
         let mut message = Message { cid, ..template.message().unwrap().clone() };
         change(&mut message);
         self.item(Body::Message(message))
@@ -44,10 +44,22 @@ pub fn imported_messages_have_rows_of_their_own(provider: &mut impl Provider) {
     // Another node has imported it, too.
     append(&store, now, &[Author::new(2).imported(9_000_000, "b", |_| {})]);
     assert_eq!([2, 3, 4, 7].map(|seq| text(&store, seq).unwrap()), ["a", "{}", "{}", "{}"]);
+    // Copies from other inputs have other ranks. A recall erases those before it, in its batch and after it.
+    let [mut west, mut north] = [3, 4].map(Author::new);
+    let later: fn(&mut Message) = |message| message.cid.0 += 1 << 64;
+    append(&store, now, &[west.imported(9_000_002, "d", later), west.imported(9_000_002, "e", later)]);
+    let latest: fn(&mut Message) = |message| message.cid.0 += 2 << 64;
+    append(
+        &store,
+        now,
+        &[north.imported(9_000_002, "d", latest), east.imported(9_000_002, "d", Message::erase)],
+    );
+    append(&store, now, &[north.imported(9_000_001, "c", later)]);
+    assert_eq!([8, 9, 10, 12].map(|seq| text(&store, seq).unwrap()), ["{}", "e", "{}", "{}"]);
 
     while expire(&store, Timestamp::from_millis(2_000), 9).unwrap() {}
-    assert_eq!([position(&store, "a"), position(&store, "c")], [None, Some(4)]);
-    assert_eq!(history(&store, conversation.imported()).len(), 4);
+    assert_eq!([position(&store, "a"), position(&store, "c")], [None, Some(12)]);
+    assert_eq!(history(&store, conversation.imported()).len(), 9);
     while store.trim(Timestamp::from_millis(now + 1), 9).unwrap() {}
     assert_eq!([position(&store, "b"), position(&store, "c")], [None, None]);
     assert_eq!(history(&store, conversation.imported()), []);

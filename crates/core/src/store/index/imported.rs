@@ -40,4 +40,29 @@ impl Planner<'_> {
         self.message_in_inboxes(message, about, Row { what: What::Imported, ..row });
         Ok(())
     }
+
+    /// Erases all copies of the imported message that a recall can concern, and those that arrive later.
+    pub(super) fn recall_imported(&mut self, about: &Concerned) -> Result<()> {
+        let home = about.conversation.imported();
+        let mut rows = self.tables.rows(home, about.message.places())?;
+        rows.extend(
+            self.messages
+                .iter()
+                .flat_map(|messages| messages.values())
+                .flatten()
+                .filter(|row| row.conversation == home)
+                .cloned(),
+        );
+        rows.retain(|row| row.message.without_place() == about.message.without_place());
+        rows.sort_by_key(|row| row.seq);
+        for row in rows {
+            let Some(copy) = self.erase(row)? else { continue };
+            if copy.concerned().recall_key() != about.recall_key() {
+                self.erase_amendments(copy.concerned())?;
+                self.note_recall(copy.concerned().recall_key());
+            }
+        }
+        self.note_recall(about.imported_recall_key());
+        Ok(())
+    }
 }

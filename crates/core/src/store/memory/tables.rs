@@ -37,8 +37,12 @@ pub(super) struct Tables {
 }
 
 impl Lookup for Tables {
-    fn rows(&self, conversation: ConversationId, id: MessageId) -> Result<Vec<Row>> {
-        let all = (conversation, id, 0)..=(conversation, id, Seq::MAX);
+    fn rows(
+        &self,
+        conversation: ConversationId,
+        ids: std::ops::RangeInclusive<MessageId>,
+    ) -> Result<Vec<Row>> {
+        let all = (conversation, *ids.start(), 0)..=(conversation, *ids.end(), Seq::MAX);
         Ok(self.history.range(all).map(|(_, row)| row.clone()).collect())
     }
 
