@@ -216,6 +216,7 @@ describe('services of vendors', { skip, concurrency: true }, () => {
     assert.deepEqual([apns.headers['apns-push-type'], apns.headers['apns-priority']], ['alert', '5']);
     const { notification, data, android } = fcm.body.message;
     assert.deepEqual([notification, data.withdrawn, data.tag, data.badge, android.priority], [undefined, 'read', '1:kim', '0', 'NORMAL']);
+    assert.ok(fcm.body.message.apns.headers['apns-expiration'] > Date.now() / 1000);
     assert.deepEqual(gateway.body.notification.counts, { unread: 0 });
   });
 

@@ -94,14 +94,12 @@ impl Apns {
         let (token, body) = (self.token()?, what.fit(MAX_PAYLOAD, payload).ok_or_else(Answer::too_large)?);
         let kind = if is_silent(what) { "background" } else { "alert" };
         let priority = if is_silent(what) || what.is_badge_only() { "5" } else { "10" };
-        // Apple keeps one notification for a device that is offline. A badge must not displace that of an unread message.
-        let is_kept = !what.is_badge_only() || what.badge == Some(0);
         let request = Request::post(format!("{server}/3/device/{}", device.address))
             .header(header::AUTHORIZATION, format!("bearer {token}"))
             .header("apns-topic", self.settings.apns_topic.as_str())
             .header("apns-push-type", kind)
             .header("apns-priority", priority)
-            .header("apns-expiration", if is_kept { jwt::now() + LIFETIME } else { 0 })
+            .header("apns-expiration", expiration(what))
             .header("apns-collapse-id", what.collapse_id(device));
         let response = post(&self.client, request, body, failures).await?;
         let error = hongyan_core::model::json::parse(response.body()).unwrap_or_default();
@@ -131,6 +129,11 @@ impl Apns {
 
 fn is_silent(what: &Notification) -> bool {
     what.wake && what.title.is_empty() && what.body.is_empty()
+}
+
+/// Apple keeps one notification for a device that is offline. A badge must not displace that of an unread message.
+pub(super) fn expiration(what: &Notification) -> u64 {
+    if !what.is_badge_only() || what.badge == Some(0) { jwt::now() + LIFETIME } else { 0 }
 }
 
 /// The `aps` of a withdrawal. It makes no sound, and wakes the application, which can remove the notification.

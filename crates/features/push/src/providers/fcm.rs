@@ -189,8 +189,7 @@ fn message(to: &Registration, what: &Notification) -> Value {
 
 /// Its priority is normal, because Android lowers that of an app whose urgent messages show nothing.
 fn withdrawal(to: &Registration, what: &Notification) -> Value {
-    let headers =
-        json!({"apns-collapse-id": what.collapse_id(to), "apns-push-type": "alert", "apns-priority": "5"});
+    let headers = json!({"apns-collapse-id": what.collapse_id(to), "apns-push-type": "alert", "apns-priority": "5", "apns-expiration": apns::expiration(what).to_string()});
     let mut message = json!({
         "token": to.address,
         "data": what.strings(),
