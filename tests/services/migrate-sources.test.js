@@ -72,13 +72,15 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
       const location = { '/moved': '/report', '/away': `http://${other.host}/` }[url];
       if (location) return response.writeHead(302, { location }).end();
       if (url === '/large') return response.write(Buffer.alloc(MIB + 1), () => response.end());
-      response.writeHead({ '/gone': 404, '/down': isDown ? 503 : 200 }[url] ?? 200).end(`bytes of ${url}`);
+      response.writeHead({ '/gone': 404, '/down': isDown ? 403 : 200 }[url] ?? 200).end(`bytes of ${url}`);
     });
     const link = (path) => `http://${host.host}/${path}`;
     const links = [...['report', 'report', 'moved', 'gone', 'large', 'down', 'away'].map(link), `http://${other.host}/`];
     const lines = links.map((fileUrl, n) => line(`${n}`, NOW - DAY + n, { classname: 'RC:FileMsg', content: { name: '报告.txt', fileUrl } }));
     const input = [file(node, [...lines, line(link('text'), NOW - 1, { msgUID: 'text' })]), '--url', node.url];
 
+    const elsewhere = file(node, [line('x', NOW - DAY, { content: { imageUri: 'https://files.invalid/a' } })]);
+    assert.match((await migrate(node, 'messages', [elsewhere, '--dry-run'])).text, /1 links to files.invalid are kept/);
     const guarded = await migrate(node, 'messages', [file(node, [lines[0]]), '--url', node.url, '--files-from', host.host], 1);
     assert.match(guarded.text, /does not have a public address/);
     const dry = await migrate(node, 'messages', [...input, '--private-files-from', host.host, '--dry-run']);

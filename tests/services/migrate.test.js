@@ -96,15 +96,51 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     assert.equal((await backend.call('message/expansion/query', { msgUID: 'A-2' })).extraContent.state.v, 'paid');
     await backend.call('message/private/modify', { ...names, msgUID: 'A-2', content: { content: 'edited' } });
     const { messages } = await ann.history(1, 'bo');
+    await assert.rejects(bo.recall({ ...messages[2], target: 'ann' }), { code: 'not_found' });
     await ann.recall(messages[2]);
     await eventually(() => bo.events('recall').length === 2);
     await migrate(node, 'messages', file(node, lines));
     assert.deepEqual(await history(bo, 1, 'ann'), ['(recalled)', 'edited', '(recalled)', 'A-4']);
     assert.match(await succeeds(node, 'why', 'A-4'), /sent through another service/);
 
+    const toAll = ['di', 'ed', 'fay'].map((targetId) => line('to all', NOW - DAY, { targetId }));
+    await migrate(node, 'messages', file(node, toAll));
+    await backend.call('message/recall', { ...names, targetId: 'di', messageUID: 'to all' });
+    await backend.call('message/recall', { ...names, targetId: 'ed', messageUID: 'not imported yet' });
+    await migrate(node, 'messages', file(node, [line('not imported yet', NOW - DAY, { targetId: 'ed' }), ...toAll]));
+    assert.deepEqual([await history(ann, 1, 'di'), await history(ann, 1, 'ed')], [['(recalled)'], ['to all']]);
+
     await migrate(node, 'messages', file(node, [line('from cy', NOW - DAY, { fromUserId: 'cy' })]));
     await bo.removeConversation(1, 'cy');
     assert.deepEqual(await listed(bo), [['ann', 0, 'A-4']]);
+  });
+
+  test('a later import adds the time of a join, and names the columns that it ignores', async (t) => {
+    const { node, users } = await start(t);
+    await migrate(node, 'messages', file(node, [9, 6, 3].map((days) => line(`${days}`, NOW - days * DAY, inGroup('club')))));
+    const bo = await users.connect(node, 'bo');
+    const join = (fields) => migrate(node, 'groups', file(node, [{ groupId: 'club', userId: 'bo', ...fields }]));
+    assert.match((await join({ since: NOW })).text, /these columns are ignored: "since"/);
+    assert.deepEqual(await history(bo, 3, 'club'), ['9', '6', '3']);
+    for (const [days, expected] of [[4, ['3']], [null, ['3']], [7, ['6', '3']], [1, ['6', '3']]]) {
+      await join({ joinTime: days && NOW - days * DAY });
+      assert.deepEqual(await history(bo, 3, 'club'), expected);
+    }
+    await node.backend.call('message/group/publish', { fromUserId: 'ann', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'new' } });
+    await eventually(() => bo.texts().includes('new'));
+  });
+
+  test('two nodes import overlapping logs and their recalls at once', async (t) => {
+    const { nodes, users } = await start(t, { count: 2 });
+    const lines = Array.from({ length: 90 }, (_, n) => line(`${n}`, NOW - DAY + n));
+    const recalls = lines.slice(0, 30).map(({ msgUID, timestamp }) => recall(msgUID, timestamp));
+    await Promise.all([lines, [...recalls, ...lines.slice(3)]].map((log, at) => migrate(nodes[at], 'messages', file(nodes[at], log))));
+    const expected = lines.map(({ msgUID }, n) => (n < 30 ? '(recalled)' : msgUID));
+    for (const node of nodes) {
+      const { messages } = await (await users.connect(node, 'bo', node.name)).history(1, 'ann', { limit: 100 });
+      assert.deepEqual(messages.map(({ recalled, content }) => (recalled ? '(recalled)' : content.content)), expected);
+      assert.equal((await succeeds(node, 'user', 'export', '--app', 'test', '--user', 'bo')).match(/"type":"message"/g).length, 90);
+    }
   });
 
   test('old tokens work until they end like ours, and nothing that was removed returns', async (t) => {

@@ -1,7 +1,11 @@
 //! What the command sends to the node, and its answer. Both are encoded with postcard.
 
-use hongyan_core::model::{Kind, Timestamp};
+use hongyan_core::{
+    log::Vector,
+    model::{Kind, Timestamp},
+};
 use serde::{Deserialize, Serialize};
+use std::collections::BTreeMap;
 
 /// The route on the admin address. The number changes with the encoding.
 pub const PATH: &str = "/migrate/1";
@@ -122,8 +126,8 @@ pub struct Sent {
     pub only: Vec<String>,
     /// When it was sent.
     pub at: Timestamp,
-    /// Orders the messages of one millisecond.
-    pub place: u16,
+    /// Its rank among the messages of its conversation and millisecond. It is part of its id, so all inputs should agree on it.
+    pub rank: u16,
     /// Its class.
     pub class: String,
     /// Its content.
@@ -196,6 +200,9 @@ pub enum Reason {
     /// Its conversation cannot be imported.
     #[error("of discussions, ultra groups, channels and other kinds of conversations")]
     OtherKind,
+    /// Its sender has asked that it be deleted once it is read.
+    #[error("to be burnt after reading")]
+    Burnt,
 }
 
 /// The answer to a batch.
@@ -205,4 +212,8 @@ pub struct Answer {
     pub outcomes: Vec<Outcome>,
     /// Number of files that were copied.
     pub files: u64,
+    /// The number of links that were not copied because their host is not listed, by host.
+    pub other_hosts: BTreeMap<String, u64>,
+    /// What the node has stored afterwards. If a later answer covers less, the node has lost data.
+    pub stored: Vector,
 }

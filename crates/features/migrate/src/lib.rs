@@ -8,9 +8,11 @@
 //! | `input` | reads tables, logs and the history query |
 //! | `command` | sends the rows, and reports their outcomes |
 //! | `batch` | what the command and the node exchange |
+//! | `contents` | which messages belong in a history |
 //! | `node` | decides what is written, and copies files |
 
 pub mod batch;
 pub mod command;
+mod contents;
 pub mod input;
 pub mod node;

@@ -9,6 +9,7 @@ use crate::{
     input::{Entry, Place, Sink, Stopped},
 };
 use bytes::Bytes;
+use hongyan_core::log::Vector;
 use hongyan_http::{Client, Options, http::Request};
 use std::{
     net::SocketAddr,
@@ -83,7 +84,11 @@ impl Import<'_> {
     fn send_all<T: Row>(&self, batches: mpsc::Receiver<Entries<T>>) -> Report {
         let client = Client::new(Options::default());
         let mut report = Report::new(T::NAME, self.settings.dry_run);
-        let mut patience = Duration::ZERO;
+        // There is no wait for a node that is not running at the start.
+        if let Err(why) = self.send(&client, T::batch(Vec::new()), Duration::ZERO) {
+            return report.stop(&why);
+        }
+        let mut stored = Vector::default();
         for entries in batches {
             let (mut rows, mut places) = (Vec::new(), Vec::new());
             for (place, entry) in entries {
@@ -97,13 +102,16 @@ impl Import<'_> {
                 }
             }
             let count = rows.len();
-            let answer = match self.send(&client, T::batch(rows), patience) {
+            let answer = match self.send(&client, T::batch(rows), PATIENCE) {
                 Ok(answer) if answer.outcomes.len() == count => answer,
                 Ok(_) => return report.stop("the answer of the node is incomplete"),
                 Err(why) => return report.stop(&why),
             };
-            patience = PATIENCE;
-            report.files += answer.files;
+            if !answer.stored.includes(&stored) {
+                return report.stop("the node has lost data during the import");
+            }
+            stored = answer.stored;
+            report.add_links(answer.files, answer.other_hosts);
             let mut outcomes = answer.outcomes.into_iter();
             for (place, decided) in &mut places {
                 if let Some(outcome) = decided.take().or_else(|| outcomes.next()) {
@@ -143,7 +151,8 @@ impl Import<'_> {
         let request =
             Request::post(format!("http://{address}{}", batch::PATH)).header(name, token).body(body);
         // The node limits the time of each download.
-        let sent = client.send(request.map_err(|error| error.to_string())?, Duration::MAX, batch::MAX_BYTES);
+        let timeout = if self.settings.copying.hosts.is_empty() { PATIENCE } else { Duration::MAX };
+        let sent = client.send(request.map_err(|error| error.to_string())?, timeout, batch::MAX_BYTES);
         let response =
             self.runtime.block_on(sent).map_err(|error| format!("the node at {address}: {error}"))?;
         let text = || String::from_utf8_lossy(response.body()).into_owned();

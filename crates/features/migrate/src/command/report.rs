@@ -5,6 +5,7 @@ use crate::{
     input::Place,
 };
 use std::{
+    cmp::Reverse,
     collections::BTreeMap,
     fmt,
     io::{IsTerminal as _, Write as _, stderr},
@@ -13,6 +14,11 @@ use std::{
 
 /// Time between two lines of progress: on a terminal, and elsewhere.
 const EVERY: [Duration; 2] = [Duration::from_millis(200), Duration::from_secs(5)];
+
+/// How many hosts of links are counted, and how many of them the summary names.
+const COUNTED_HOSTS: usize = 10_000;
+const NAMED_HOSTS: usize = 10;
+const OTHERS: &str = "other hosts";
 
 /// The result of an import. Its [`fmt::Display`] form is the summary.
 #[derive(Debug)]
@@ -26,7 +32,9 @@ pub struct Report {
     left_out: BTreeMap<Reason, u64>,
     without_file: u64,
     failed: u64,
-    pub(super) files: u64,
+    files: u64,
+    /// The number of links that were not copied, by host.
+    other_hosts: BTreeMap<String, u64>,
     /// Whether it has stopped before the end of the input.
     pub(super) is_incomplete: bool,
     began: Instant,
@@ -52,6 +60,7 @@ impl Report {
             without_file: 0,
             failed: 0,
             files: 0,
+            other_hosts: BTreeMap::new(),
             is_incomplete: false,
             began: Instant::now(),
             shown: Instant::now(),
@@ -88,6 +97,14 @@ impl Report {
                 self.failed += 1;
                 self.say(place, why);
             }
+        }
+    }
+
+    pub(super) fn add_links(&mut self, copied: u64, other_hosts: BTreeMap<String, u64>) {
+        self.files += copied;
+        for (host, count) in other_hosts {
+            let is_counted = self.other_hosts.len() < COUNTED_HOSTS || self.other_hosts.contains_key(&host);
+            *self.other_hosts.entry(if is_counted { host } else { OTHERS.into() }).or_default() += count;
         }
     }
 
@@ -148,6 +165,14 @@ impl fmt::Display for Report {
         }
         line(self.files, &format!("files {tense}copied"))?;
         line(self.without_file, "imported without their files")?;
-        line(self.failed, "failed")
+        line(self.failed, "failed")?;
+        let mut hosts: Vec<_> = self.other_hosts.iter().filter(|(host, _)| *host != OTHERS).collect();
+        hosts.sort_by_key(|(_, count)| Reverse(**count));
+        let mut remaining: u64 = self.other_hosts.values().sum();
+        for (host, count) in hosts.into_iter().take(NAMED_HOSTS) {
+            line(*count, &format!("links to {host} are kept, see --files-from"))?;
+            remaining -= count;
+        }
+        line(remaining, &format!("links to {OTHERS} are kept"))
     }
 }

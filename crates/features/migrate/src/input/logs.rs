@@ -1,6 +1,6 @@
 //! Reads RongCloud's hourly logs of messages: one JSON object per line, as text or in a zip or gzip file.
 
-use super::{Entry, Place, Sink, Stopped, encoding, lines::Lines, table::Cell, time};
+use super::{Entry, Place, Sink, Stopped, encoding, lines::Lines, ranks::Ranks, table::Cell, time};
 use crate::batch::{Outcome, Reason, Sent};
 use flate2::read::MultiGzDecoder;
 use hongyan_core::model::Kind;
@@ -17,6 +17,11 @@ use zip::ZipArchive;
 const MAX_FILES: usize = 10_000;
 /// Maximum size of what a zip or gzip file contains, in bytes.
 const MAX_UNPACKED: u64 = 64 << 30;
+
+/// How zip, gzip, 7z, xz, bzip2, zstd and RAR files begin, and the length of the longest of these.
+const ARCHIVES: [&[u8]; 7] =
+    [b"PK\x03\x04", b"\x1f\x8b", b"7z\xbc\xaf", b"\xfd7zX", b"BZh", b"\x28\xb5\x2f\xfd", b"Rar!"];
+const MAGIC: u64 = 4;
 
 /// What all logs of an import have in common.
 #[derive(Clone, Debug)]
@@ -83,7 +88,7 @@ pub(super) fn receivers(name: &str, field: Field<'_>) -> Result<Vec<String>, Str
 }
 
 impl Line<'_> {
-    fn message(&self, zone: i32, number: u64) -> Result<Sent, Outcome> {
+    fn message(&self, zone: i32) -> Result<Sent, Outcome> {
         let flags = [self.is_discard, self.is_sensitive_word, self.is_forbidden, self.is_not_forward];
         if flags.iter().flatten().any(|flag| matches!(flag.get().trim_matches('"'), "true" | "True" | "1")) {
             return Err(Outcome::LeftOut(Reason::Undelivered));
@@ -116,7 +121,7 @@ impl Line<'_> {
             to,
             only: receivers("groupUserIds", self.group_user_ids)?,
             at: time::parse(&sent, zone).map_err(|why| format!("{name} {why}"))?,
-            place: number as u16,
+            rank: 0,
             class: required("classname", self.classname)?,
             content: content(self.content)?,
             is_from_server: text("source", self.source)?.eq_ignore_ascii_case("server"),
@@ -154,6 +159,10 @@ impl Logs {
         };
         let mut remaining = MAX_UNPACKED;
         match open() {
+            Ok((file, Some([b'P', b'K']))) if !file.get_ref().metadata().is_ok_and(|of| of.is_file()) => {
+                sink(place, Entry::failed("a zip file cannot be read from a pipe"))
+            }
+            Ok((file, None)) if file.buffer().is_empty() => sink(place, Entry::failed("the file is empty")),
             Ok((file, Some([b'P', b'K']))) => self.read_zip(file, &place, sink),
             Ok((file, Some([0x1f, 0x8b]))) => self.read(
                 Limited { reader: MultiGzDecoder::new(file), remaining: &mut remaining },
@@ -199,29 +208,32 @@ impl Logs {
         Ok(())
     }
 
-    pub(super) fn read(&self, log: impl Read, place: &Place, sink: Sink<'_, Sent>) -> Result<(), Stopped> {
-        let mut log = encoding::decode(log, None);
-        match log.fill_buf() {
-            Ok(start) if start.starts_with(b"PK\x03\x04") => {
-                return sink(
-                    place.clone(),
-                    Entry::failed("it is a zip file within another one. Unpack that first"),
-                );
-            }
-            Ok(_) => {}
-            Err(error) => return sink(place.clone(), Entry::failed(error)),
+    pub(super) fn read(
+        &self,
+        mut log: impl Read,
+        place: &Place,
+        sink: Sink<'_, Sent>,
+    ) -> Result<(), Stopped> {
+        let mut start = Vec::new();
+        if let Err(error) = log.by_ref().take(MAGIC).read_to_end(&mut start) {
+            return sink(place.clone(), Entry::failed(error));
         }
+        if ARCHIVES.iter().any(|magic| start.starts_with(magic)) {
+            let why = "it is an archive within another one, or neither zip nor gzip. Unpack it first";
+            return sink(place.clone(), Entry::failed(why));
+        }
+        let (log, mut ranks) = (encoding::decode(start.as_slice().chain(log), None), Ranks::default());
         for (number, text) in Lines::new(log) {
             if text.as_ref().is_ok_and(|text| text.trim().is_empty()) {
                 continue;
             }
-            let message = text.map_err(Outcome::Failed).and_then(|text| self.line(&text, number));
-            sink(place.at(number), message.into())?;
+            let message = text.map_err(Outcome::Failed).and_then(|text| self.line(&text));
+            sink(place.at(number), message.map(|message| ranks.rank(message)).into())?;
         }
         Ok(())
     }
 
-    fn line(&self, text: &str, number: u64) -> Result<Sent, Outcome> {
+    fn line(&self, text: &str) -> Result<Sent, Outcome> {
         // In old logs, a time precedes the object.
         let json = &text[text.find('{').unwrap_or(0)..];
         let line: Line<'_> = serde_json::from_str(json)
@@ -234,6 +246,6 @@ impl Logs {
             )
             .into());
         }
-        line.message(self.zone, number)
+        line.message(self.zone)
     }
 }

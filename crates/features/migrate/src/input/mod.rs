@@ -7,6 +7,7 @@ pub mod fuzz;
 mod lines;
 pub mod logs;
 pub mod query;
+mod ranks;
 pub mod rows;
 mod table;
 #[cfg(test)]

@@ -3,6 +3,7 @@
 use super::{
     Entry, Place, Sink, Stopped,
     logs::{content, receivers, required},
+    ranks::Ranks,
     rows::{self, Conversation},
     time,
 };
@@ -24,6 +25,8 @@ const PAGE: usize = 100;
 /// Longest period of a call, in milliseconds: just under 14 days.
 const PERIOD: u64 = 14 * 86_400_000 - 1;
 const TIMEOUT: Duration = Duration::from_secs(60);
+/// A call is not repeated after this time.
+const PATIENCE: Duration = Duration::from_secs(90);
 const MAX_RESPONSE: usize = 128 << 20;
 /// Pauses in milliseconds before a call is repeated. Together, they exceed a minute, after which rate limits begin again.
 const PAUSES: [u64; 8] = [250, 1_000, 2_000, 4_000, 8_000, 16_000, 32_000, 32_000];
@@ -110,11 +113,33 @@ fn message(json: &RawValue, of: &Conversation) -> Result<Sent, String> {
         only: receivers("groupUserIds", message.group_user_ids)?,
         at: time::parse(&required("msgTime", message.msg_time)?, 0)
             .map_err(|why| format!("msgTime {why}"))?,
-        place: 0,
+        rank: 0,
         class: required("objectName", message.object_name)?,
         content: content(message.content)?,
         is_from_server: false,
     })
+}
+
+/// The messages of one millisecond, newest first. Their ranks are known once all have been read.
+#[derive(Default)]
+struct SameTime {
+    messages: Vec<Sent>,
+    ids: HashSet<String>,
+}
+
+impl SameTime {
+    /// Returns whether the message is new.
+    fn add(&mut self, message: Sent) -> bool {
+        let is_new = self.ids.insert(message.id.clone());
+        self.messages.extend(is_new.then_some(message));
+        is_new
+    }
+
+    fn flush(&mut self, place: &Place, sink: Sink<'_, Sent>) -> Result<(), Stopped> {
+        let mut ranks = Ranks::default();
+        let mut messages = std::mem::take(self).messages.into_iter().rev();
+        messages.try_for_each(|message| sink(place.clone(), Entry::Row(ranks.rank(message))))
+    }
 }
 
 impl Query {
@@ -163,8 +188,7 @@ impl Query {
         place: &Place,
         sink: Sink<'_, Sent>,
     ) -> Result<(), Failure> {
-        // The ids of the messages with the time `start`.
-        let (mut seen, mut token) = (HashSet::new(), None);
+        let (mut newest, mut token) = (SameTime::default(), None);
         while start >= end {
             let page = self.page(of, (start, end), token.as_deref())?;
             let data = page.data.unwrap_or_default();
@@ -181,13 +205,9 @@ impl Query {
                 let time = message.at.millis();
                 if time < start {
                     start = time;
-                    seen.clear();
+                    newest.flush(place, sink)?;
                 }
-                if time == start && seen.insert(message.id.clone()) {
-                    has_news = true;
-                    let order = u16::MAX.wrapping_sub(seen.len() as u16);
-                    sink(place.clone(), Entry::Row(Sent { place: order, ..message }))?;
-                }
+                has_news |= time == start && newest.add(message);
             }
             token = page.page_token.filter(|_| has_news);
             if has_news {
@@ -205,9 +225,9 @@ impl Query {
             }
             let Some(earlier) = start.checked_sub(1) else { break };
             start = earlier;
-            seen.clear();
+            newest.flush(place, sink)?;
         }
-        Ok(())
+        Ok(newest.flush(place, sink)?)
     }
 
     /// Repeats the call after temporary errors.
@@ -229,7 +249,7 @@ impl Query {
         if let Some(token) = token {
             body["pageToken"] = token.into();
         }
-        let mut pauses = PAUSES.into_iter();
+        let (mut pauses, began) = (PAUSES.into_iter(), Instant::now());
         loop {
             let why = match self.call(&url, body.to_string().into()) {
                 Ok((_, Some(page))) if page.code == 200 => return Ok(page),
@@ -248,7 +268,7 @@ impl Query {
                 }
                 Err(why) => why,
             };
-            let pause = pauses.next().ok_or(Failure::Source(why))?;
+            let pause = pauses.next().filter(|_| began.elapsed() < PATIENCE).ok_or(Failure::Source(why))?;
             self.next_call += Duration::from_millis(pause);
         }
     }

@@ -101,7 +101,8 @@ pub fn users(path: &Path, sink: Sink<'_, User>) -> Result<(), Stopped> {
 /// If `sink` has stopped.
 pub fn members(path: &Path, zone: i32, sink: Sink<'_, Member>) -> Result<(), Stopped> {
     read(path, &MEMBERS, sink, |[group, user, name, joined]| {
-        let joined = (!matches!(&*joined.text, "" | "0")).then(|| time::parse(&joined.text, zone));
+        let is_missing = matches!(&*joined.text, "" | "0") || joined.text.starts_with("0000-00-00");
+        let joined = (!is_missing).then(|| time::parse(&joined.text, zone));
         let joined = joined.transpose().map_err(|why| format!("joinTime {why}"))?;
         Ok(Member { group: id("groupId", group)?, user: id("userId", user)?, name: name.text, joined })
     })

@@ -18,6 +18,8 @@ const SEPARATORS: [u8; 4] = [b',', b';', b'\t', b'|'];
 const MAX_TITLE_LINES: usize = 20;
 /// Maximum number of lines of a row whose cells have line breaks.
 const MAX_ROW_LINES: usize = 200;
+/// Maximum number of unknown names in JSON lines that are reported.
+const MAX_IGNORED: usize = 100;
 
 /// A column of a table.
 pub(super) struct Column {
@@ -30,8 +32,7 @@ impl Column {
     /// Compares letters and digits, without regard to case.
     fn is_called(&self, name: &str) -> bool {
         let letters = |name: &str| name.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
-        let name = letters(name);
-        self.names.iter().any(|known| letters(known) == name)
+        self.names.contains(&name) || self.names.iter().any(|known| letters(known) == letters(name))
     }
 }
 
@@ -45,12 +46,25 @@ pub(super) struct Cell {
 }
 
 impl Cell {
-    /// Databases write `NULL` or `\N` for a missing value. `="007"` keeps a spreadsheet from reading a number.
+    /// Databases write `NULL` or `\N` for a missing value. `="007"` keeps a spreadsheet from reading a number. MongoDB writes `ObjectId(…)`.
     fn of_csv(text: &str) -> Self {
         let text = text.trim();
-        let formula = text.strip_prefix("=\"").and_then(|text| text.strip_suffix('"'));
-        let text = if matches!(text, "NULL" | "\\N") { "" } else { formula.unwrap_or(text) };
-        Self { text: text.into(), is_string: formula.is_some() }
+        let within = |start, end| text.strip_prefix(start)?.strip_suffix(end);
+        let wrapped = within("=\"", '"').or_else(|| within("ObjectId(", ')'));
+        let text = if matches!(text, "NULL" | "\\N") { "" } else { wrapped.unwrap_or(text) };
+        Self { text: text.into(), is_string: wrapped.is_some() }
+    }
+
+    /// Like [`Self::of_json`], but also reads MongoDB's `{"$oid":…}`, `{"$date":…}` and `{"$numberLong":…}`.
+    fn of_extended_json(mut value: &RawValue) -> Option<Self> {
+        // A date can contain a number.
+        for _ in 0..2 {
+            let Ok(object) = serde_json::from_str::<BTreeMap<&str, &RawValue>>(value.get()) else { break };
+            value = ["$oid", "$date", "$numberLong", "$numberInt"]
+                .into_iter()
+                .find_map(|name| object.get(name))?;
+        }
+        Self::of_json(value)
     }
 
     /// `None` if the value is neither a string, a number nor `null`.
@@ -109,8 +123,12 @@ pub(super) fn read<const N: usize>(
     };
     match first.as_deref().unwrap_or_default().trim() {
         first if first.starts_with('{') => {
+            let mut ignored = Vec::new();
             for (number, text) in lines.filter(|line| !is_blank(line)) {
-                sink(place.at(number), text.and_then(|text| json_row(&text, columns)).into())?;
+                let known = ignored.len();
+                let row = text.and_then(|text| json_row(&text, columns, &mut ignored));
+                remark_ignored(&ignored[known..], &place.at(number), sink)?;
+                sink(place.at(number), row.into())?;
             }
             Ok(())
         }
@@ -136,21 +154,60 @@ fn no_header(columns: &[Column]) -> String {
     format!("none of its first {MAX_TITLE_LINES} lines is a header with the columns {}", names.join(", "))
 }
 
-fn json_row<const N: usize>(text: &str, columns: &[Column; N]) -> Result<[Cell; N], String> {
+fn remark_ignored<T>(names: &[String], place: &Place, sink: Sink<'_, T>) -> Result<(), Stopped> {
+    if names.is_empty() {
+        return Ok(());
+    }
+    let names: Vec<_> = names.iter().map(|name| format!("{name:?}")).collect();
+    sink(place.clone(), Entry::Remark(format!("these columns are ignored: {}", names.join(", "))))
+}
+
+/// Adds the names that it does not know to `ignored`.
+fn json_row<const N: usize>(
+    text: &str,
+    columns: &[Column; N],
+    ignored: &mut Vec<String>,
+) -> Result<[Cell; N], String> {
     // The error of the parser could quote a token.
     let object: BTreeMap<String, &RawValue> = serde_json::from_str(text)
         .map_err(|error| format!("the line is not a JSON object (column {})", error.column()))?;
+    for name in object.keys() {
+        if ignored.len() < MAX_IGNORED
+            && !ignored.contains(name)
+            && !columns.iter().any(|column| column.is_called(name))
+        {
+            ignored.push(name.clone());
+        }
+    }
     let mut cells: [Cell; N] = std::array::from_fn(|_| Cell::default());
     for (cell, column) in cells.iter_mut().zip(columns) {
         let found = object.get(column.names[0]);
         if let Some(value) =
             found.or_else(|| object.iter().find(|(name, _)| column.is_called(name)).map(|(_, value)| value))
         {
-            *cell = Cell::of_json(value)
+            *cell = Cell::of_extended_json(value)
                 .ok_or_else(|| format!("{} must be a string or a number", column.names[0]))?;
         }
     }
     Ok(cells)
+}
+
+/// Whether a line is empty, or one of those that psql prints around a table.
+fn is_decoration(line: &str) -> bool {
+    let count = line
+        .strip_prefix('(')
+        .and_then(|line| line.strip_suffix(" rows)").or_else(|| line.strip_suffix(" row)")));
+    let is_rule = line.starts_with("------") && line.bytes().all(|byte| matches!(byte, b'-' | b'+'));
+    line.is_empty() || is_rule || count.is_some_and(|count| count.parse::<u64>().is_ok())
+}
+
+const NOT_CSV: &str =
+    "a value has the quotes or backslashes of MySQL's exports, which are not CSV. Export JSON lines instead";
+
+/// Whether a cell seems to have escapes with a backslash, or has lost quotes that belong to its text.
+fn is_escaped(cell: &str, line: &str) -> bool {
+    let has_lost_quotes = !line.contains(cell) && !line.contains(&cell.replace('"', "\"\""));
+    has_lost_quotes || cell.contains("\\\\") || cell.contains('\\') && cell.contains('"')
 }
 
 /// Splits the text of a row into cells.
@@ -222,13 +279,11 @@ impl Header {
         let is_ignored =
             |(at, name): &(usize, &String)| !positions.contains(&Some(*at)) && !name.trim().is_empty();
         let ignored: Vec<_> =
-            self.names.iter().enumerate().filter(is_ignored).map(|(_, name)| format!("{name:?}")).collect();
-        if !ignored.is_empty() {
-            sink(place.clone(), Entry::Remark(format!("these columns are ignored: {}", ignored.join(", "))))?;
-        }
+            self.names.iter().enumerate().filter(is_ignored).map(|(_, name)| name.clone()).collect();
+        remark_ignored(&ignored, place, sink)?;
         let mut lines = Lookahead { lines, ahead: VecDeque::new() };
         while let Some((number, text)) = lines.next() {
-            if text.as_ref().is_ok_and(|text| text.trim().is_empty()) {
+            if text.as_ref().is_ok_and(|text| is_decoration(text.trim())) {
                 continue;
             }
             let row = text.and_then(|text| self.row(text, &mut lines, &positions));
@@ -252,7 +307,12 @@ impl Header {
         positions: &[Option<usize>],
     ) -> Result<Vec<String>, String> {
         if let Some(row) = self.splitter.split(&text) {
-            return Ok(row);
+            let mut cells = positions.iter().flatten().filter_map(|at| row.get(*at));
+            return if cells.any(|cell| is_escaped(cell.trim(), &text)) {
+                Err(NOT_CSV.into())
+            } else {
+                Ok(row)
+            };
         }
         for count in 1..MAX_ROW_LINES {
             let Some((_, Ok(next))) = lines.peek(count - 1).filter(|_| text.len() < MAX_LINE) else { break };
@@ -269,7 +329,7 @@ impl Header {
             lines.ahead.drain(..count);
             return Ok(row);
         }
-        Err("a quote is not closed in this line".into())
+        Err("a quote is not closed in this line. Only ignored columns can have line breaks".into())
     }
 
     fn cells<const N: usize>(

@@ -56,6 +56,9 @@ fn tables_give_the_same_users_however_they_were_saved() {
         &utf16,
         "sep=;\n用户表;;\n\nName;USER_ID;\n张三;007;\n;;\nBo, 联通; bo ;".as_bytes(),
         "User ID,bio,name,token\n\"=\"\"007\"\"\",\"two\nlines\",张三,NULL\nUser ID,bio,name,token\nbo,,\"Bo, 联通\",\\N\n".as_bytes(),
+        " userId | name\n--------+------\n ObjectId(007) | 张三\n bo | Bo, 联通\n(2 rows)\n".as_bytes(),
+        r#"{"userId":{"$oid":"007"},"name":"张三"}
+           {"userId":"bo","name":"Bo, 联通"}"#.as_bytes(),
         "{\"userId\":\"007\",\"name\":\"张三\",\"token\":null}\n\n{\"user_id\":\"bo\",\"name\":\"Bo, 联通\",\"x\":[]}".as_bytes(),
     ] {
         let expected = (vec![user("007", "张三"), user("bo", "Bo, 联通")], Vec::new());
@@ -101,6 +104,31 @@ fn a_file_that_cannot_be_understood_is_refused_with_the_cause() {
         assert_eq!(users, []);
         assert_failures(&outcomes, &[(line, cause)]);
     }
+}
+
+#[test]
+fn the_escapes_of_mysql_are_not_taken_for_text() {
+    let text = r#"userId,name
+"ann","\"Boss\" Wang"
+bo,"Boss" Wang
+CORP\\cy,Cy
+CORP\di,Di "the" \N
+CORP\ed,"Ed ""E"""
+"#;
+    let (users, outcomes) = read(text, rows::users);
+    assert_eq!(users, [user("CORP\\ed", "Ed \"E\"")]);
+    assert_failures(&outcomes, &[2, 3, 4, 5].map(|line| (line, "MySQL")));
+}
+
+#[test]
+fn a_rank_depends_only_on_the_conversation_and_the_millisecond() {
+    let line = |(from, to, time)| {
+        format!(
+            r#"{{"fromUserId":"{from}","targetId":"{to}","targetType":1,"classname":"c","content":"","timestamp":164275082892{time},"msgUID":"A"}}"#
+        )
+    };
+    let lines = [("ann", "bo", 0), ("ann", "cy", 0), ("ann", "bo", 1), ("bo", "ann", 0)].map(line);
+    assert_eq!(logs(lines.join("\n")).0.iter().map(|message| message.rank).collect::<Vec<_>>(), [0, 0, 0, 1]);
 }
 
 #[test]
@@ -174,6 +202,10 @@ fn bad_lines_of_a_log_name_their_cause() {
         &[(1, "not a JSON object"), (2, "--from-key"), (3, "must be a list"), (4, "msgUID is missing")],
     );
     assert_failures(&logs(b"PK\x03\x04cut").1, &[(0, "Download it again")]);
+    assert_failures(&logs(b"").1, &[(0, "empty")]);
+    let mut gzip = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::fast());
+    gzip.write_all(b"PK\x03\x04 and more").unwrap();
+    assert_failures(&logs(gzip.finish().unwrap()).1, &[(0, "Unpack it first")]);
 }
 
 proptest! {

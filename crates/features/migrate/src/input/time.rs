@@ -12,8 +12,9 @@ const FORMS: &str = "such as 2024-01-31 08:00:00, or seconds or milliseconds sin
 /// The end of a sentence that begins with the name of the value.
 pub fn parse(text: &str, zone: i32) -> Result<Timestamp, String> {
     let text = text.trim();
-    let millis = match (text.len(), text.parse::<u64>()) {
-        (9..=10, Ok(seconds)) => Some(seconds * 1_000),
+    let (whole, fraction) = text.split_once('.').filter(|(_, rest)| is_digits(rest)).unwrap_or((text, ""));
+    let millis = match (whole.len(), whole.parse::<u64>()) {
+        (9..=10, Ok(seconds)) => millis_of(fraction).map(|millis| seconds * 1_000 + millis),
         (12..=13, Ok(millis)) => Some(millis),
         (_, Ok(_)) => None,
         (_, Err(_)) => date_and_time(text, zone),
@@ -22,6 +23,15 @@ pub fn parse(text: &str, zone: i32) -> Result<Timestamp, String> {
     time.ok_or_else(|| {
         format!("is {:?}, but must be a time {FORMS}", text.chars().take(40).collect::<String>())
     })
+}
+
+fn is_digits(text: &str) -> bool {
+    text.bytes().all(|byte| byte.is_ascii_digit())
+}
+
+/// The milliseconds in the digits after a decimal point.
+fn millis_of(fraction: &str) -> Option<u64> {
+    format!("{fraction:0<3.3}").parse().ok()
 }
 
 fn date_and_time(text: &str, zone: i32) -> Option<u64> {
@@ -37,18 +47,13 @@ fn date_and_time(text: &str, zone: i32) -> Option<u64> {
         [hour, minute, second] => (hour, minute, second),
         _ => return None,
     };
-    if parts.next().is_some()
-        || minute > 59
-        || second > 59
-        || !fraction.bytes().all(|byte| byte.is_ascii_digit())
-    {
+    if parts.next().is_some() || minute > 59 || second > 59 || !is_digits(fraction) {
         return None;
     }
     let zone = if offset.is_empty() { zone } else { parse_zone(offset)? };
     let minutes = i64::from(minute) - i64::from(zone);
     let seconds = calendar::start_of_hour(year, month, day, hour)? + minutes * 60 + i64::from(second);
-    let millis: u64 = format!("{fraction:0<3.3}").parse().ok()?;
-    Some(u64::try_from(seconds).ok()? * 1_000 + millis)
+    Some(u64::try_from(seconds).ok()? * 1_000 + millis_of(fraction)?)
 }
 
 /// Parses `Z`, `UTC`, `+8`, `+0800` or `-03:30`, as minutes east of UTC.
@@ -81,6 +86,7 @@ mod tests {
             "2022-01-21T04:10:00-03:30",
             "2022-01-21 16:40:00 +0900",
             "1642750800",
+            "1642750800.000",
             "1642750800000",
         ] {
             assert_eq!(parse(text, 480).map(Timestamp::millis), Ok(1_642_750_800_000), "{text}");

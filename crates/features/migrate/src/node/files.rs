@@ -21,11 +21,7 @@ use hongyan_support::json_strings;
 use http_body_util::BodyExt as _;
 use percent_encoding::percent_decode_str;
 use sha2::{Digest as _, Sha256};
-use std::{
-    collections::{BTreeMap, btree_map::Entry},
-    convert::Infallible,
-    time::Duration,
-};
+use std::{borrow::Cow, collections::BTreeMap, convert::Infallible, time::Duration};
 use tokio::time::timeout;
 use url::Url;
 
@@ -34,6 +30,8 @@ const PARALLEL: usize = 8;
 const MAX_REDIRECTS: usize = 5;
 /// Maximum number of files that are copied for one message.
 const MAX_LINKS: usize = 100;
+/// Longest name of a host, in bytes.
+const MAX_HOST: usize = 253;
 /// How long a host may be silent, and how long a download may take.
 const SILENCE: Duration = Duration::from_secs(30);
 const LONGEST: Duration = Duration::from_secs(3_600);
@@ -89,16 +87,34 @@ fn replace_links(content: &Content, mut change: impl FnMut(&str) -> Option<Strin
     rewritten.unwrap_or_default()
 }
 
-/// The name of a linked file: that in the message, or the end of the link.
-fn name(message: &Message, url: &Url) -> String {
+/// Counts the links of new messages to each host that is not listed.
+pub(super) fn other_hosts(listed: &[String], steps: &[Step]) -> BTreeMap<String, u64> {
+    let mut hosts = BTreeMap::new();
+    let messages = steps.iter().filter_map(|step| step.message.as_deref());
+    for message in messages
+        .filter(|message| str::from_utf8(message.content.json()).is_ok_and(|json| json.contains("\"http")))
+    {
+        replace_links(&message.content, |text| {
+            let url = Url::parse(text).ok().filter(|url| !is_listed(listed, url))?;
+            *hosts.entry(url.domain().filter(|domain| domain.len() <= MAX_HOST)?.to_owned()).or_default() +=
+                1;
+            None
+        });
+    }
+    hosts
+}
+
+/// The name of a linked file: that beside the link, also in a quote, or else that in the link.
+fn name(message: &Message, link: &str, url: &Url) -> String {
     let content = json::parse(message.content.text()).unwrap_or_default();
-    let named = content["name"]
-        .as_str()
-        .filter(|_| content["fileUrl"].as_str().and_then(|link| Url::parse(link).ok()).as_ref() == Some(url));
-    let last = || {
-        percent_decode_str(url.path().rsplit('/').next().unwrap_or_default()).decode_utf8_lossy().into_owned()
-    };
-    named.map_or_else(last, str::to_owned)
+    let file = [&content, &content["referMsg"]]
+        .into_iter()
+        .find(|of| of["fileUrl"] == link || of["sightUrl"] == link);
+    let named = file.and_then(|file| file["name"].as_str()).map(Cow::Borrowed);
+    let attached = || url.query_pairs().find_map(|(name, value)| (name == "attname").then_some(value));
+    let path = percent_decode_str(url.path()).decode_utf8_lossy();
+    let name = named.or_else(attached).unwrap_or(path);
+    name.rsplit('/').next().unwrap_or_default().into()
 }
 
 impl<'a> Copier<'a> {
@@ -125,9 +141,8 @@ impl<'a> Copier<'a> {
         let mut wanted = BTreeMap::new();
         for message in steps.iter().filter_map(|step| step.message.as_deref()) {
             for (text, url) in self.links(message).into_iter().take(MAX_LINKS) {
-                if let Entry::Vacant(place) = wanted.entry((message.from.clone(), text)) {
-                    place.insert((name(message, &url), url));
-                }
+                let key = (message.from.clone(), text);
+                wanted.entry(key).or_insert_with_key(|(_, text)| (name(message, text, &url), url));
             }
         }
         let copies = stream::iter(wanted).map(|((owner, text), (name, url))| async move {
@@ -230,8 +245,8 @@ impl<'a> Copier<'a> {
             match (status, location) {
                 (200, _) => return Ok(response),
                 (301..=303 | 307 | 308, Some(location)) => url = location,
-                (408 | 429 | 500.., _) => return Err(NotCopied::NotNow(format!("the status is {status}"))),
-                _ => return Err(NotCopied::Never(format!("the status is {status}"))),
+                (404 | 410, _) => return Err(NotCopied::Never(format!("the status is {status}"))),
+                _ => return Err(NotCopied::NotNow(format!("the status is {status}"))),
             }
         }
         Err(NotCopied::Never(format!("there are more than {MAX_REDIRECTS} redirects")))

@@ -16,6 +16,8 @@ use std::collections::{HashMap, hash_map::Entry};
 
 /// The time of a join that is before all messages.
 const ALWAYS: Timestamp = Timestamp(1);
+/// The time of the leave that cancels such a join, when a later import has the real time.
+const CORRECTED: Timestamp = Timestamp(2);
 
 /// What is known of a group.
 struct Group {
@@ -90,9 +92,16 @@ fn add_member(
     }
     // A member whom the back end has added here also gets the imported history.
     let joined = row.joined.unwrap_or(ALWAYS).max(ALWAYS);
-    if changes.iter().next().is_none_or(|(first, _)| joined < first) {
+    let is_corrected = changes.iter().any(|change| change == (CORRECTED, false));
+    let first = changes.iter().map(|(at, _)| at).find(|at| !is_corrected || *at > CORRECTED);
+    let lacks_time = first == Some(ALWAYS) && joined > CORRECTED;
+    if lacks_time || first.is_none_or(|first| joined < first) && (!is_corrected || joined > CORRECTED) {
         changes.add(joined, true);
-        plan.requests.push((user, Request::JoinAt(key.clone(), joined)));
+        plan.requests.push((user.clone(), Request::JoinAt(key.clone(), joined)));
+    }
+    if lacks_time {
+        changes.add(CORRECTED, false);
+        plan.requests.push((user, Request::LeaveAt(key.clone(), CORRECTED)));
     }
     if !row.name.is_empty() {
         plan.set(FactKey::Group(GroupSetting::Name, key), FactValue::Text(row.name.as_str().into()));

@@ -4,18 +4,19 @@
 //! not known yet, this copy takes its place, so the order of the input does not matter.
 
 use super::Rules;
-use crate::batch::{Outcome, Reason, Sent};
+use crate::{
+    batch::{Outcome, Reason, Sent},
+    contents::{self, RECALL},
+};
 use hongyan_core::{
     model::{
-        Clock, Content, ConversationId, Flags, Kind, Marks, Message, MessageId, OldId, Timestamp, UserId,
-        check_id, class_flags, json,
+        Clock, Content, ConversationId, Flags, Kind, Marks, Message, OldId, Timestamp, UserId, check_id, json,
     },
     read::{self, View},
     store::Result as StoreResult,
 };
 use std::{collections::HashMap, sync::Arc};
 
-const RECALL: &str = "RC:RcCmd";
 /// Maximum number of receivers of a directed message.
 const MAX_RECEIVERS: usize = 1_000;
 
@@ -53,13 +54,8 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResul
             }
         };
         let conversation = message.conversation_id();
-        let stored = match stored.next().flatten() {
-            // One id can stand for the messages to several receivers.
-            Some(item) if item.concerned().conversation != conversation => {
-                read::message(view, conversation, MessageId::of_stored(&message.from, message.cid), |_| true)?
-            }
-            item => item,
-        };
+        let stored =
+            stored.next().flatten().map_or(Ok(None), |item| read::imported_in(view, conversation, item))?;
         let earlier = planned.get(&(old_id, conversation)).and_then(|at| steps[*at].message.as_deref_mut());
         let step = match (earlier, stored.as_ref().and_then(|item| item.message())) {
             (Some(earlier), _) => match recalled(earlier, &message) {
@@ -109,8 +105,8 @@ fn is_erased(view: View<'_>, message: &Message) -> StoreResult<bool> {
 /// The message for a row. For a recall, the recalled message as far as the recall tells.
 fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
     check_id(&row.class).map_err(|bad| format!("the class {bad}"))?;
-    if !class_flags(&row.class).stored {
-        return Err(Outcome::LeftOut(Reason::NotStored));
+    if let Some(reason) = contents::left_out(&row) {
+        return Err(Outcome::LeftOut(reason));
     }
     let from = rules.key("fromUserId", &row.from)?;
     check_id(&row.to).map_err(|bad| format!("targetId {bad}"))?;
@@ -126,7 +122,7 @@ fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
         let sent = recall["sentTime"].as_u64().filter(|sent| *sent > 0).map(Timestamp::from_millis);
         row.at = sent.map_or(row.at, |sent| sent.min(row.at));
         (row.class, row.content) = ("RC:TxtMsg".into(), "{}".into());
-        flags = Flags::RECALLED.with(Flags::STORED, recall["isDelete"] != true);
+        flags = flags.with(Flags::RECALLED, true);
     }
     check_id(&row.id).map_err(|bad| format!("the id of the message {bad}"))?;
     let content = Content::from_text(&row.content, rules.options.max_content);
@@ -139,12 +135,12 @@ fn convert(rules: &Rules, mut row: Sent) -> Result<(OldId, Message), Outcome> {
         .with(Flags::FROM_SERVER, row.is_from_server || row.kind == Kind::System);
     let old_id = OldId::of(&rules.app, &row.id);
     let message = Message {
-        cid: old_id.cid(row.at, row.place),
+        cid: old_id.cid(ConversationId::of(row.kind, &rules.app, from.id(), &row.to), row.at, row.rank),
         kind: row.kind,
         from,
         to: row.to.into(),
         // Clients page by time, which needs different times within a millisecond.
-        at: row.at.plus(u64::from(row.place % 1_000)),
+        at: row.at.plus(u64::from(row.rank.min(999))),
         class: row.class.into(),
         content,
         flags,

@@ -13,7 +13,7 @@ use crate::batch::{Answer, Outcome, Rows, Sent, Settings};
 use files::Copier;
 use hongyan_config::Config;
 use hongyan_core::{
-    log::{Fact, FactKey, FactValue},
+    log::{Fact, FactKey, FactValue, Vector},
     model::{Timestamp, UserKey},
     replica::{IMPORT_LEVEL, Refused, Request},
 };
@@ -134,7 +134,11 @@ impl Importer {
         if self.apps.secret(&settings.app).is_none() {
             return Err(Error::Refused(format!("the node has no enabled app {}", settings.app)));
         }
-        match self.run(&settings, rows).await {
+        let answer = async {
+            let answer = self.run(&settings, rows).await?;
+            Ok(Answer { stored: self.hub.read(|view| Ok(Vector::clone(&view.end.vector))).await?, ..answer })
+        };
+        match answer.await {
             Ok(answer) => postcard::to_stdvec(&answer).map_err(malformed),
             Err(why @ Refused::Busy(_)) => {
                 let cause = self.hub.status().await.and_then(|status| status.store);
@@ -168,7 +172,7 @@ impl Importer {
         if !settings.dry_run {
             self.write(plan.requests).await?;
         }
-        Ok(Answer { outcomes: plan.outcomes, files: 0 })
+        Ok(Answer { outcomes: plan.outcomes, ..Answer::default() })
     }
 
     async fn import_messages(
@@ -178,7 +182,7 @@ impl Importer {
         rows: Vec<Sent>,
     ) -> Result<Answer, Refused> {
         let mut steps = self.hub.read(move |view| messages::plan(view, &rules, rows)).await?;
-        let mut files = 0;
+        let (mut files, other_hosts) = (0, files::other_hosts(&settings.copying.hosts, &steps));
         if !settings.copying.hosts.is_empty() {
             let copier = Copier::new(&self.hub, &*self.files, settings, self.options.max_content);
             files = copier.copy_all(&mut steps).await;
@@ -192,7 +196,7 @@ impl Importer {
                 .map(|message| (message.from.clone(), Request::Import(message)));
             self.write(requests.collect()).await?;
         }
-        Ok(Answer { outcomes, files })
+        Ok(Answer { outcomes, files, other_hosts, ..Answer::default() })
     }
 
     async fn write(&self, requests: Vec<(UserKey, Request)>) -> Result<(), Refused> {

@@ -55,7 +55,7 @@ impl Node {
     }
 }
 
-fn sent(id: &str, ms: u64, place: u16) -> Sent {
+fn sent(id: &str, ms: u64, rank: u16) -> Sent {
     Sent {
         id: id.into(),
         kind: Kind::Private,
@@ -63,7 +63,7 @@ fn sent(id: &str, ms: u64, place: u16) -> Sent {
         to: "bo".into(),
         only: Vec::new(),
         at: Timestamp::from_millis(ms),
-        place,
+        rank,
         class: "RC:TxtMsg".into(),
         content: id.into(),
         is_from_server: false,
@@ -103,7 +103,19 @@ fn one_id_can_have_several_receivers() {
         (Node::new(), [sent("a", 2_000, 1), Sent { to: "cy".into(), ..sent("a", 2_000, 2) }]);
     assert_eq!(node.import(&rows), [Outcome::Imported, Outcome::Imported]);
     assert_eq!(node.import(&rows), [Outcome::Present, Outcome::Present]);
+    assert_eq!(node.import(&[sent("a", 2_000, 7)]), [Outcome::Present]);
     assert_eq!([node.history("bo"), node.history("cy")], [["a"], ["a"]]);
+}
+
+#[test]
+fn a_recall_that_deletes_is_like_others_in_a_history() {
+    let deletes =
+        Sent { content: r#"{"messageUId":"a","sentTime":2000,"isDelete":1}"#.into(), ..recall("a", 2_000) };
+    for rows in [[sent("a", 2_000, 1), deletes.clone()], [deletes.clone(), sent("a", 2_000, 1)]] {
+        let mut node = Node::new();
+        node.import(&rows);
+        assert_eq!(node.history("bo"), ["recalled"]);
+    }
 }
 
 #[test]
@@ -116,8 +128,11 @@ fn a_receiver_cannot_recall_a_private_message() {
 
 #[test]
 fn what_no_history_would_keep_is_left_out() {
-    let rows = [sent("old", 999, 0), Sent { class: "RC:ReadNtf".into(), ..sent("receipt", 2_000, 0) }];
-    assert_eq!(Node::new().import(&rows), [Reason::Expired, Reason::NotStored].map(Outcome::LeftOut));
+    let of_class = |class: &str| Sent { class: class.into(), ..sent("a", 2_000, 0) };
+    let burns = Sent { content: r#"{"isBurnAfterRead":true}"#.into(), ..sent("a", 2_000, 0) };
+    let rows = [sent("old", 999, 0), of_class("RC:ReadNtf"), of_class("RC:RLJoin"), burns];
+    let reasons = [Reason::Expired, Reason::NotStored, Reason::NotStored, Reason::Burnt];
+    assert_eq!(Node::new().import(&rows), reasons.map(Outcome::LeftOut));
     let future = Node::new().import(&[sent("a", NOW.millis() + 60_000, 0)]);
     assert!(matches!(&future[0], Outcome::Failed(why) if why.contains("--timezone")));
 }
