@@ -13,6 +13,8 @@ use std::sync::Arc;
 
 /// A search for a message ends after this many items of the log.
 pub(super) const SEARCHED: usize = 1_000_000;
+/// Receivers of one imported message that are compared: as many as one call can have.
+const RECEIVERS: usize = 1_000;
 const STEP: usize = 2_000;
 
 /// Most conversations in which one id is described.
@@ -28,8 +30,8 @@ pub(super) struct Found {
 
 /// Searches the log from the time in the id on.
 pub(super) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
-    let imported = read::imported(view, id.old_id().as_slice())?.pop().flatten();
-    if let Some(item) = imported.filter(|item| item.concerned().message == id) {
+    let imported = id.old_id().map(|old_id| read::imported_anywhere(view, old_id, RECEIVERS)).transpose()?;
+    if let Some(item) = imported.into_iter().flatten().find(|item| item.concerned().message == id) {
         return Ok(Found { messages: vec![item], is_cut: false });
     }
     let mut after = view.last_checkpoint(|checkpoint| checkpoint.at < id.time().minus(2 * MAX_ID_AHEAD))?.seq;

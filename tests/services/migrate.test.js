@@ -103,16 +103,21 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     assert.deepEqual(await history(bo, 1, 'ann'), ['(recalled)', 'edited', '(recalled)', 'A-4']);
     assert.match(await succeeds(node, 'why', 'A-4'), /sent through another service/);
 
-    const toAll = ['di', 'ed', 'fay'].map((targetId) => line('to all', NOW - DAY, { targetId }));
+    const toAll = ['di', 'ed', 'fay'].map((targetId, n) => line('to all', NOW - DAY + n, { targetId }));
     await migrate(node, 'messages', file(node, toAll));
     await backend.call('message/recall', { ...names, targetId: 'di', messageUID: 'to all' });
     await backend.call('message/recall', { ...names, targetId: 'ed', messageUID: 'not imported yet' });
-    await migrate(node, 'messages', file(node, [line('not imported yet', NOW - DAY, { targetId: 'ed' }), ...toAll]));
-    assert.deepEqual([await history(ann, 1, 'di'), await history(ann, 1, 'ed')], [['(recalled)'], ['to all']]);
+    await backend.call('message/recall', { ...names, fromUserId: 'ed', targetId: 'ann', messageUID: 'not his own' });
+    const last = ['not imported yet', 'not his own'].map((id) => line(id, NOW - 2 * DAY, { targetId: 'ed' }));
+    await migrate(node, 'messages', file(node, [...last, ...toAll]));
+    assert.deepEqual([await history(ann, 1, 'di'), await history(ann, 1, 'ed')], [['(recalled)'], ['(recalled)', 'not his own', 'to all']]);
 
     await migrate(node, 'messages', file(node, [line('from cy', NOW - DAY, { fromUserId: 'cy' })]));
     await bo.removeConversation(1, 'cy');
     assert.deepEqual(await listed(bo), [['ann', 0, 'A-4']]);
+    await backend.send('cy', 'bo', 'live');
+    await migrate(node, 'messages', file(node, [line('later', Date.now() + 1, { fromUserId: 'cy' })]));
+    assert.deepEqual((await listed(bo))[0], ['cy', 1, 'later']);
   });
 
   test('a later import adds the time of a join, and names the columns that it ignores', async (t) => {
@@ -126,6 +131,8 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       await join({ joinTime: days && NOW - days * DAY });
       assert.deepEqual(await history(bo, 3, 'club'), expected);
     }
+    await migrate(node, 'groups', file(node, ['groupId,userId,joinTime', `club,cy,${NOW - 4 * DAY}`, 'club,cy,']));
+    assert.deepEqual(await history(await users.connect(node, 'cy'), 3, 'club'), ['3']);
     await node.backend.call('message/group/publish', { fromUserId: 'ann', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content: 'new' } });
     await eventually(() => bo.texts().includes('new'));
   });

@@ -54,7 +54,7 @@ impl Access {
     /// The user sees no message from before this time.
     #[must_use]
     pub fn begin(&self) -> Timestamp {
-        let first = self.changes.iter().next().map_or(Timestamp::MAX, |(at, _)| at);
+        let first = self.changes.iter().find(|(_, joined)| *joined).map_or(Timestamp::MAX, |(at, _)| at);
         match (self.is_of_latest_group(), self.open) {
             (true, true) => self.dismissed,
             (true, false) => first.max(self.dismissed),

@@ -11,11 +11,8 @@ use aws_lc_rs::aead::{AES_256_GCM, Aad, LessSafeKey, NONCE_LEN, Nonce, UnboundKe
 use base64::{Engine as _, engine::general_purpose::STANDARD};
 use hongyan_core::{
     log::{Fact, FactKey, FactValue, Table},
-    model::{
-        Content, Conversation, ConversationId, Flags, Marks, Message, MessageId, OldId, Timestamp, UserKey,
-    },
+    model::{ConversationId, MessageId, OldId, Timestamp, UserKey},
     read::{self, records},
-    replica::{Refused, Request},
     store::StoreError,
     token::{Claims, TokenError},
 };
@@ -83,6 +80,17 @@ impl OldToken {
     }
 }
 
+/// The key of the record that says that a message was recalled before its import.
+#[must_use]
+pub fn early_recall(id: OldId, conversation: ConversationId, sender: &UserKey) -> FactKey {
+    let hash = Sha256::new()
+        .chain_update(id.to_bytes())
+        .chain_update(conversation.0.to_be_bytes())
+        .chain_update(sender.id())
+        .finalize();
+    FactKey::Record(Table::EARLY_RECALLS, UserKey::of_cluster(), STANDARD.encode(&hash[..12]).into())
+}
+
 impl Hub {
     /// Verifies a user's token like [`Apps::verify`], but also accepts an imported one.
     ///
@@ -115,35 +123,6 @@ impl Hub {
     ) -> Result<Option<MessageId>, StoreError> {
         let (app, text) = (app.to_owned(), text.to_owned());
         self.read(move |view| read::message_id(view, &app, conversation, &text)).await
-    }
-
-    /// Keeps a message of the other service from being imported later. Its place is taken by an empty one that no history shows.
-    ///
-    /// # Errors
-    /// If the node cannot write, or the cluster has no imports yet.
-    pub async fn recall_before_import(
-        &self,
-        from: UserKey,
-        to: Conversation,
-        old_id: &str,
-        sent: Timestamp,
-    ) -> Result<(), Refused> {
-        let (conversation, at) =
-            (ConversationId::of(to.kind, from.app(), from.id(), &to.target), sent.min(self.now()));
-        let message = Message {
-            cid: OldId::of(from.app(), old_id).cid(conversation, at, 0),
-            kind: to.kind,
-            from: from.clone(),
-            to: to.target,
-            at,
-            class: "RC:TxtMsg".into(),
-            content: Content::empty(),
-            flags: Flags::RECALLED,
-            push: None,
-            only: Default::default(),
-            marks: Marks::default(),
-        };
-        self.call(from, Request::Import(Box::new(message))).await.map(drop)
     }
 }
 

@@ -2,11 +2,12 @@
 
 use crate::context::Context;
 use hongyan_core::{
-    log::RecallMarks,
-    model::{Conversation, Kind, Timestamp, UserId, UserKey},
+    log::{FactValue, RecallMarks},
+    model::{Conversation, Kind, OldId, Timestamp, UserId, UserKey},
     read,
     replica::{Refused, Request},
 };
+use hongyan_hub::imported::early_recall;
 use hongyan_server::api::{
     call::{Outcome, call},
     error::ApiError,
@@ -17,7 +18,7 @@ use hongyan_server::api::{
 
 call! {
     /// Recalls a message: its content is removed from the history, and devices replace it with a notice. Messages that do not exist
-    /// are ignored, and are left out if they are imported later.
+    /// are ignored, but are recalled if they are imported later.
     Recall("message/recall") {
         /// The sender of the message.
         from: UserKey = "fromUserId",
@@ -26,7 +27,7 @@ call! {
         /// The id of the message: `messageUID` from the response to the call that has sent it. An imported message also has its old id.
         id: StoredUid = "messageUID",
         /// `sentTime` from the same response.
-        sent: Number<0, { Timestamp::MAX.millis() }> = "sentTime",
+        _sent: Number<0, { Timestamp::MAX.millis() }> = "sentTime",
         /// The kind of the conversation: 1 private, 2 discussion, 3 group, 4 chatroom, 6 system. There are no messages of kind 10, so nothing
         /// is recalled.
         kind: ConversationType = "conversationType",
@@ -51,14 +52,25 @@ impl Recall {
             _ => Conversation { kind, target: self.to.id().into() }.id(&self.from),
         };
         let Some(id) = context.hub.message_id(self.from.app(), Some(conversation), &self.id.0).await? else {
-            let (to, sent) =
-                (Conversation { kind, target: self.to.id().into() }, Timestamp::from_millis(self.sent.0));
-            return match context.hub.recall_before_import(self.from, to, &self.id.0, sent).await {
+            let key = early_recall(OldId::of(self.from.app(), &self.id.0), conversation, &self.from);
+            // A cluster below the feature level of imports refuses the record.
+            return match context
+                .hub
+                .set(vec![(key, Some(FactValue::Text("true".into())))])
+                .await
+                .map_err(Refused::from)
+            {
                 Err(why @ Refused::Busy(_)) => Err(why.into()),
                 _ => Ok(Fields::none()),
             };
         };
-        let item = context.hub.read(move |view| read::message(view, conversation, id, |_| true)).await?;
+        // A recall erases every message with the same old id, so that one's sender counts.
+        let item = context.hub.read(move |view| {
+            let old_id = id.old_id().map(|old_id| (old_id, conversation));
+            let imported = read::imported(view, old_id.as_slice())?.pop().flatten();
+            imported.map_or_else(|| read::message(view, conversation, id, |_| true), |item| Ok(Some(item)))
+        });
+        let item = item.await?;
         if item.is_some_and(|item| item.concerned().user != UserId::of(&self.from)) {
             return Err(ApiError::parameter("messageUID", "is not a message of fromUserId"));
         }

@@ -143,6 +143,7 @@ impl FactKey {
         match self {
             Self::Level(level) => *level,
             Self::Group(GroupSetting::Dismissed, _) | Self::Forgotten(_) | Self::Invited(..) => 1,
+            Self::Record(Table::OLD_TOKENS | Table::COPIED_FILES | Table::EARLY_RECALLS, ..) => 3,
             Self::Record(..) => 2,
             Self::Banned(_)
             | Self::TokensBefore(_)

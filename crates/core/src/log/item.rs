@@ -136,7 +136,7 @@ impl Concerned {
     /// The key that all copies of an imported message share. It has no sender, because the log of a recall does not always name that.
     #[must_use]
     pub fn imported_recall_key(&self) -> RecallKey {
-        (self.message.without_place(), self.conversation, UserId::default())
+        (self.message.of_all_copies(), self.conversation, UserId::default())
     }
 }
 

@@ -95,6 +95,8 @@ tables! {
     OLD_TOKENS = 130, Data::Shared;
     /// The files of a user's imported messages that were copied, by the hash of their old link.
     COPIED_FILES = 131, Data::Personal("copiedFiles");
+    /// Messages of another service that the back end has recalled before their import, by a hash. The owner is the cluster.
+    EARLY_RECALLS = 132, Data::Shared;
 }
 
 impl Table {

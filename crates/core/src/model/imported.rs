@@ -12,13 +12,11 @@
 
 use super::{ConversationId, Message, MessageId, Timestamp, UserKey};
 use sha2::{Digest as _, Sha256};
-use std::ops::RangeInclusive;
 
 /// Readers look for an imported message only if an id ends with this byte.
 const SUFFIX: u8 = 0xa5;
 const CID_BIT: u128 = 1 << 127;
 const OLD_ID_MASK: u64 = (1 << 56) - 1;
-const PLACE_MASK: u128 = 0xffff << 64;
 const MAX_RANK: u16 = 0x7fff;
 
 /// The hash of the id that a message had in the other service, and of its app.
@@ -62,16 +60,10 @@ impl MessageId {
         self.0 & CID_BIT != 0
     }
 
-    /// What the copies of an imported message have in common. Their ranks differ if two nodes have imported it from different inputs.
+    /// What the copies of an imported message have in common. Inputs can disagree on its time and rank.
     #[must_use]
-    pub const fn without_place(self) -> Self {
-        Self(self.0 & !PLACE_MASK)
-    }
-
-    /// The ids that the copies of an imported message can have.
-    #[must_use]
-    pub const fn places(self) -> RangeInclusive<Self> {
-        self.without_place()..=Self(self.0 | PLACE_MASK)
+    pub const fn of_all_copies(self) -> Self {
+        Self(self.0 as u64 as u128)
     }
 
     /// The old id, if this can be the id of an imported message. One in 256 other ids has this form, too.
@@ -110,11 +102,7 @@ mod tests {
         assert_eq!((id.time(), id.old_id()), (sent, Some(old)));
         assert!(id < MessageId::of_stored(&ann, OldId::of("app", "other").cid(of, sent, 8)));
         let elsewhere = MessageId::of_stored(&ann, old.cid(ConversationId(1), sent, 7));
-        assert!(
-            id != elsewhere
-                && id.without_place() == elsewhere.without_place()
-                && id.places().contains(&elsewhere)
-        );
+        assert!(id != elsewhere && id.of_all_copies() == elsewhere.of_all_copies());
         assert_ne!(old, OldId::of("other", "5GSB-RPM1-KP8H-9JHF"));
     }
 

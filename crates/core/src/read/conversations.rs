@@ -119,11 +119,6 @@ struct Candidate {
     access: Option<Access>,
 }
 
-/// Whether the user has removed the conversation with this newest message from the list. An imported message does not add it again.
-fn is_removed(summary: &Summary, newest: &Item) -> bool {
-    summary.removed.covers(newest.id) || newest.is_imported() && !summary.removed.is_empty()
-}
-
 impl<'a> Lister<'a> {
     fn new(view: View<'a>, user: &'a UserKey) -> Result<Self> {
         Ok(Self { view, user, reader: view.reader(user)?, summaries: Summaries::read(view, user)? })
@@ -204,7 +199,11 @@ impl<'a> Lister<'a> {
                 Some(_) if !summary.removed.is_empty() => self.view.item(newest.seq)?,
                 _ => None,
             };
-            if summary.removed.covers(newest.item) || item.is_some_and(|item| is_removed(&summary, &item)) {
+            let is_removed = match item {
+                Some(item) => imported::is_removed(self.view, id, &summary.removed, &item)?,
+                None => summary.removed.covers(newest.item),
+            };
+            if is_removed {
                 return Ok(None);
             }
             return Ok(Some(Candidate { id, summary, newest: newest.message, last: None, access: None }));
@@ -215,7 +214,9 @@ impl<'a> Lister<'a> {
             return Ok(None);
         }
         let (newest, last) = match history::newest(self.view, id, self.reader.in_group(&access))? {
-            Newest::Message(item) if !is_removed(&summary, &item) => (item.concerned().message, Some(item)),
+            Newest::Message(item) if !imported::is_removed(self.view, id, &summary.removed, &item)? => {
+                (item.concerned().message, Some(item))
+            }
             Newest::Before(id) => (id, None),
             Newest::Message(_) | Newest::Nothing => return Ok(None),
         };

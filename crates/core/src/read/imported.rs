@@ -2,18 +2,18 @@
 
 use super::View;
 use crate::{
-    log::Item,
+    log::{Item, Vector},
     model::{ConversationId, MessageId, OldId},
     store::{Note, Result},
 };
 use std::sync::Arc;
 
-/// For each old id, the message that was imported last with it, unless that was deleted.
+/// The messages with these old ids in these conversations, unless they were deleted.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn imported(view: View<'_>, ids: &[OldId]) -> Result<Vec<Option<Arc<Item>>>> {
-    let notes: Vec<_> = ids.iter().map(|id| Note::imported(*id)).collect();
+pub fn imported(view: View<'_>, ids: &[(OldId, ConversationId)]) -> Result<Vec<Option<Arc<Item>>>> {
+    let notes: Vec<_> = ids.iter().map(|(id, conversation)| Note::imported(*id, *conversation)).collect();
     let seqs = view.store.notes_of(&notes)?;
     let known: Vec<_> = seqs.iter().flatten().copied().collect();
     let mut items = if known.is_empty() { Vec::new() } else { view.store.items(&known)? }.into_iter();
@@ -23,23 +23,14 @@ pub fn imported(view: View<'_>, ids: &[OldId]) -> Result<Vec<Option<Arc<Item>>>>
         .collect())
 }
 
-/// The message with the old id and the time of `found` in a conversation. One old id can stand for the messages to several receivers.
+/// The messages with an old id in any conversation: the first `limit`. One id can stand for the messages to several receivers.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn imported_in(
-    view: View<'_>,
-    conversation: ConversationId,
-    found: Arc<Item>,
-) -> Result<Option<Arc<Item>>> {
-    let id = found.concerned().message;
-    if found.concerned().conversation == conversation {
-        return Ok(Some(found));
-    }
-    let rows =
-        view.store.messages(conversation.imported(), id.places(), false, view.end.seq, i32::MAX as usize)?;
-    let row = rows.iter().find(|(other, _)| other.without_place() == id.without_place());
-    row.map_or(Ok(None), |(_, row)| view.item(row.seq))
+pub fn imported_anywhere(view: View<'_>, id: OldId, limit: usize) -> Result<Vec<Arc<Item>>> {
+    let seqs: Vec<_> =
+        view.store.notes(Note::imported_anywhere(id), limit)?.into_iter().map(|(_, seq)| seq).collect();
+    Ok(view.store.items(&seqs)?.into_iter().flatten().filter(|item| item.is_imported()).collect())
 }
 
 /// The id of the message that an application calls `text`: by its old id, if it was imported, or by its id.
@@ -52,11 +43,27 @@ pub fn message_id(
     conversation: Option<ConversationId>,
     text: &str,
 ) -> Result<Option<MessageId>> {
-    let item = match (imported(view, &[OldId::of(app, text)])?.pop().flatten(), conversation) {
-        (Some(found), Some(conversation)) => imported_in(view, conversation, found)?,
-        (found, _) => found,
+    let old_id = OldId::of(app, text);
+    let item = match conversation {
+        Some(conversation) => imported(view, &[(old_id, conversation)])?.pop().flatten(),
+        None => imported_anywhere(view, old_id, 1)?.pop(),
     };
     Ok(item.map(|item| item.concerned().message).or_else(|| text.parse().ok()))
+}
+
+/// Whether the user has removed a conversation from the list. An imported message does not add it again, and hides no other one.
+pub(super) fn is_removed(
+    view: View<'_>,
+    conversation: ConversationId,
+    removed: &Vector,
+    newest: &Item,
+) -> Result<bool> {
+    if removed.is_empty() || !newest.is_imported() {
+        return Ok(removed.covers(newest.id));
+    }
+    let other =
+        view.store.messages(conversation, MessageId(0)..=MessageId::MAX, true, view.end.seq, 1)?.pop();
+    Ok(other.is_none_or(|(_, row)| removed.covers(row.item)))
 }
 
 /// The newest imported message that is older than all other messages of a conversation. It counts as read by both users.

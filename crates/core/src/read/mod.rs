@@ -44,7 +44,7 @@ pub use groups::{
     muted_in_all, readers, settings, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
-pub use imported::{imported, imported_in, message_id};
+pub use imported::{imported, imported_anywhere, message_id};
 pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable, room_access,
 };

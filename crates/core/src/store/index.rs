@@ -23,6 +23,8 @@ pub trait Lookup {
     fn item(&self, seq: Seq) -> Result<Option<Arc<Item>>>;
     /// The fact with this key.
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>>;
+    /// The value of this note.
+    fn note(&self, note: &Note) -> Result<Option<Seq>>;
     /// Whether this message was recalled.
     fn is_recalled(&self, message: &RecallKey) -> Result<bool>;
 }
@@ -394,8 +396,8 @@ impl<'a> Planner<'a> {
                 self.erase(row)?;
             }
         }
-        if about.message.old_id().is_some() {
-            self.recall_imported(about)?;
+        if let Some(old_id) = about.message.old_id() {
+            self.recall_imported(about, old_id)?;
         }
         self.erase_amendments(about)?;
         self.note_recall(about.recall_key());

@@ -3,7 +3,7 @@
 use super::Seq;
 use crate::{
     log::FactKey,
-    model::{OldId, Timestamp, UserId},
+    model::{ConversationId, OldId, Timestamp, UserId},
 };
 use std::ops::RangeInclusive;
 
@@ -63,9 +63,15 @@ impl Note {
         [Self(vec![6, 0]), Self(vec![6, 1])]
     }
 
-    /// The position of the message with this old id that was imported last.
+    /// The position of the message with this old id in a conversation. Of several copies, the last one.
     #[must_use]
-    pub fn imported(id: OldId) -> Self {
-        Self([&[7][..], &id.to_bytes()].concat())
+    pub fn imported(id: OldId, conversation: ConversationId) -> Self {
+        Self([&[7][..], &id.to_bytes(), &(conversation.0 as u64).to_be_bytes()].concat())
+    }
+
+    /// The notes of [`Self::imported`] for all conversations.
+    #[must_use]
+    pub fn imported_anywhere(id: OldId) -> RangeInclusive<Self> {
+        Self::imported(id, ConversationId(0))..=Self::imported(id, ConversationId(u128::MAX))
     }
 }

@@ -6,11 +6,11 @@ use super::{
     session::{Error, Session},
     tail,
 };
-use crate::codec::{self, FACTS, HISTORY};
+use crate::codec::{self, FACTS, HISTORY, NOTES};
 use hongyan_core::{
     log::{Body, Fact, FactKey, GroupKey, Item, RecallKey},
     model::{ConversationId, MessageId},
-    store::{Lookup, Result, Row, Seq},
+    store::{Lookup, Note, Result, Row, Seq},
 };
 use std::{
     cell::RefCell,
@@ -47,6 +47,15 @@ impl Lookup for Tables<'_> {
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
         Ok(self.facts.get(&encoded(key)).cloned())
+    }
+
+    fn note(&self, note: &Note) -> Result<Option<Seq>> {
+        let sql = "select value from notes where key = $1";
+        let found = run(self.runtime, self.session.borrow_mut().query(sql, &[&note.0]))?;
+        found
+            .first()
+            .map(|row| codec::read_seq(row.get(0)).map_err(|error| malformed(NOTES, error)))
+            .transpose()
     }
 
     fn is_recalled(&self, message: &RecallKey) -> Result<bool> {

@@ -20,7 +20,7 @@ impl Author {
 }
 
 fn position(store: &dyn Store, id: &str) -> Option<Seq> {
-    store.notes_of(&[Note::imported(OldId::of("app", id))]).unwrap()[0]
+    store.notes_of(&[Note::imported(OldId::of("app", id), private("ann", "bo"))]).unwrap()[0]
 }
 
 /// Imported messages are apart from others, are found by their old ids, and are recalled and deleted like others.
@@ -44,7 +44,7 @@ pub fn imported_messages_have_rows_of_their_own(provider: &mut impl Provider) {
     // Another node has imported it, too.
     append(&store, now, &[Author::new(2).imported(9_000_000, "b", |_| {})]);
     assert_eq!([2, 3, 4, 7].map(|seq| text(&store, seq).unwrap()), ["a", "{}", "{}", "{}"]);
-    // Copies from other inputs have other ranks. A recall erases those before it, in its batch and after it.
+    // Copies from other inputs have other ranks or times. A recall erases those before it, in its batch and after it.
     let [mut west, mut north] = [3, 4].map(Author::new);
     let later: fn(&mut Message) = |message| message.cid.0 += 1 << 64;
     append(&store, now, &[west.imported(9_000_002, "d", later), west.imported(9_000_002, "e", later)]);
@@ -52,9 +52,9 @@ pub fn imported_messages_have_rows_of_their_own(provider: &mut impl Provider) {
     append(
         &store,
         now,
-        &[north.imported(9_000_002, "d", latest), east.imported(9_000_002, "d", Message::erase)],
+        &[north.imported(9_000_002, "d", latest), east.imported(9_000_007, "d", Message::erase)],
     );
-    append(&store, now, &[north.imported(9_000_001, "c", later)]);
+    append(&store, now, &[north.imported(9_000_005, "c", later)]);
     assert_eq!([8, 9, 10, 12].map(|seq| text(&store, seq).unwrap()), ["{}", "e", "{}", "{}"]);
 
     while expire(&store, Timestamp::from_millis(2_000), 9).unwrap() {}

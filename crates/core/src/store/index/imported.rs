@@ -6,9 +6,10 @@
 use super::{Change, Planner};
 use crate::{
     log::{Concerned, Item},
-    model::{Flags, Message},
+    model::{Flags, Message, MessageId, OldId},
     store::{Note, Result, Row, Seq, What},
 };
+use std::collections::BTreeSet;
 
 /// Whether an item is an imported message that was recalled.
 pub(super) fn is_recall(item: &Item) -> bool {
@@ -16,7 +17,7 @@ pub(super) fn is_recall(item: &Item) -> bool {
 }
 
 fn note(about: &Concerned, seq: Option<Seq>) -> Option<Change> {
-    Some(Change::Note(Note::imported(about.message.old_id()?), seq))
+    Some(Change::Note(Note::imported(about.message.old_id()?, about.conversation), seq))
 }
 
 /// Deletes the row in `history`, and the note of the old id.
@@ -42,18 +43,23 @@ impl Planner<'_> {
     }
 
     /// Erases all copies of the imported message that a recall can concern, and those that arrive later.
-    pub(super) fn recall_imported(&mut self, about: &Concerned) -> Result<()> {
+    pub(super) fn recall_imported(&mut self, about: &Concerned, old_id: OldId) -> Result<()> {
         let home = about.conversation.imported();
-        let mut rows = self.tables.rows(home, about.message.places())?;
-        rows.extend(
-            self.messages
-                .iter()
-                .flat_map(|messages| messages.values())
-                .flatten()
-                .filter(|row| row.conversation == home)
-                .cloned(),
-        );
-        rows.retain(|row| row.message.without_place() == about.message.without_place());
+        let known = self.tables.note(&Note::imported(old_id, about.conversation))?;
+        let known = known.map_or(Ok(None), |seq| self.tables.item(seq))?.map(|item| item.concerned().message);
+        let times: BTreeSet<_> = known.into_iter().chain([about.message]).map(MessageId::time).collect();
+        let mut rows: Vec<_> = self
+            .messages
+            .iter()
+            .flat_map(|messages| messages.values())
+            .flatten()
+            .filter(|row| row.conversation == home)
+            .cloned()
+            .collect();
+        for time in times {
+            rows.extend(self.tables.rows(home, MessageId::at(time)..=MessageId::last_at(time))?);
+        }
+        rows.retain(|row| row.message.old_id() == Some(old_id));
         rows.sort_by_key(|row| row.seq);
         for row in rows {
             let Some(copy) = self.erase(row)? else { continue };

@@ -54,6 +54,10 @@ impl Lookup for Tables {
         Ok(self.facts.get(key).cloned())
     }
 
+    fn note(&self, note: &Note) -> Result<Option<Seq>> {
+        Ok(self.notes.get(note).copied())
+    }
+
     fn is_recalled(&self, message: &RecallKey) -> Result<bool> {
         Ok(self.recalls.contains(message))
     }

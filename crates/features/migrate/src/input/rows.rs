@@ -66,6 +66,9 @@ pub(super) fn id(name: &str, cell: Cell) -> Result<String, String> {
             cell.text
         ));
     }
+    if !cell.is_string && cell.text.contains(r"\\") {
+        return Err(format!("{name} has two backslashes, as MySQL writes one. Export JSON lines instead"));
+    }
     Ok(cell.text)
 }
 
@@ -101,7 +104,8 @@ pub fn users(path: &Path, sink: Sink<'_, User>) -> Result<(), Stopped> {
 /// If `sink` has stopped.
 pub fn members(path: &Path, zone: i32, sink: Sink<'_, Member>) -> Result<(), Stopped> {
     read(path, &MEMBERS, sink, |[group, user, name, joined]| {
-        let is_missing = matches!(&*joined.text, "" | "0") || joined.text.starts_with("0000-00-00");
+        let is_missing = matches!(&*joined.text, "" | "0")
+            || ["0000-00-00", "1970-01-01"].iter().any(|zero| joined.text.starts_with(zero));
         let joined = (!is_missing).then(|| time::parse(&joined.text, zone));
         let joined = joined.transpose().map_err(|why| format!("joinTime {why}"))?;
         Ok(Member { group: id("groupId", group)?, user: id("userId", user)?, name: name.text, joined })

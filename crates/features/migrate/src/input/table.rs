@@ -201,13 +201,11 @@ fn is_decoration(line: &str) -> bool {
     line.is_empty() || is_rule || count.is_some_and(|count| count.parse::<u64>().is_ok())
 }
 
-const NOT_CSV: &str =
-    "a value has the quotes or backslashes of MySQL's exports, which are not CSV. Export JSON lines instead";
+const NOT_CSV: &str = "a value has quotes as MySQL writes them, which is not CSV. Export JSON lines instead";
 
-/// Whether a cell seems to have escapes with a backslash, or has lost quotes that belong to its text.
-fn is_escaped(cell: &str, line: &str) -> bool {
-    let has_lost_quotes = !line.contains(cell) && !line.contains(&cell.replace('"', "\"\""));
-    has_lost_quotes || cell.contains("\\\\") || cell.contains('\\') && cell.contains('"')
+/// Whether a cell has lost quotes that belong to its text: they were not doubled, or were escaped with a backslash.
+fn has_lost_quotes(cell: &str, line: &str) -> bool {
+    !line.contains(cell) && !line.contains(&cell.replace('"', "\"\""))
 }
 
 /// Splits the text of a row into cells.
@@ -308,7 +306,7 @@ impl Header {
     ) -> Result<Vec<String>, String> {
         if let Some(row) = self.splitter.split(&text) {
             let mut cells = positions.iter().flatten().filter_map(|at| row.get(*at));
-            return if cells.any(|cell| is_escaped(cell.trim(), &text)) {
+            return if cells.any(|cell| has_lost_quotes(cell.trim(), &text)) {
                 Err(NOT_CSV.into())
             } else {
                 Ok(row)

@@ -112,12 +112,12 @@ fn the_escapes_of_mysql_are_not_taken_for_text() {
 "ann","\"Boss\" Wang"
 bo,"Boss" Wang
 CORP\\cy,Cy
-CORP\di,Di "the" \N
+CORP\di,\\o/ "Di"
 CORP\ed,"Ed ""E"""
 "#;
     let (users, outcomes) = read(text, rows::users);
-    assert_eq!(users, [user("CORP\\ed", "Ed \"E\"")]);
-    assert_failures(&outcomes, &[2, 3, 4, 5].map(|line| (line, "MySQL")));
+    assert_eq!(users, [user(r"CORP\di", r#"\\o/ "Di""#), user(r"CORP\ed", r#"Ed "E""#)]);
+    assert_failures(&outcomes, &[2, 3, 4].map(|line| (line, "MySQL")));
 }
 
 #[test]

@@ -16,8 +16,8 @@ use std::collections::{HashMap, hash_map::Entry};
 
 /// The time of a join that is before all messages.
 const ALWAYS: Timestamp = Timestamp(1);
-/// The time of the leave that cancels such a join, when a later import has the real time.
-const CORRECTED: Timestamp = Timestamp(2);
+/// The time of the leave that cancels such a join. It comes with every join that has a time, so the order of imports does not matter.
+const CANCELLED: Timestamp = Timestamp(2);
 
 /// What is known of a group.
 struct Group {
@@ -69,6 +69,22 @@ fn check(rules: &Rules, row: &Member) -> Result<(GroupKey, UserKey), String> {
     Ok((GroupKey::new(Kind::Group, rules.key("groupId", &row.group)?), rules.key("userId", &row.user)?))
 }
 
+/// The joins and leaves that a row adds, in the order in which they are written. A member whom the back end has added here also gets
+/// the imported history.
+fn additions(changes: &Changes, joined: Option<Timestamp>) -> Vec<(Timestamp, bool)> {
+    let has = |change| changes.iter().any(|known| known == change);
+    let Some(joined) = joined else {
+        return if has((CANCELLED, false)) || has((ALWAYS, true)) {
+            Vec::new()
+        } else {
+            vec![(ALWAYS, true)]
+        };
+    };
+    let is_earliest = changes.iter().all(|(at, _)| at <= CANCELLED || joined < at);
+    let join = is_earliest.then_some((joined, true));
+    join.into_iter().chain(Some((CANCELLED, false)).filter(|leave| !has(*leave))).collect()
+}
+
 fn add_member(
     plan: &mut Plan,
     rules: &Rules,
@@ -80,9 +96,7 @@ fn add_member(
     if group.is_dismissed {
         return Err(Outcome::LeftOut(Reason::Dismissed));
     }
-    if !changes.is_empty() && !changes.is_member() {
-        return Err(Outcome::LeftOut(Reason::Left));
-    }
+    let has_left = !changes.is_empty() && !changes.is_member();
     if changes.is_empty() {
         let max = rules.options.max_members;
         if group.size >= max {
@@ -90,18 +104,16 @@ fn add_member(
         }
         group.size += 1;
     }
-    // A member whom the back end has added here also gets the imported history.
-    let joined = row.joined.unwrap_or(ALWAYS).max(ALWAYS);
-    let is_corrected = changes.iter().any(|change| change == (CORRECTED, false));
-    let first = changes.iter().map(|(at, _)| at).find(|at| !is_corrected || *at > CORRECTED);
-    let lacks_time = first == Some(ALWAYS) && joined > CORRECTED;
-    if lacks_time || first.is_none_or(|first| joined < first) && (!is_corrected || joined > CORRECTED) {
-        changes.add(joined, true);
-        plan.requests.push((user.clone(), Request::JoinAt(key.clone(), joined)));
+    // An earlier import can have let a former member see too much.
+    let joined = row.joined.filter(|joined| *joined > CANCELLED);
+    let is_wanted = !has_left || joined.is_some() && changes.was_member(ALWAYS);
+    for (at, joins) in additions(changes, joined).into_iter().filter(|_| is_wanted) {
+        changes.add(at, joins);
+        let request = if joins { Request::JoinAt } else { Request::LeaveAt };
+        plan.requests.push((user.clone(), request(key.clone(), at)));
     }
-    if lacks_time {
-        changes.add(CORRECTED, false);
-        plan.requests.push((user, Request::LeaveAt(key.clone(), CORRECTED)));
+    if has_left {
+        return Err(Outcome::LeftOut(Reason::Left));
     }
     if !row.name.is_empty() {
         plan.set(FactKey::Group(GroupSetting::Name, key), FactValue::Text(row.name.as_str().into()));

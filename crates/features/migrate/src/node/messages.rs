@@ -15,6 +15,7 @@ use hongyan_core::{
     read::{self, View},
     store::Result as StoreResult,
 };
+use hongyan_hub::imported::early_recall;
 use std::{collections::HashMap, sync::Arc};
 
 /// Maximum number of receivers of a directed message.
@@ -40,23 +41,31 @@ const fn is_recalled(message: &Message) -> bool {
 
 pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResult<Vec<Step>> {
     let converted: Vec<_> = rows.into_iter().map(|row| convert(rules, row)).collect();
-    let ids: Vec<_> = converted.iter().flatten().map(|(id, _)| *id).collect();
-    let mut stored = read::imported(view, &ids)?.into_iter();
+    let ids: Vec<_> =
+        converted.iter().flatten().map(|(id, message)| (*id, message.conversation_id())).collect();
+    let senders = converted.iter().flatten().map(|(_, message)| &message.from);
+    let recalls: Vec<_> = ids
+        .iter()
+        .zip(senders)
+        .map(|((id, conversation), from)| early_recall(*id, *conversation, from))
+        .collect();
+    let mut found = ids.iter().zip(read::imported(view, &ids)?).zip(view.store.facts_of(&recalls)?);
     let mut steps: Vec<Step> = Vec::with_capacity(converted.len());
     // The steps that write a message.
     let mut planned: HashMap<(OldId, ConversationId), usize> = HashMap::new();
     for row in converted {
-        let (old_id, message) = match row {
-            Ok(converted) => converted,
+        let mut message = match row {
+            Ok((_, message)) => message,
             Err(outcome) => {
                 steps.push(outcome.into());
                 continue;
             }
         };
-        let conversation = message.conversation_id();
-        let stored =
-            stored.next().flatten().map_or(Ok(None), |item| read::imported_in(view, conversation, item))?;
-        let earlier = planned.get(&(old_id, conversation)).and_then(|at| steps[*at].message.as_deref_mut());
+        let Some(((key, stored), recall)) = found.next() else { break };
+        if recall.is_some() {
+            message.erase();
+        }
+        let earlier = planned.get(key).and_then(|at| steps[*at].message.as_deref_mut());
         let step = match (earlier, stored.as_ref().and_then(|item| item.message())) {
             (Some(earlier), _) => match recalled(earlier, &message) {
                 Ok(copy) => {
@@ -71,7 +80,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResul
             (None, None) => write(message),
         };
         if step.message.is_some() {
-            planned.insert((old_id, conversation), steps.len());
+            planned.insert(*key, steps.len());
         }
         steps.push(step);
     }
