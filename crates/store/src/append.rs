@@ -8,15 +8,16 @@ use crate::{
         LastBatches, MAX_KEY, NOTES, SECOND_ROWS, STATE_KEY,
     },
     embedded::malformed,
-    lists,
+    lists, options,
     read::View,
+    rotation::Rotation,
     space::Purpose,
 };
-use fjall::{OwnedWriteBatch, PersistMode, Slice};
+use fjall::{Keyspace, OwnedWriteBatch, PersistMode, Slice};
 use hongyan_core::{
     log::{Fact, FactKey, Item, RecallKey},
     model::{ConversationId, MessageId, Timestamp},
-    store::{Appended, Batch, Change, Lookup, Plan, Result, Row, Seq, State, StoreError},
+    store::{Appended, Batch, Change, Lookup, Note, Plan, Result, Row, Seq, State, StoreError},
 };
 use std::{
     borrow::Cow,
@@ -35,12 +36,21 @@ pub(crate) struct Writer {
     newest_recall: MessageId,
     /// Position of the last row in `log`.
     last_item: Seq,
+    rotation: Rotation,
 }
 
 impl Writer {
     pub(crate) fn new(newest_recall: MessageId, last_item: Seq, acks: AckFile) -> Self {
         let record = acks.record();
-        Self { last: record.batch, last_batches: record.last, acks, failed: false, newest_recall, last_item }
+        Self {
+            last: record.batch,
+            last_batches: record.last,
+            acks,
+            failed: false,
+            newest_recall,
+            last_item,
+            rotation: Rotation::default(),
+        }
     }
 
     /// The last acknowledged batch.
@@ -229,7 +239,15 @@ impl<'a> Rows<'a> {
         (writer.last, writer.last_batches, writer.last_item) = (self.id, self.last_batches, self.last_item);
         let acknowledged = writer.acks.acknowledge(writer.last, writer.last_batches);
         writer.failed = acknowledged.is_err();
-        acknowledged
+        acknowledged?;
+        let size = |keyspace: &Keyspace| options::memtable_size(keyspace.name(), self.store.memtable);
+        let all = keyspaces.iter().chain([&self.store.meta]).map(|keyspace| (keyspace, size(keyspace)));
+        // The batch is stored, so it must not be reported as failed.
+        if let Err(error) = writer.rotation.after_commit(all) {
+            tracing::error!(%error, "cannot seal a memtable");
+            writer.failed = true;
+        }
+        Ok(())
     }
 }
 
@@ -295,6 +313,10 @@ impl Lookup for Tables<'_> {
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
         self.view.fact(key)
+    }
+
+    fn note(&self, note: &Note) -> Result<Option<Seq>> {
+        self.view.note(note)
     }
 
     fn is_recalled(&self, message: &RecallKey) -> Result<bool> {

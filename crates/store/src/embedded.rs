@@ -45,6 +45,8 @@ pub struct Embedded {
     pub(crate) indexer: Indexer,
     pub(crate) space: Space,
     pub(crate) backpressure: Backpressure,
+    /// See [`Options::memtable`].
+    pub(crate) memtable: u64,
     pub(crate) damage: Damage,
     pub(crate) commits: OnceLock<Box<CommitObserver>>,
     pub(crate) state: RwLock<State>,
@@ -135,6 +137,7 @@ impl Embedded {
             meta,
             indexer: options.indexer,
             backpressure: Backpressure::new(options.memtable),
+            memtable: options.memtable,
             damage: Damage::default(),
             commits: OnceLock::new(),
             state: RwLock::new(state),
@@ -333,6 +336,10 @@ impl Store for Embedded {
     fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>> {
         let view = self.view();
         notes.iter().map(|note| view.note(note)).collect()
+    }
+
+    fn is_behind(&self) -> bool {
+        self.keyspaces.iter().any(|keyspace| keyspace.sealed_memtable_count() > 1)
     }
 
     fn clean(&self, changes: &[Change]) -> Result<()> {

@@ -55,9 +55,15 @@ impl Options {
     }
 }
 
+/// The size at which a memtable of this keyspace is full.
+pub(crate) fn memtable_size(name: &str, memtable: u64) -> u64 {
+    if matches!(name, "log" | "history" | "inbox") { memtable } else { memtable.min(8 << 20) }
+}
+
 /// Settings with which a keyspace is created. The engine stores them.
 pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
     let options = KeyspaceCreateOptions::default()
+        .max_memtable_size(memtable_size(name, memtable))
         .data_block_compression_policy(CompressionPolicy::disabled())
         .index_block_compression_policy(CompressionPolicy::disabled());
     let merging =
@@ -66,7 +72,6 @@ pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
         // Tables do not overlap, so the engine moves them to the last level without merging. Nearly all lookups are for rows
         // that exist, so filters would not help.
         "log" => options
-            .max_memtable_size(memtable)
             .data_block_size_policy(BlockSizePolicy::all(4 << 10))
             .compaction_strategy(merging(8))
             .filter_policy(FilterPolicy::disabled())
@@ -74,15 +79,14 @@ pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
         // Read by ranges, for which filters do not help either. Merging after eight tables instead of four saves merges, but
         // a read has to search a few more tables.
         "history" | "inbox" => options
-            .max_memtable_size(memtable)
             .data_block_size_policy(BlockSizePolicy::all(8 << 10))
             .compaction_strategy(merging(8))
             .filter_policy(FilterPolicy::disabled()),
         // Nearly all messages that are looked up here are missing, so a filter saves most reads.
         "recalls" => {
             let filter = FilterPolicyEntry::Bloom(BloomConstructionPolicy::BitsPerKey(10.0));
-            options.max_memtable_size(memtable.min(8 << 20)).filter_policy(FilterPolicy::all(filter))
+            options.filter_policy(FilterPolicy::all(filter))
         }
-        _ => options.max_memtable_size(memtable.min(8 << 20)),
+        _ => options,
     }
 }

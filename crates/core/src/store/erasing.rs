@@ -192,6 +192,10 @@ macro_rules! forward {
 }
 
 impl Store for Erasing {
+    fn is_behind(&self) -> bool {
+        self.store.is_behind()
+    }
+
     fn append(&self, batch: &Batch) -> Result<Appended> {
         let mut appended = if self.is_concerned(&batch.items) {
             let mut batch = batch.clone();

@@ -354,6 +354,11 @@ pub trait Store: Send + Sync + 'static {
     /// The values of these notes.
     fn notes_of(&self, notes: &[Note]) -> Result<Vec<Option<Seq>>>;
 
+    /// Whether background work is piling up. Bulk writes should wait, or all appends will have to.
+    fn is_behind(&self) -> bool {
+        false
+    }
+
     /// Writes the changes that [`expire`] or [`compact`] has determined: all or none.
     fn clean(&self, changes: &[Change]) -> Result<()>;
 }

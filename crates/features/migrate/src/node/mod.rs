@@ -24,10 +24,16 @@ use hongyan_hub::{
 use hongyan_interfaces::files::FileStore;
 use hongyan_server::api::Options;
 use std::{collections::HashMap, sync::Arc, time::Duration};
-use tokio::sync::Mutex;
+use tokio::{
+    sync::Mutex,
+    time::{Instant, sleep},
+};
 
 /// Items that are written at a time. The messages of users wait for the commit that contains them.
 const ITEMS: usize = 128;
+/// While the store is behind, a batch waits in steps of the first time, up to the second.
+const PAUSE: Duration = Duration::from_millis(20);
+const LONGEST_PAUSE: Duration = Duration::from_secs(30);
 
 /// Why a batch was not imported completely.
 #[derive(Debug, thiserror::Error)]
@@ -200,6 +206,10 @@ impl Importer {
     }
 
     async fn write(&self, requests: Vec<(UserKey, Request)>) -> Result<(), Refused> {
+        let deadline = Instant::now() + LONGEST_PAUSE;
+        while Instant::now() < deadline && self.hub.read(|view| Ok(view.store.is_behind())).await? {
+            sleep(PAUSE).await;
+        }
         let mut requests = requests.into_iter();
         while requests.len() > 0 {
             for answer in self.hub.call_all(requests.by_ref().take(ITEMS).collect()).await {
