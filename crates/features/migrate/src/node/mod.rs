@@ -158,6 +158,10 @@ impl Importer {
         self.hub
             .call(UserKey::of_cluster(), Request::Level { level: IMPORT_LEVEL, without: Vec::new() })
             .await?;
+        let deadline = Instant::now() + LONGEST_PAUSE;
+        while Instant::now() < deadline && self.hub.read(|view| Ok(view.store.is_behind())).await? {
+            sleep(PAUSE).await;
+        }
         let now = self.hub.now();
         let rules = Rules {
             app: settings.app.clone(),
@@ -206,10 +210,6 @@ impl Importer {
     }
 
     async fn write(&self, requests: Vec<(UserKey, Request)>) -> Result<(), Refused> {
-        let deadline = Instant::now() + LONGEST_PAUSE;
-        while Instant::now() < deadline && self.hub.read(|view| Ok(view.store.is_behind())).await? {
-            sleep(PAUSE).await;
-        }
         let mut requests = requests.into_iter();
         while requests.len() > 0 {
             for answer in self.hub.call_all(requests.by_ref().take(ITEMS).collect()).await {
