@@ -10,6 +10,7 @@ use crate::{
     embedded::malformed,
     lists, options,
     read::View,
+    retired::Memtables,
     rotation::Rotation,
     space::Purpose,
 };
@@ -37,6 +38,7 @@ pub(crate) struct Writer {
     /// Position of the last row in `log`.
     last_item: Seq,
     rotation: Rotation,
+    memtables: Memtables,
 }
 
 impl Writer {
@@ -50,6 +52,7 @@ impl Writer {
             newest_recall,
             last_item,
             rotation: Rotation::default(),
+            memtables: Memtables::default(),
         }
     }
 
@@ -240,6 +243,7 @@ impl<'a> Rows<'a> {
         let acknowledged = writer.acks.acknowledge(writer.last, writer.last_batches);
         writer.failed = acknowledged.is_err();
         acknowledged?;
+        writer.memtables.after_commit(keyspaces.iter().chain([&self.store.meta]));
         let size = |keyspace: &Keyspace| options::memtable_size(keyspace.name(), self.store.memtable);
         let all = keyspaces.iter().chain([&self.store.meta]).map(|keyspace| (keyspace, size(keyspace)));
         // The batch is stored, so it must not be reported as failed.

@@ -17,7 +17,7 @@
 //! | `read` | reads |
 //! | `lists` | each user's groups, and users by name |
 //! | `codec` | keys and values as bytes |
-//! | `options`, `backpressure`, `rotation`, `space` | settings, limits for memory and disk |
+//! | `options`, `backpressure`, `rotation`, `retired`, `space` | settings, limits for memory and disk |
 //! | `format`, `rebuild`, `backup` | versions of the format, upgrades, copies of the store |
 //! | `acknowledged`, `check`, `journal`, `manifest` | find missing and damaged data before the engine can truncate its files |
 //! | `postgres` | the store in a database |
@@ -44,6 +44,7 @@ mod read;
 mod rebuild;
 mod reindex;
 mod repair;
+mod retired;
 mod rotation;
 mod space;
 mod summaries;

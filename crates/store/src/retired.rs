@@ -1,0 +1,28 @@
+//! Frees memtables on another thread.
+//!
+//! The engine drops a memtable that it has written while it holds a lock that every commit and read needs. Freeing its rows takes tens of
+//! milliseconds. The writer therefore keeps a reference to each memtable until it has the last one.
+
+use fjall::{AbstractTree as _, Keyspace};
+use lsm_tree::Memtable;
+use std::{sync::Arc, thread};
+
+/// The memtables that the engine still uses.
+#[derive(Default)]
+pub(crate) struct Memtables(Vec<Arc<Memtable>>);
+
+impl Memtables {
+    /// Call this after each commit.
+    pub(crate) fn after_commit<'a>(&mut self, keyspaces: impl Iterator<Item = &'a Keyspace>) {
+        for active in keyspaces.map(|keyspace| keyspace.tree.active_memtable()) {
+            if !self.0.iter().any(|known| Arc::ptr_eq(known, &active)) {
+                self.0.push(active);
+            }
+        }
+        let retired: Vec<_> = self.0.extract_if(.., |memtable| Arc::strong_count(memtable) == 1).collect();
+        if !retired.is_empty() {
+            // Without a thread, they are freed here.
+            let _ = thread::Builder::new().name("memtables".into()).spawn(move || drop(retired));
+        }
+    }
+}
