@@ -1,7 +1,7 @@
 /**
  * The rate of `hongyan migrate messages`, its memory, and the latency of chat meanwhile, relative to chat without an import.
  *
- *     TEST_HONGYAN=target/release/hongyan node scripts/bench/migrate.js [--messages 10000000] [--rounds 5] [--nodes 1] [--postgres 0]
+ *     TEST_HONGYAN=target/release/hongyan node scripts/bench/migrate.js [--messages 10000000] [--rounds 5] [--nodes 1] [--postgres 0] [--limit 0]
  *
  * Each round imports an equal part. Four of five messages are private, among 100,000 users. Each has a text of 100 bytes.
  */
@@ -15,7 +15,7 @@ import { createGzip } from 'node:zlib';
 import { BINARY, KEY, Nodes, postgres } from '../../tests/services/support/webhooks.js';
 import { options, report } from './support/webhooks.js';
 
-const settings = options({ messages: 10_000_000, rounds: 5, nodes: 1, postgres: 0, pairs: 50, every: 50, seconds: 10 });
+const settings = options({ messages: 10_000_000, rounds: 5, nodes: 1, postgres: 0, limit: 0, pairs: 50, every: 50, seconds: 10 });
 const { messages, rounds, pairs, every, seconds } = settings;
 const USERS = 100_000;
 const PERIOD = 180 * 86_400_000;
@@ -56,6 +56,7 @@ try {
     if (code !== 0) throw new Error(text);
     return JSON.parse(text.slice(text.indexOf('{'), text.lastIndexOf('}') + 1)).end_to_end_us.p99 / 1000;
   };
+  const limit = settings.limit ? ['--limit-rate', `${settings.limit}`] : [];
   const quiet = [];
   for (let round = 0; round < rounds; round++) quiet.push(await chat());
   const usual = quiet.toSorted((a, b) => a - b)[rounds >> 1];
@@ -63,7 +64,7 @@ try {
   for (let round = 0; round < rounds; round++) {
     await pipeline(lines(round * part, part), createGzip({ level: 1 }), createWriteStream(path));
     const began = performance.now();
-    const command = spawn(BINARY, ['--data', node.data, 'migrate', 'messages', '--app', KEY, path], { stdio: 'ignore' });
+    const command = spawn(BINARY, ['--data', node.data, 'migrate', 'messages', '--app', KEY, ...limit, path], { stdio: 'ignore' });
     const peaks = [0, 0];
     const timer = setInterval(() => [command, node.process].forEach(({ pid }, at) => (peaks[at] = Math.max(peaks[at], memory(pid)))), 200);
     const ended = once(command, 'exit').then(([code]) => ({ code, elapsed: performance.now() - began }));

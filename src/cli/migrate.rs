@@ -15,7 +15,7 @@ use hongyan_migrate::{
         rows, time,
     },
 };
-use std::path::PathBuf;
+use std::{num::NonZeroU32, path::PathBuf};
 
 /// How far the history query reaches back, in microseconds: six months.
 const QUERY_PERIOD: u64 = 184 * 86_400 * 1_000_000;
@@ -45,6 +45,9 @@ pub(super) struct Input {
     /// Check the input and count what would be imported, but change nothing
     #[arg(long)]
     dry_run: bool,
+    /// Import at most this many rows per second, so that chat is delayed less
+    #[arg(long, value_name = "NUMBER")]
+    limit_rate: Option<NonZeroU32>,
     /// The files to read
     #[arg(value_name = "FILE", required = true)]
     files: Vec<PathBuf>,
@@ -193,7 +196,8 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     };
     let runtime = tokio::runtime::Builder::new_multi_thread().worker_threads(1).enable_all().build()?;
     let settings = Settings { app: app.key.clone(), dry_run: input.dry_run, copying: Copying::default() };
-    let import = Import { settings, admin: &admin, runtime: runtime.handle().clone() };
+    let import =
+        Import { settings, admin: &admin, limit: input.limit_rate, runtime: runtime.handle().clone() };
     let mut files = input.files.iter();
     let report = match command {
         Command::Users(_) => import.run(|sink| files.try_for_each(|path| rows::users(path, sink))),

@@ -206,7 +206,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     const { node } = await start(t);
     const total = 30_000;
     const path = file(node, Array.from({ length: total }, (_, n) => line(`${n}`, NOW - DAY + (n >> 2), { targetId: n % 100 ? 'cy' : 'bo' })));
-    const running = migrate(node, 'messages', path);
+    const running = migrate(node, 'messages', [path, '--limit-rate', '20000']);
     const [before, items] = [(await node.status()).items, async () => (await node.status()).items];
     await eventually(async () => (await items()) > before + 5_000);
     await node.stop();

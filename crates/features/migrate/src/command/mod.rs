@@ -13,6 +13,7 @@ use hongyan_core::log::Vector;
 use hongyan_http::{Client, Options, http::Request};
 use std::{
     net::SocketAddr,
+    num::NonZeroU32,
     sync::mpsc,
     time::{Duration, Instant},
 };
@@ -43,6 +44,8 @@ pub struct Import<'a> {
     pub settings: Settings,
     /// Finds the node. Its token changes when it restarts.
     pub admin: &'a (dyn Fn() -> Result<Admin, String> + Sync),
+    /// Most rows per second.
+    pub limit: Option<NonZeroU32>,
     /// Runs the requests.
     pub runtime: Handle,
 }
@@ -88,7 +91,7 @@ impl Import<'_> {
         if let Err(why) = self.send(&client, T::batch(Vec::new()), Duration::ZERO) {
             return report.stop(&why);
         }
-        let mut stored = Vector::default();
+        let (mut stored, mut due) = (Vector::default(), Instant::now());
         for entries in batches {
             let (mut rows, mut places) = (Vec::new(), Vec::new());
             for (place, entry) in entries {
@@ -102,6 +105,9 @@ impl Import<'_> {
                 }
             }
             let count = rows.len();
+            std::thread::sleep(due.saturating_duration_since(Instant::now()));
+            due = Instant::now()
+                + self.limit.map_or(Duration::ZERO, |limit| Duration::from_secs(count as u64) / limit.get());
             let answer = match self.send(&client, T::batch(rows), PATIENCE) {
                 Ok(answer) if answer.outcomes.len() == count => answer,
                 Ok(_) => return report.stop("the answer of the node is incomplete"),
