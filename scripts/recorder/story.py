@@ -275,7 +275,8 @@ class Story:
         migrate("groups", [{"groupId": "moved", "userId": "jo", "groupName": "Moved"},
                            {"groupId": "moved", "userId": "kim", "joinTime": "2019-06-01 08:00:04"}])
         group = {"targetType": GROUP, "targetId": "moved"}
-        migrate("messages", [line(1, "old"), line(2, "recalled"), line(3, "before kim", **group), line(5, "with kim", **group)])
+        self.api("message/recall", fromUserId="jo", targetId="kim", conversationType=PRIVATE, messageUID="OLD-0", sentTime=1)
+        migrate("messages", [line(0, "recalled before its import"), line(1, "old"), line(2, "recalled"), line(3, "before kim", **group), line(5, "with kim", **group)])
         migrate("messages", [line(6, "", classname="RC:RcCmd", content={"messageUId": "OLD-2"})])
         self.api("message/expansion/set", msgUID="OLD-1", userId="jo", conversationType=PRIVATE, targetId="kim", extraKeyVal='{"state":"paid"}')
         self.api("message/private/publish", fromUserId="jo", toUserId="kim", **text("new"))
