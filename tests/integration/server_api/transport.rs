@@ -156,7 +156,7 @@ async fn the_reference_lists_ignored_parameters_and_works_below_a_path() {
     assert!(!page.contains("not supported yet"));
     let (_, ignored) = page.split_once("<h2 id=\"ignored\">").unwrap();
     let (ignored, _) = ignored.split_once("</table>").unwrap();
-    for name in ["pushExt", "expansion", "busChannel", "disableUpdateLastMsg", "priority"] {
+    for name in ["pushExt", "expansion", "busChannel", "needReadReceipt", "priority"] {
         assert!(ignored.contains(&format!("<code>{name}</code>")), "{name}");
     }
     assert!(page.contains("href=\"./docs.css\""));

@@ -1,18 +1,20 @@
 //! The fuzz target of the parsers.
 
-use super::{Place, encoding, logs::Logs, rows, table, time};
+use super::{Entry, Place, encoding, logs::Logs, rows, table, time};
 use std::io::Cursor;
 
 /// Reads `bytes` as a table, a log, a zip file and a time.
 ///
 /// # Panics
-/// If a parser panics, or reports a line twice.
+/// If a parser panics, or gives a line two outcomes.
 pub fn input(bytes: &[u8]) {
     let place = Place::of_file("fuzz");
     let (mut last, encoding) = (0, encoding::detect(bytes).unwrap_or_default());
-    let _ = table::read(encoding::decode(bytes, encoding), &place, &rows::USERS, &mut |place, _| {
-        assert!(place.line == 0 || place.line > last);
-        last = place.line;
+    let _ = table::read(encoding::decode(bytes, encoding), &place, &rows::USERS, &mut |place, entry| {
+        if !matches!(entry, Entry::Remark(_)) {
+            assert!(place.line == 0 || place.line > last);
+            last = place.line;
+        }
         Ok(())
     });
     let logs = Logs { key: "app".into(), zone: 480 };
