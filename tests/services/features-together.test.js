@@ -46,6 +46,7 @@ describe('features together', { concurrency: 4 }, () => {
     await backend.call('message/broadcast/recall', { fromUserId: 'shop', messageUID });
     await eventually(() => cy.messages.length === 2);
     assert.deepEqual(cy.messages.map(({ type }) => type), ['RC:TxtMsg', 'RC:RcCmd']);
+    assert.equal((await subscription.next()).title, 'Message recalled');
     await backend.call('message/private/publish_template', { ...notice, toUserId: ['bo'], values: [{ '{name}': '"Bo"' }], pushExt: '{"title":"For {name}"}' });
     assert.equal((await subscription.next()).title, 'For "Bo"');
   });
@@ -101,7 +102,8 @@ describe('features together', { concurrency: 4 }, () => {
       return decode(body);
     };
     const set = (level, version) => ask('setSeAtt', { 1: 0, 2: encode({ 1: 3, 2: 'club', 4: encode({ 1: 1, 2: `${level}` }) }) }, version);
-    const shown = async (version) => Number(decode(decode((await ask('pullSeAtts', { 1: 0 }, version))[2][0])[4][0])[2][0]);
+    // The levels of the kinds come first.
+    const shown = async (version) => Number(decode(decode((await ask('pullSeAtts', { 1: 0 }, version))[2].at(-1))[4][0])[2][0]);
     const publish = (content, mentionedInfo) => backend.call('message/group/publish', { fromUserId: 'ann', toGroupId: 'club', objectName: 'RC:TxtMsg', content: { content, mentionedInfo }, isMentioned: 1 });
 
     await set(2);

@@ -169,7 +169,7 @@ test('recalls, do-not-disturb, quiet hours and bans prevent notifications', asyn
   const clock = (hours) => new Date(Date.now() + (8 + hours) * 3_600_000).toISOString().slice(11, 19);
   const startTime = clock(-23);
   await call(node, 'user/blockPushPeriod/set', { userId: 'kim', startTime, period: 1439 });
-  assert.deepEqual((await call(node, 'user/blockPushPeriod/get', { userId: 'kim' })).data, { startTime, period: 1439, unPushLevel: 1 });
+  assert.deepEqual((await call(node, 'user/blockPushPeriod/get', { userId: 'kim' })).data, { startTime, period: 1439, level: 1, unPushLevel: 1 });
   await expectOutcome(node, 'quiet', () => say(node, 'ann', 'kim', 'quiet'));
   await call(node, 'user/blockPushPeriod/set', { userId: 'kim', startTime: clock(1), period: 60, level: 5 });
   await say(node, 'ann', 'kim', 'awake');
