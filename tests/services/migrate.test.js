@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, test } from 'node:test';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { history } from './support/backend.js';
@@ -62,6 +64,8 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       const { messages: [found] } = await bo.searchMessages({ text: 'second' });
       assert.equal(Math.floor(found.at / 1000), NOW - 400 * DAY);
       // Old messages have their read ticks, but the live one has none.
+      const late = (await ann.history(3, 'club')).messages[1];
+      assert.deepEqual((await ann.readers(3, 'club', late.id)).users, ['bo']);
       const { messages } = await ann.history(1, 'bo');
       assert.equal((await ann.conversations()).conversations[0].peer_read, messages[3].id);
 
@@ -124,11 +128,11 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     const { node, users } = await start(t);
     await migrate(node, 'messages', file(node, [9, 6, 3].map((days) => line(`${days}`, NOW - days * DAY, inGroup('club')))));
     const bo = await users.connect(node, 'bo');
-    const join = (fields) => migrate(node, 'groups', file(node, [{ groupId: 'club', userId: 'bo', ...fields }]));
-    assert.match((await join({ since: NOW })).text, /these columns are ignored: "since"/);
+    const add = (fields) => migrate(node, 'groups', file(node, [{ groupId: 'club', userId: 'bo', ...fields }]));
+    assert.match((await add({ since: NOW })).text, /these columns are ignored: "since"/);
     assert.deepEqual(await history(bo, 3, 'club'), ['9', '6', '3']);
     for (const [days, expected] of [[4, ['3']], [null, ['3']], [7, ['6', '3']], [1, ['6', '3']]]) {
-      await join({ joinTime: days && NOW - days * DAY });
+      await add({ joinTime: days && NOW - days * DAY });
       assert.deepEqual(await history(bo, 3, 'club'), expected);
     }
     await migrate(node, 'groups', file(node, ['groupId,userId,joinTime', `club,cy,${NOW - 4 * DAY}`, 'club,cy,']));
@@ -200,6 +204,20 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     assert.deepEqual(await history(await users.connect(node, 'bo'), 1, 'ann'), ['kept']);
     await node.stop();
     assert.equal((await node.command('migrate', 'users', '--app', 'test', path)).code, 1);
+  });
+
+  test('an import waits for an app that was just created, and stops if its node loses data', async (t) => {
+    const { node } = await start(t);
+    await succeeds(node, 'app', 'create', '--key', 'new');
+    await succeeds(node, 'migrate', 'users', '--app', 'new', file(node, ['userId', 'ann']));
+    const path = file(node, Array.from({ length: 6_000 }, (_, n) => line(`${n}`, NOW - DAY + n)));
+    const running = migrate(node, 'messages', [path, '--limit-rate', '1000'], 1);
+    // The second batch has begun, so the command has the answer to the first.
+    await eventually(async () => (await node.status()).items > 2_500);
+    await node.stop();
+    rmSync(join(node.data, 'db'), { recursive: true });
+    await node.start();
+    assert.match((await running).text, /the node has lost data/);
   });
 
   test('an import continues when its node is killed and restarts', async (t) => {

@@ -34,6 +34,8 @@ const ITEMS: usize = 128;
 /// While the store is behind, a batch waits in steps of the first time, up to the second.
 const PAUSE: Duration = Duration::from_millis(20);
 const LONGEST_PAUSE: Duration = Duration::from_secs(30);
+/// How long a node can take to notice an app that was just added to its file.
+const NEW_APP: Duration = Duration::from_secs(3);
 
 /// Why a batch was not imported completely.
 #[derive(Debug, thiserror::Error)]
@@ -137,8 +139,12 @@ impl Importer {
         if let Some(why) = self.hub.why_not_ready() {
             return Err(Error::Busy(why.to_string()));
         }
-        if self.apps.secret(&settings.app).is_none() {
-            return Err(Error::Refused(format!("the node has no enabled app {}", settings.app)));
+        let deadline = Instant::now() + NEW_APP;
+        while self.apps.secret(&settings.app).is_none() {
+            if Instant::now() > deadline {
+                return Err(Error::Refused(format!("the node has no enabled app {}", settings.app)));
+            }
+            sleep(PAUSE).await;
         }
         let answer = async {
             let answer = self.run(&settings, rows).await?;
