@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { describe, test } from 'node:test';
+import { history } from './support/backend.js';
 import { start } from './support/features.js';
 import { MIB, assertContent, download } from './support/files.js';
 import { DAY, file, line, migrate } from './support/migrate.js';
@@ -62,6 +63,17 @@ describe('the sources of hongyan migrate', { concurrency: true }, () => {
     assert.match(text, /:2: .* code 1002/);
     assert.ok(times.at(-1) - times[0] >= (times.length - 2) * 20);
     assert.deepEqual(await texts(node, 'bo', 'ann'), sent.map((_, n) => `${n}`));
+  });
+
+  test('a recall holds if it comes while the file of its message is copied', async (t) => {
+    const { node } = await start(t);
+    const host = await serve(t, async (_, response) => {
+      await node.backend.call('message/recall', { fromUserId: 'ann', targetId: 'bo', conversationType: 1, messageUID: 'secret', sentTime: 1 });
+      response.end('bytes');
+    });
+    const log = file(node, [line('secret', NOW - DAY, { content: { content: 'secret', imageUri: `http://${host.host}/` } })]);
+    await migrate(node, 'messages', [log, '--url', node.url, '--private-files-from', host.host]);
+    assert.deepEqual(await history(await node.backend.connect('bo'), 1, 'ann'), ['(recalled)']);
   });
 
   test('files are copied once, and only from listed hosts that pass the guard', async (t) => {

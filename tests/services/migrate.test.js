@@ -141,6 +141,27 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     await eventually(() => bo.texts().includes('new'));
   });
 
+  test('dismissals during an import hold, and so does the recall of an erased administrator', async (t) => {
+    const { node, node: { backend }, users } = await start(t);
+    const ids = Array.from({ length: 300 }, (_, n) => `g${n}`);
+    let isRunning = true;
+    const running = migrate(node, 'groups', file(node, ['groupId,userId', ...ids.toReversed().map((id) => `${id},bo`), 'club,bo'])).finally(() => (isRunning = false));
+    const dismissed = [];
+    for (const groupId of ids) {
+      await backend.call('group/dismiss', { userId: 'ann', groupId });
+      dismissed.push(groupId);
+      if (!isRunning) break;
+    }
+    await running;
+    for (const groupId of dismissed) assert.deepEqual((await backend.call('group/user/query', { groupId })).users, [], groupId);
+
+    await backend.token('admin');
+    await backend.call('user/erase', { userId: 'admin' });
+    const lines = [{ ...recall('secret', NOW - DAY), ...inGroup('club'), fromUserId: 'admin' }, ...['secret', 'kept'].map((id) => line(id, NOW - DAY, inGroup('club')))];
+    await migrate(node, 'messages', file(node, lines));
+    assert.deepEqual(await history(await users.connect(node, 'bo'), 3, 'club'), ['kept']);
+  });
+
   test('two nodes import overlapping logs and their recalls at once', async (t) => {
     const { nodes, users } = await start(t, { count: 2 });
     const lines = Array.from({ length: 90 }, (_, n) => line(`${n}`, NOW - DAY + n));

@@ -3,7 +3,7 @@
 use super::{Hub, NotRegistered};
 use hongyan_core::{
     log::{FactKey, FactValue, GroupKey, GroupSetting},
-    model::{Kind, UserKey},
+    model::{Kind, Timestamp, UserKey},
     read,
     replica::{Refused, Request},
     store::StoreError,
@@ -68,8 +68,35 @@ impl Hub {
         match self.set(facts).await {
             // During an upgrade, everything else has been done: older nodes cannot hide the messages.
             Err(NotRegistered::Refused(Refused::Outdated(_))) => Ok(()),
+            Ok(()) if group.kind == Kind::Group => self.remove_dismissed(vec![group.clone()]).await,
             result => result,
         }
+    }
+
+    /// Removes the members who have joined these groups before their dismissal, but were stored too late for it. An import causes that.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or a change was refused.
+    pub async fn remove_dismissed(&self, groups: Vec<GroupKey>) -> Result<(), NotRegistered> {
+        let leaves = self.read(move |view| {
+            let mut leaves = Vec::new();
+            for group in groups {
+                let dismissed = read::dismissed(view, &group)?;
+                if dismissed == Timestamp::ZERO {
+                    continue;
+                }
+                let members = read::members(view, &group, "", usize::MAX)?.0.into_iter();
+                let users = members
+                    .filter(|(_, joined)| *joined < dismissed)
+                    .filter_map(|(user, _)| group.key.sibling(&user).ok());
+                leaves.extend(users.map(|user| (user, Request::LeaveAt(group.clone(), dismissed))));
+            }
+            Ok(leaves)
+        });
+        for answer in self.call_all(leaves.await?).await {
+            answer?;
+        }
+        Ok(())
     }
 
     /// Those of `users` whose membership would change, each once.

@@ -51,19 +51,19 @@ impl Recall {
             Kind::System => Conversation { kind, target: self.from.id().into() }.id(&self.to),
             _ => Conversation { kind, target: self.to.id().into() }.id(&self.from),
         };
-        let Some(id) = context.hub.message_id(self.from.app(), Some(conversation), &self.id.0).await? else {
+        let find = || context.hub.message_id(self.from.app(), Some(conversation), &self.id.0);
+        let mut id = find().await?;
+        if id.is_none() {
             let key = early_recall(OldId::of(self.from.app(), &self.id.0), conversation, &self.from);
+            let recorded = context.hub.set(vec![(key, Some(FactValue::Text("true".into())))]).await;
             // A cluster below the feature level of imports refuses the record.
-            return match context
-                .hub
-                .set(vec![(key, Some(FactValue::Text("true".into())))])
-                .await
-                .map_err(Refused::from)
-            {
-                Err(why @ Refused::Busy(_)) => Err(why.into()),
-                _ => Ok(Fields::none()),
-            };
-        };
+            if let Err(why @ Refused::Busy(_)) = recorded.map_err(Refused::from) {
+                return Err(why.into());
+            }
+            // An import looks for the record after it has written the message, so one of the two finds the other.
+            id = find().await?;
+        }
+        let Some(id) = id else { return Ok(Fields::none()) };
         // A recall erases every message with the same old id, so that one's sender counts.
         let item = context.hub.read(move |view| {
             let old_id = id.old_id().map(|old_id| (old_id, conversation));

@@ -58,7 +58,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
             false => add_member(plan, rules, row, (key, user), group),
         });
     }
-    Ok(plan)
+    Ok(Plan { groups: groups.into_keys().collect(), ..plan })
 }
 
 fn check(rules: &Rules, row: &Member) -> Result<(GroupKey, UserKey), String> {

@@ -76,7 +76,7 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResul
             },
             (None, Some(known)) => recalled(known, &message).map_or_else(Step::from, write),
             (None, None) if message.at < rules.oldest => Outcome::LeftOut(Reason::Expired).into(),
-            (None, None) if is_erased(view, &message)? => Outcome::LeftOut(Reason::Erased).into(),
+            (None, None) if is_erased(view, &message)? => of_erased_user(message),
             (None, None) => write(message),
         };
         if step.message.is_some() {
@@ -85,6 +85,29 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: Vec<Sent>) -> StoreResul
         steps.push(step);
     }
     Ok(steps)
+}
+
+/// An erased administrator can have recalled the message of another member. That recall is kept in the name of the group, and is not shown.
+fn of_erased_user(message: Message) -> Step {
+    match message.from.sibling(&message.to) {
+        Ok(from) if is_recalled(&message) && !message.kind.is_between_two() => {
+            write(Message { from, flags: Flags::RECALLED, ..message })
+        }
+        _ => Outcome::LeftOut(Reason::Erased).into(),
+    }
+}
+
+/// The recalled copies of those written messages that the back end has recalled since [`plan`].
+pub(super) fn recalled_meanwhile(view: View<'_>, mut messages: Vec<Message>) -> StoreResult<Vec<Message>> {
+    messages.retain(|message| !is_recalled(message));
+    let key = |message: &Message| {
+        Some(early_recall(message.cid.old_id()?, message.conversation_id(), &message.from))
+    };
+    let keys: Vec<_> = messages.iter().filter_map(key).collect();
+    let mut records = view.store.facts_of(&keys)?.into_iter();
+    messages.retain(|_| records.next().flatten().is_some());
+    messages.iter_mut().for_each(Message::erase);
+    Ok(messages)
 }
 
 fn write(message: Message) -> Step {

@@ -13,8 +13,8 @@ use crate::batch::{Answer, Outcome, Rows, Sent, Settings};
 use files::Copier;
 use hongyan_config::Config;
 use hongyan_core::{
-    log::{Fact, FactKey, FactValue, Vector},
-    model::{Timestamp, UserKey},
+    log::{Fact, FactKey, FactValue, GroupKey, Vector},
+    model::{Message, Timestamp, UserKey},
     replica::{IMPORT_LEVEL, Refused, Request},
 };
 use hongyan_hub::{
@@ -81,6 +81,8 @@ impl Rules {
 struct Plan {
     outcomes: Vec<Outcome>,
     requests: Vec<(UserKey, Request)>,
+    /// The groups of the members. The back end can dismiss one while they are written.
+    groups: Vec<GroupKey>,
     /// The facts that were read from the store, or are about to be written.
     facts: HashMap<FactKey, Fact>,
 }
@@ -108,6 +110,10 @@ impl Plan {
 /// Checks a text like the server API does. `max` is in characters.
 fn check_length(name: &str, text: &str, max: usize) -> Result<(), String> {
     if text.chars().count() > max { Err(format!("{name} exceeds {max} characters")) } else { Ok(()) }
+}
+
+fn request(message: Message) -> (UserKey, Request) {
+    (message.from.clone(), Request::Import(Box::new(message)))
 }
 
 fn micros(duration: Duration) -> u64 {
@@ -187,6 +193,7 @@ impl Importer {
         };
         if !settings.dry_run {
             self.write(plan.requests).await?;
+            self.hub.remove_dismissed(plan.groups).await?;
         }
         Ok(Answer { outcomes: plan.outcomes, ..Answer::default() })
     }
@@ -206,11 +213,10 @@ impl Importer {
         let (outcomes, messages): (Vec<_>, Vec<_>) =
             steps.into_iter().map(|step| (step.outcome, step.message)).unzip();
         if !settings.dry_run {
-            let requests = messages
-                .into_iter()
-                .flatten()
-                .map(|message| (message.from.clone(), Request::Import(message)));
-            self.write(requests.collect()).await?;
+            let messages: Vec<_> = messages.into_iter().flatten().map(|message| *message).collect();
+            self.write(messages.iter().cloned().map(request).collect()).await?;
+            let recalled = self.hub.read(move |view| messages::recalled_meanwhile(view, messages)).await?;
+            self.write(recalled.into_iter().map(request).collect()).await?;
         }
         Ok(Answer { outcomes, files, other_hosts, ..Answer::default() })
     }
