@@ -94,8 +94,8 @@ pub(super) struct Messages {
     /// Query the messages from this time on, such as 2026-01-31 [default: six months ago]
     #[arg(long, value_name = "TIME", requires = "from")]
     since: Option<String>,
-    /// Queries per second
-    #[arg(long, value_name = "NUMBER", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=10_000))]
+    /// Queries per second, with --from
+    #[arg(long, value_name = "NUMBER", requires = "from", default_value_t = 10, value_parser = clap::value_parser!(u32).range(1..=10_000))]
     rate: u32,
     /// Copy the files that messages link to on this host, such as files.example.com or *.example.com. Can be repeated
     #[arg(long, value_name = "HOST", value_parser = host)]

@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 /// A search for a message ends after this many items of the log.
 pub(super) const SEARCHED: usize = 1_000_000;
-/// Receivers of one imported message that are compared: as many as one call can have.
+/// Maximum number of conversations that are searched for an imported message.
 const RECEIVERS: usize = 1_000;
 const STEP: usize = 2_000;
 

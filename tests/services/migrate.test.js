@@ -223,6 +223,7 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
       for (const problem of ['-missing: No such file', ':2: the line is not a JSON object', ':3: content is 200014 bytes']) assert.ok(text.includes(path + problem), text);
     }
     assert.deepEqual(await history(await users.connect(node, 'bo'), 1, 'ann'), ['kept']);
+    assert.match((await migrate(node, 'messages', [path, '--rate', '5'], 2)).text, /--from/);
     await node.stop();
     assert.equal((await node.command('migrate', 'users', '--app', 'test', path)).code, 1);
   });

@@ -351,7 +351,7 @@ impl Item {
         only.is_empty() || from == user.id() || is_directed_at(only, user.id())
     }
 
-    /// When its author accepted it. For an imported message, when it was sent.
+    /// The time at which a node accepted the item. An imported message has its original send time.
     #[must_use]
     pub const fn at(&self) -> Timestamp {
         match &self.body {

@@ -91,11 +91,11 @@ tables! {
     SIGN_OUTS = 121, Data::Shared;
     /// A user's logins from invitations, providers and other devices, by the hash that names a token in [`Self::SIGN_OUTS`].
     LOGINS = 122, Data::Personal("logins");
-    /// The tokens of another service, by their hashes. The owner is the cluster. Only the token itself decrypts the value.
+    /// Imported tokens. The owner is the cluster, and the name is the token's hash. The value is encrypted with a key derived from the token.
     OLD_TOKENS = 130, Data::Shared;
     /// The files of a user's imported messages that were copied, by the hash of their old link.
     COPIED_FILES = 131, Data::Personal("copiedFiles");
-    /// Messages of another service that the back end has recalled before their import, by a hash. The owner is the cluster.
+    /// Recalls of messages that have not been imported yet. The owner is the cluster. The name is a hash of old id, conversation and sender.
     EARLY_RECALLS = 132, Data::Shared;
 }
 

@@ -1,4 +1,4 @@
-//! The ids of imported messages: those that were sent through another service, see `docs/decisions/migration.md`.
+//! The ids of messages that were imported from another service. See `docs/decisions/migration.md`.
 //!
 //! After its time, the id of an imported message has these fields. They are part of the format.
 //!

@@ -1,4 +1,4 @@
-//! The names in the `Content-Disposition` header of a part of a form, as HTTP libraries write them.
+//! Parses the `Content-Disposition` header of a part in a multipart form.
 //!
 //! | form | sender |
 //! | --- | --- |
@@ -11,7 +11,7 @@ use base64::{Engine as _, engine::general_purpose::STANDARD_NO_PAD};
 use encoding_rs::{Encoding, GBK, WINDOWS_1252};
 use percent_encoding::percent_decode;
 
-/// The name of the file, given the value of the header. `None` if the part is no file.
+/// Returns the file name in a header value, or `None` if the part is not a file.
 #[must_use]
 pub fn file_name(header: &[u8]) -> Option<String> {
     let plain = || Some(decode_words(&text(&parameter(header, "filename")?)).replace("%22", "\""));

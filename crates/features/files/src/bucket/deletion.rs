@@ -67,7 +67,7 @@ impl Bucket {
         Ok(if self.delete_or_hide(id).await? { Removed::Hidden } else { Removed::Completely })
     }
 
-    /// Sends a plain `DELETE`. Returns whether it has only hidden the object.
+    /// Sends a `DELETE` without a version id. Returns `true` if the bucket has versions and only added a delete marker.
     async fn delete_or_hide(&self, id: FileId) -> Outcome<bool> {
         let url = self.inner.delete_object(Some(&self.credentials), &key(id)).sign(VALID);
         let response = self.delete(url).await?;
