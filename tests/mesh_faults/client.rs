@@ -13,7 +13,6 @@ use super::{
 use serde_json::{Value, json};
 use std::{
     collections::{BTreeSet, VecDeque},
-    sync::atomic::Ordering,
     time::{Duration, Instant},
 };
 
@@ -382,9 +381,8 @@ impl Client {
 
     /// Adds a new message to the outbox.
     fn compose(&mut self) {
-        let Some(to) =
-            self.options.to.first().copied().filter(|_| self.options.sending.load(Ordering::Relaxed))
-        else {
+        let sending = self.options.sending.lock();
+        let Some(to) = self.options.to.first().copied().filter(|_| *sending) else {
             return;
         };
         self.options.to.rotate_left(1);

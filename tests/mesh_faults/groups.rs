@@ -10,10 +10,7 @@ use parking_lot::Mutex;
 use serde_json::{Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::task::JoinSet;
@@ -42,7 +39,8 @@ struct Received {
 /// Shared by all members.
 struct Group {
     target: String,
-    sending: AtomicBool,
+    /// Whether members send messages. A member holds the lock until its message counts as unanswered.
+    sending: Mutex<bool>,
     /// Ids and texts of the acknowledged messages.
     accepted: Mutex<BTreeMap<String, String>>,
     /// Texts of messages that were sent again. Two nodes may have accepted them, and devices then receive them twice.
@@ -137,18 +135,24 @@ impl Member {
                 }
                 () = tokio::time::sleep_until(next_send.into()) => {
                     next_send = pause(&mut self.choices);
-                    if self.group.sending.load(Ordering::Relaxed) {
-                        self.next += 1;
-                        let text = format!("{}:{}", self.number, self.next);
-                        self.outbox.insert(self.next, (self.cids.next(), text));
-                        self.group.received[self.number].lock().unanswered = self.outbox.len();
-                        if self.send(&mut connection, self.next, false).await.is_err() {
-                            return;
-                        }
+                    if self.compose() && self.send(&mut connection, self.next, false).await.is_err() {
+                        return;
                     }
                 }
             }
         }
+    }
+
+    /// Adds a message to the outbox, unless members have stopped sending.
+    fn compose(&mut self) -> bool {
+        let sending = self.group.sending.lock();
+        if *sending {
+            self.next += 1;
+            let text = format!("{}:{}", self.number, self.next);
+            self.outbox.insert(self.next, (self.cids.next(), text));
+            self.group.received[self.number].lock().unanswered = self.outbox.len();
+        }
+        *sending
     }
 
     fn violation(&self, text: &str) {
@@ -255,7 +259,7 @@ async fn a_group_on_all_nodes_survives_a_partition_a_crash_and_a_drain() {
     let mut cluster = Cluster::start(run.seed).await;
     let group = Arc::new(Group {
         target: create(&cluster).await,
-        sending: AtomicBool::new(false),
+        sending: Mutex::new(false),
         accepted: Mutex::default(),
         repeated: Mutex::default(),
         received: (0..MEMBERS).map(|_| Mutex::default()).collect(),
@@ -285,7 +289,7 @@ async fn a_group_on_all_nodes_survives_a_partition_a_crash_and_a_drain() {
         assert!(started.elapsed() < TIMEOUT, "not all members are connected");
         tokio::time::sleep(SECOND / 20).await;
     }
-    group.sending.store(true, Ordering::Relaxed);
+    *group.sending.lock() = true;
     tokio::time::sleep(2 * SECOND).await;
 
     // West is alone. Meanwhile, south is killed and started again, and north is drained.
@@ -305,7 +309,7 @@ async fn a_group_on_all_nodes_survives_a_partition_a_crash_and_a_drain() {
     }
     cluster.wait_until_linked().await;
     tokio::time::sleep(2 * SECOND).await;
-    group.sending.store(false, Ordering::Relaxed);
+    *group.sending.lock() = false;
 
     let settling = Instant::now();
     let missing = || {

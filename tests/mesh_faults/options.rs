@@ -1,10 +1,8 @@
 //! Options of a client.
 
 use super::{ledger::Ledger, namespace::Namespace};
-use std::{
-    sync::{Arc, atomic::AtomicBool},
-    time::Duration,
-};
+use parking_lot::Mutex;
+use std::{sync::Arc, time::Duration};
 
 /// Options of a client.
 #[derive(Clone)]
@@ -20,8 +18,9 @@ pub struct ClientOptions {
     pub interval: Duration,
     pub namespaces: Vec<Namespace>,
     pub ledger: Arc<Ledger>,
-    /// Whether clients send messages at the moment.
-    pub sending: Arc<AtomicBool>,
+    /// Whether clients send messages at the moment. A client holds the lock until it has recorded its message, so
+    /// the ledger is complete as soon as this is `false`.
+    pub sending: Arc<Mutex<bool>>,
     pub seed: u64,
 }
 

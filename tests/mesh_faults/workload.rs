@@ -7,14 +7,12 @@ use super::{
     ledger::{self, Ledger, Pair, SentMessage, Summary, parse, quantile},
     options::{ClientOptions, name},
 };
+use parking_lot::Mutex;
 use serde_json::{Value, json};
 use std::{
     collections::{BTreeMap, BTreeSet},
     io::Write as _,
-    sync::{
-        Arc,
-        atomic::{AtomicBool, Ordering},
-    },
+    sync::Arc,
     time::{Duration, Instant},
 };
 use tokio::task::JoinSet;
@@ -30,7 +28,7 @@ const SETTLE_TIMEOUT: Duration = Duration::from_secs(40);
 pub struct Workload {
     pub ledger: Arc<Ledger>,
     users: usize,
-    sending: Arc<AtomicBool>,
+    sending: Arc<Mutex<bool>>,
     clients: JoinSet<()>,
 }
 
@@ -53,7 +51,7 @@ impl Workload {
     /// The same with another number of users, which must be a multiple of [`NODES`].
     pub async fn with_users(cluster: &Cluster, seed: u64, users: usize, two_devices: &[usize]) -> Self {
         let mut choices = Choices::new(seed);
-        let (ledger, sending) = (Arc::new(Ledger::default()), Arc::new(AtomicBool::new(false)));
+        let (ledger, sending) = (Arc::new(Ledger::default()), Arc::new(Mutex::new(false)));
         let namespaces: Vec<_> = cluster.nodes.iter().map(|node| node.namespace.clone()).collect();
         let mut clients = JoinSet::new();
         for user in 0..users {
@@ -89,7 +87,7 @@ impl Workload {
             assert!(started.elapsed() < TIMEOUT, "not all clients are connected");
             tokio::time::sleep(Duration::from_millis(20)).await;
         }
-        workload.sending.store(true, Ordering::Relaxed);
+        *workload.sending.lock() = true;
         workload
     }
 
@@ -104,7 +102,7 @@ impl Workload {
 
     /// Stops sending and waits until all messages are delivered. Returns the duration.
     pub async fn finish(&mut self) -> Duration {
-        self.sending.store(false, Ordering::Relaxed);
+        *self.sending.lock() = false;
         let started = Instant::now();
         loop {
             let pending = self.ledger.pending();
