@@ -8,9 +8,6 @@ use hongyan_core::model::UserKey;
 use hongyan_hub as hub;
 use hongyan_signin::invitations;
 
-/// Longest validity of an invitation, in seconds: 90 days.
-const MAX_VALIDITY: u64 = 90 * 86_400;
-
 /// Options of `hongyan invite`.
 #[derive(Debug, Args)]
 pub(super) struct Arguments {
@@ -33,20 +30,12 @@ pub(super) struct Arguments {
 
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
     let Arguments { user: id, name, expires, .. } = arguments;
-    if !(1..=MAX_VALIDITY).contains(expires) {
+    if !(1..=invitations::MAX_VALIDITY).contains(expires) {
         bail!(UsageError("--expires must be between 1s and 90d".into()));
     }
-    let is_name = |name: &String| {
-        !name.trim().is_empty()
-            && name.len() <= hongyan_interfaces::sign_in::MAX_NAME
-            && !name.chars().any(char::is_control)
-    };
-    if !name.as_ref().is_none_or(is_name) {
-        bail!(UsageError(format!(
-            "--name must be 1 to {} bytes without control characters",
-            hongyan_interfaces::sign_in::MAX_NAME
-        )));
-    }
+    name.as_deref()
+        .map_or(Ok(()), invitations::check_name)
+        .map_err(|why| UsageError(format!("--name {why}")))?;
     let invalid = || UsageError("--url must be a URL such as https://example.com/chat".into());
     let given = arguments.url.as_deref().map(|url| BaseUrl::parse(url).ok_or_else(invalid)).transpose()?;
     let apps = app::all(config)?;
@@ -69,9 +58,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         |base| base.to_string(),
     );
     let now = hub::now();
-    let invitation = invitations::issue(&app.secret, user, now, now.plus(expires * 1_000_000));
-    // Browsers do not send the fragment, so it is in no access log.
-    Ok(output::line(&format!("{base}/#invite={invitation}"))?)
+    Ok(output::line(&invitations::link(&base, &app.secret, user, now, now.plus(expires * 1_000_000)))?)
 }
 
 fn local_address(config: &Config) -> String {

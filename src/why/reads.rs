@@ -108,6 +108,7 @@ pub(super) fn account(view: View<'_>, user: &UserKey, now: Timestamp) -> Result<
     );
     lines.extend(account.valid_from.map(|before| format!("tokens from before {} are revoked", time(before))));
     lines.extend(account.is_deactivated.then(|| "deactivated".to_owned()));
+    lines.extend(account.is_removed.then(|| "removed".to_owned()));
     lines.push(format!("unread messages: {}", read::all_unread(view, user)?.count));
     Ok(lines)
 }

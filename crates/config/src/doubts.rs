@@ -77,3 +77,37 @@ pub fn overridden(sources: &Sources) -> Vec<String> {
     }
     found
 }
+
+/// One sentence for each variable that looks like those of Kubernetes, and is therefore ignored, but has a value that a person has set.
+#[must_use]
+pub fn ignored_variables(sources: &Sources) -> Vec<String> {
+    let variables = sources.environment.iter().filter_map(|(name, value)| name.to_str().zip(value.to_str()));
+    let is_ignored = |(name, value): &(&str, &str)| {
+        let is_of_service =
+            ["_SERVICE_PORT", "_TCP_PORT", "_UDP_PORT", "_SCTP_PORT"].iter().any(|end| name.ends_with(end));
+        name.starts_with("HONGYAN_")
+            && name.ends_with("_PORT")
+            && !is_of_service
+            && !value.is_empty()
+            && !value.contains("://")
+    };
+    let sentence = |(name, _): (&str, &str)| {
+        let (variable, example) = match name {
+            "HONGYAN_ADMIN_PORT" => ("HONGYAN_ADMIN_LISTEN", "127.0.0.1:9090"),
+            "HONGYAN_MESH_PORT" => ("HONGYAN_MESH_LISTEN", "0.0.0.0:7400"),
+            _ => ("HONGYAN_LISTEN", "0.0.0.0:8080"),
+        };
+        format!("{name} has no effect. Set an address with a port, such as {variable}={example}")
+    };
+    variables.filter(is_ignored).map(sentence).collect()
+}
+
+/// A warning if other machines can change something through the admin address without a token.
+#[must_use]
+pub fn open_admin_routes(config: &Config) -> Option<String> {
+    let address =
+        config.admin_listen.filter(|address| !address.ip().is_loopback() && !config.admin_require_token)?;
+    Some(format!(
+        "everybody who reaches admin_listen = {address} can drain this node, forget others and write backups. Set admin_require_token = true"
+    ))
+}

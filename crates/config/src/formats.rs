@@ -23,7 +23,7 @@ pub mod seconds {
     /// If the value is not a number, or is negative.
     pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<Duration, D::Error> {
         #[derive(Deserialize)]
-        #[serde(untagged)]
+        #[serde(untagged, expecting = "a time must be a number, without a unit")]
         enum Number {
             Integer(u64),
             Fraction(f64),

@@ -62,6 +62,12 @@ pub enum Kind {
     UrlWithPath,
     /// A text that is never shown. Can be empty.
     Credential,
+    /// A text. Can be empty.
+    Text,
+    /// A list of texts without spaces. Can be empty.
+    Words,
+    /// A list of roles of the console, each with a rule. Can be empty.
+    Grants,
     /// One of these words.
     Choice(&'static [&'static str]),
     /// Directives of a log filter.
@@ -78,6 +84,7 @@ const fn key(name: &'static str, kind: Kind) -> Key {
 pub static KEYS: &[Key] = &[
     key("listen", Kind::Address),
     key("admin_listen", Kind::AddressOrOff),
+    key("admin_require_token", Kind::Bool),
     key("data", Kind::Path { empty: false }),
     key("node", Kind::Name { empty: false }),
     key("region", Kind::Name { empty: true }),
@@ -119,6 +126,7 @@ pub static KEYS: &[Key] = &[
     key("retention.messages", Kind::Duration(0..=36_500, "days")),
     key("retention.unsent", Kind::Duration(0..=36_500, "days")),
     key("retention.purge", Kind::Duration(0..=36_500, "days")),
+    key("retention.audit", Kind::Duration(0..=36_500, "days")),
     key("groups.client_join", Kind::Bool),
     key("groups.user_search", Kind::BoolOrAuto),
     key("groups.sample", Kind::BoolOrAuto),
@@ -167,6 +175,14 @@ pub static KEYS: &[Key] = &[
     key("files.s3_region", Kind::Name { empty: false }),
     key("files.s3_access_key", Kind::Credential),
     key("files.s3_secret_key", Kind::Credential),
+    key("console.public", Kind::Bool),
+    key("console.login_time", Kind::Duration(1..=2_592_000, "seconds")),
+    key("console.allow_hosts", Kind::Hosts),
+    key("console.oidc_issuer", Kind::Text),
+    key("console.oidc_client_id", Kind::Text),
+    key("console.oidc_client_secret", Kind::Credential),
+    key("console.oidc_scopes", Kind::Words),
+    key("console.oidc_allow", Kind::Grants),
     key("log.format", Kind::Choice(&["text", "json"])),
     key("log.filter", Kind::LogFilter),
 ];
@@ -198,8 +214,12 @@ impl Kind {
                 Err(_) => text.parse().map_or_else(|_| string(), Value::Float),
             },
             Self::Bool | Self::BoolOrAuto => text.parse().map_or_else(|_| string(), Value::Boolean),
-            Self::HostPorts | Self::Hosts | Self::Networks if text.is_empty() => Value::Array(Vec::new()),
-            Self::Origins | Self::HostPorts | Self::Hosts | Self::Networks => {
+            Self::HostPorts | Self::Hosts | Self::Networks | Self::Words | Self::Grants
+                if text.is_empty() =>
+            {
+                Value::Array(Vec::new())
+            }
+            Self::Origins | Self::HostPorts | Self::Hosts | Self::Networks | Self::Words | Self::Grants => {
                 let item = |item: &str| Value::String(item.trim().to_owned());
                 Value::Array(text.split(',').map(item).collect())
             }
@@ -250,7 +270,13 @@ impl Kind {
                 text.is_empty()
                     || is_http && !text.contains(['?', '#', '@', ' ']) && url::Url::parse(text).is_ok()
             }
-            (Self::Credential, Value::String(text)) => !text.contains(char::is_control),
+            (Self::Credential | Self::Text, Value::String(text)) => !text.contains(char::is_control),
+            (Self::Words, Value::Array(list)) => {
+                list.iter().all(|item| item.as_str().is_some_and(|word| !word.contains(char::is_whitespace)))
+            }
+            (Self::Grants, Value::Array(list)) => {
+                list.iter().all(|item| item.as_str().and_then(crate::console::grant).is_some())
+            }
             (Self::Choice(words), Value::String(text)) => words.contains(&text.as_str()),
             (Self::LogFilter, Value::String(text)) => {
                 !text.is_empty() && crate::logging::filter(text).is_ok()
@@ -305,7 +331,11 @@ impl Kind {
             Self::UrlWithPath => {
                 "a URL such as https://example.com/path, without query or password, or empty".into()
             }
-            Self::Credential => "a text, or empty".into(),
+            Self::Credential | Self::Text => "a text, or empty".into(),
+            Self::Words => "a list of single words".into(),
+            Self::Grants => "a list of roles with rules, such as \"all email=ann@example.com\", \"read groups=support\" or \
+                             \"app:KEY groups=shop\""
+                .into(),
             Self::Choice(words) => words.join(" or "),
             Self::LogFilter => "a level (error, warn, info, debug, trace, off) or directives such as \
                              info,hongyan_mesh=debug"

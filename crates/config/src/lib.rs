@@ -5,9 +5,11 @@
 //!
 //! `docs/configuration.md` documents all keys for operators.
 
+pub mod app_settings;
 mod apps;
 pub mod apps_file;
 mod base_url;
+pub mod console;
 mod contact;
 mod doubts;
 mod files;
@@ -33,7 +35,7 @@ pub mod webhooks;
 
 pub use apps::{App, is_name, merged};
 pub use base_url::BaseUrl;
-pub use doubts::{mistakes, overridden};
+pub use doubts::{ignored_variables, mistakes, open_admin_routes, overridden};
 pub use files::{FilesConfig, KeyScope};
 pub use load::{Loaded, Setting, Sources, load, non_default};
 pub use network::parse_network;
@@ -63,9 +65,11 @@ pub fn store_directory(data: &Path) -> PathBuf {
 pub struct Config {
     /// Address for clients and back ends. With port 0, the system selects a free port.
     pub listen: SocketAddr,
-    /// Address for health checks, metrics and administration, without authentication. `None` is written as `off`.
+    /// Address for health checks, metrics and administration. `None` is written as `off`.
     #[serde(with = "formats::address_or_off")]
     pub admin_listen: Option<SocketAddr>,
+    /// Whether all routes of the admin address that change something need the token in `admin.json`.
+    pub admin_require_token: bool,
     /// Data directory, with the store and `apps.toml`.
     pub data: PathBuf,
     /// Unique name of this node, which clients see. 1 to 64 letters, digits, `-`, `_`, `.`.
@@ -108,6 +112,8 @@ pub struct Config {
     pub store: StoreConfig,
     /// Uploaded files.
     pub files: FilesConfig,
+    /// The console.
+    pub console: console::ConsoleConfig,
     /// The log.
     pub log: LogConfig,
     /// Local mode: there is neither a configuration file nor a configured app. Not a key.
@@ -123,6 +129,7 @@ impl Default for Config {
         Self {
             listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 8080)),
             admin_listen: Some(SocketAddr::from((Ipv4Addr::LOCALHOST, 9090))),
+            admin_require_token: false,
             data: "./data".into(),
             node: "local".into(),
             region: String::new(),
@@ -143,6 +150,7 @@ impl Default for Config {
             push: PushConfig::default(),
             store: StoreConfig::default(),
             files: FilesConfig::default(),
+            console: console::ConsoleConfig::default(),
             log: LogConfig::default(),
             local: false,
             authoritative: false,

@@ -188,6 +188,9 @@ pub struct RetentionConfig {
     /// How often erased, recalled and expired content is removed from the files, in days. 0: only by `hongyan purge`. 0..=36,500.
     #[serde(with = "formats::days")]
     pub purge: Duration,
+    /// Time until an entry of the audit log is deleted, in days. 0..=36,500, 0: never.
+    #[serde(with = "formats::days")]
+    pub audit: Duration,
 }
 
 impl Default for RetentionConfig {
@@ -196,6 +199,7 @@ impl Default for RetentionConfig {
             messages: Duration::ZERO,
             unsent: Duration::from_secs(3 * 86_400),
             purge: Duration::from_secs(7 * 86_400),
+            audit: Duration::from_secs(365 * 86_400),
         }
     }
 }

@@ -6,7 +6,7 @@ use super::{
     load::Setting,
     secret_files, syntax,
 };
-use crate::{sign_in::from_table, webhooks::Settings};
+use crate::{app_settings, sign_in::from_table, webhooks::Settings};
 use serde::Deserialize as _;
 use std::{ffi::OsString, ops::Range, path::Path};
 use toml::{
@@ -121,44 +121,44 @@ fn app(
     let mut app = App::default();
     let before = problems.len();
     for (name, value) in fields {
-        let why = match (name.get_ref().as_ref(), value.get_ref()) {
-            ("key", DeValue::String(text)) => {
-                app.key = text.to_string();
+        let field: &str = name.get_ref().as_ref();
+        let why = match (field, to_value(value.clone()).map(|value| app_settings::normalised(field, value))) {
+            (_, Err(why)) => why,
+            ("key", Ok(Value::String(text))) => {
+                app.key = text;
                 continue;
             }
-            ("secret", DeValue::String(text)) => {
-                app.secret = text.to_string();
+            ("secret", Ok(Value::String(text))) => {
+                app.secret = text;
                 continue;
             }
-            ("name", DeValue::String(text)) => {
-                app.name = text.to_string();
+            ("name", Ok(Value::String(text))) => {
+                app.name = text;
                 continue;
             }
-            ("disabled", DeValue::Boolean(yes)) => {
-                app.disabled = *yes;
+            ("disabled", Ok(Value::Boolean(yes))) => {
+                app.disabled = yes;
                 continue;
             }
-            ("webhooks", _) => {
-                match Settings::deserialize(toml::de::ValueDeserializer::from(value.clone())) {
-                    Ok(webhooks) => {
-                        app.webhooks = webhooks;
-                        continue;
-                    }
-                    // The message would repeat the value, and a URL can contain a secret.
-                    Err(_) if value.get_ref().is_str() => {
-                        "must be a table such as { messages = \"https://example.com/hook\" }".into()
-                    }
-                    Err(error) => error.message().to_owned(),
+            // The message of the decoder would repeat the value, and a URL can contain a secret.
+            ("webhooks", Ok(Value::String(_))) => {
+                "must be a table such as { messages = \"https://example.com/hook\" }".into()
+            }
+            ("webhooks", Ok(value)) => match Settings::deserialize(value) {
+                Ok(webhooks) => {
+                    app.webhooks = webhooks;
+                    continue;
                 }
-            }
-            ("oidc", _) => match to_value(value.clone()).and_then(from_table) {
+                Err(error) => error.message().to_owned(),
+            },
+            ("oidc", Ok(value)) => match from_table(value) {
                 Ok(oidc) => {
                     app.oidc = oidc;
                     continue;
                 }
                 Err(why) => why,
             },
-            ("profile", _) => match to_value(value.clone()).and_then(from_table) {
+            ("profile", Ok(value)) => match from_table(value) {
                 Ok(profile) => {
                     app.profile = profile;
                     continue;

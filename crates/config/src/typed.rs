@@ -20,7 +20,7 @@ pub(super) fn normalised(kind: &Kind, value: Value) -> Value {
         }
         (_, Value::String(text)) => canonical(kind, kind.parse(unquoted(text))),
         (_, Value::Array(_)) => canonical(kind, value.clone()),
-        (Kind::Name { .. }, Value::Integer(number)) => Value::String(number.to_string()),
+        (Kind::Name { .. } | Kind::Text, Value::Integer(number)) => Value::String(number.to_string()),
         (Kind::AddressOrOff, Value::Boolean(false)) => Value::String("off".into()),
         _ => return value,
     };
@@ -28,7 +28,7 @@ pub(super) fn normalised(kind: &Kind, value: Value) -> Value {
 }
 
 /// Removes spaces, and the quotes that `docker run --env-file` passes on.
-fn unquoted(text: &str) -> &str {
+pub(super) fn unquoted(text: &str) -> &str {
     let text = text.trim();
     ['"', '\''].into_iter().find_map(|quote| text.strip_prefix(quote)?.strip_suffix(quote)).unwrap_or(text)
 }

@@ -37,7 +37,8 @@ impl Config {
         let mut conflicts = Vec::new();
         let mut check = |key: &'static str, other: &'static str, conflict: bool, why: String| {
             if conflict {
-                let problem = Problem::new(key, values.get(key), why);
+                let shown = values.get(key).filter(|_| key != "console.oidc_client_secret");
+                let problem = Problem::new(key, shown, why);
                 conflicts.push(Conflict { problem, other });
             }
         };
@@ -99,6 +100,9 @@ impl Config {
             "is required if mesh.listen is 0.0.0.0 or [::]. Set the host and port at which other nodes reach this one"
                 .into(),
         );
+        for (key, why) in self.console.problems() {
+            check(key, "console.oidc_issuer", true, why.into());
+        }
         let files = &self.files;
         for (key, value) in
             [("files.s3_access_key", &files.s3_access_key), ("files.s3_secret_key", &files.s3_secret_key)]

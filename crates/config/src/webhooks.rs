@@ -3,7 +3,11 @@
 use crate::formats;
 use hongyan_http::http::{HeaderName, Uri};
 use serde::{Deserialize, Deserializer, Serialize, de::Error as _};
-use std::{collections::BTreeMap, fmt, time::Duration};
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    fmt,
+    time::Duration,
+};
 
 /// Longest URL, in bytes.
 const MAX_URL: usize = 2_048;
@@ -115,6 +119,9 @@ pub struct Settings {
     /// The form of `groupUserIds`.
     #[serde(skip_serializing_if = "is_default_lists")]
     pub lists: Lists,
+    /// The webhooks that may reach only public addresses, because an administrator of this app has set their URLs.
+    #[serde(skip_serializing_if = "BTreeSet::is_empty")]
+    pub guarded: BTreeSet<Hook>,
 }
 
 fn is_default_timeout(timeout: &Duration) -> bool {
@@ -145,6 +152,7 @@ impl Default for Settings {
             timeout: EVENT_TIMEOUT,
             headers: BTreeMap::new(),
             lists: Lists::default(),
+            guarded: BTreeSet::new(),
         }
     }
 }

@@ -3,7 +3,7 @@
 //! [`token`](crate::token) checks the signature and the lifetime of a token. This module checks the stored state of the account.
 
 use crate::{
-    log::{Fact, FactKey, Table},
+    log::{Fact, FactKey, FactValue, Table},
     model::{Timestamp, UserKey},
     read::View,
     store::Result,
@@ -16,6 +16,9 @@ pub enum Denied {
     /// The user is deactivated.
     #[error("the user is deactivated")]
     Deactivated,
+    /// An operator has removed the user.
+    #[error("the user was removed")]
+    Removed,
     /// The user is banned until this time.
     #[error("the user is banned")]
     Banned(Timestamp),
@@ -30,6 +33,8 @@ pub struct Account {
     user: UserKey,
     /// Whether the user is deactivated.
     pub is_deactivated: bool,
+    /// Whether an operator has removed the user. Unlike a ban, a back end cannot lift this.
+    pub is_removed: bool,
     /// The end of the user's ban. It can be in the past.
     pub banned_until: Option<Timestamp>,
     /// Tokens and invitations from before this time are revoked.
@@ -42,12 +47,18 @@ impl Account {
     /// # Errors
     /// If the store cannot be read.
     pub fn read(view: View<'_>, user: &UserKey) -> Result<Self> {
-        let keys = [deactivation(user), FactKey::Banned(user.clone()), FactKey::TokensBefore(user.clone())];
+        let keys = [
+            deactivation(user),
+            removal(user),
+            FactKey::Banned(user.clone()),
+            FactKey::TokensBefore(user.clone()),
+        ];
         let mut facts = view.store.facts_of(&keys)?.into_iter();
-        let [deactivated, ban, revocation] = std::array::from_fn(|_| facts.next().flatten());
+        let [deactivated, removed, ban, revocation] = std::array::from_fn(|_| facts.next().flatten());
         Ok(Self {
             user: user.clone(),
             is_deactivated: deactivated.is_some_and(|fact| fact.value.is_some()),
+            is_removed: removed.is_some_and(|fact| fact.value.is_some()),
             banned_until: ban.as_ref().and_then(Fact::time),
             valid_from: revocation.as_ref().and_then(Fact::time),
         })
@@ -58,6 +69,9 @@ impl Account {
     pub fn denies(&self, now: Timestamp) -> Option<Denied> {
         if self.is_deactivated {
             return Some(Denied::Deactivated);
+        }
+        if self.is_removed {
+            return Some(Denied::Removed);
         }
         self.banned_until.filter(|until| *until > now).map(Denied::Banned)
     }
@@ -97,6 +111,24 @@ pub fn denies_token(
 #[must_use]
 pub(crate) fn deactivation(user: &UserKey) -> FactKey {
     FactKey::Record(Table::DEACTIVATED, UserKey::of_app(user.app()), user.id().into())
+}
+
+/// The key of the fact that a user is removed.
+#[must_use]
+pub fn removal(user: &UserKey) -> FactKey {
+    FactKey::Record(Table::REMOVED_USERS, UserKey::of_app(user.app()), user.id().into())
+}
+
+/// The facts that revoke all tokens and invitations of a user up to `now`, and end the user's sessions on all nodes.
+///
+/// Nodes store them in this order, so a device that connects again is refused.
+#[must_use]
+pub fn sign_out(user: &UserKey, now: Timestamp) -> [(FactKey, Option<FactValue>); 2] {
+    let end = FactKey::Record(Table::SESSION_ENDS, UserKey::of_app(user.app()), user.id().into());
+    [
+        (FactKey::TokensBefore(user.clone()), Some(FactValue::Time(now))),
+        (end, Some(FactValue::Text("true".into()))),
+    ]
 }
 
 /// Identifies a token or an invitation without revealing its user.

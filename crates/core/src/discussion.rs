@@ -226,6 +226,23 @@ impl Discussion {
         })
     }
 
+    /// The requests with which a back end or an operator adds or removes members. Each user sends the notice of the change. `cid` is
+    /// its id.
+    ///
+    /// # Errors
+    /// If there would be too many members.
+    pub fn manage(&self, users: &[UserKey], joined: bool, cid: MessageId) -> Result<Requests, Refused> {
+        let users: BTreeSet<_> = users.iter().filter(|user| self.has(user.id()) != joined).collect();
+        if joined && !users.is_empty() && self.members.len() + users.len() > MAX_MEMBERS {
+            return Err(Refused::Full { what: "members", max: MAX_MEMBERS });
+        }
+        let requests = |user: &UserKey| match joined {
+            true => [self.member(user, true), self.notice(user, Notice::Joined, user.id(), cid)],
+            false => [self.notice(user, Notice::Left, user.id(), cid), self.member(user, false)],
+        };
+        Ok(users.into_iter().flat_map(requests).collect())
+    }
+
     fn member(&self, user: &UserKey, joined: bool) -> (UserKey, Request) {
         let (kind, group) = (self.key.kind, self.key.key.id().into());
         (user.clone(), Request::Member { kind, group, joined })

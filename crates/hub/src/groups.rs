@@ -2,6 +2,7 @@
 
 use super::{Hub, NotRegistered};
 use hongyan_core::{
+    discussion::Discussion,
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, Timestamp, UserKey},
     read,
@@ -42,6 +43,28 @@ impl Hub {
     /// If the store cannot be read, or the change was refused.
     pub async fn remove_members(&self, group: &GroupKey, users: Vec<UserKey>) -> Result<(), NotRegistered> {
         self.change(group, self.changing(group, users, false).await?, false).await
+    }
+
+    /// Adds members to a discussion or removes them, and tells its members. Returns the number of members.
+    ///
+    /// # Errors
+    /// If the store cannot be read, or the change was refused. A notice that is refused is no error.
+    pub async fn manage_discussion(
+        &self,
+        discussion: &GroupKey,
+        users: &[UserKey],
+        joined: bool,
+    ) -> Result<usize, NotRegistered> {
+        let current = |key: GroupKey| self.read(move |view| Discussion::read(view, key));
+        let requests = current(discussion.clone()).await?.manage(users, joined, self.new_id())?;
+        let notices: Vec<_> =
+            requests.iter().map(|(_, request)| matches!(request, Request::Send(_))).collect();
+        for (is_notice, answer) in notices.into_iter().zip(self.call_all(requests).await) {
+            if !is_notice {
+                answer?;
+            }
+        }
+        Ok(current(discussion.clone()).await?.members.len())
     }
 
     /// Dismisses a group or closes a chatroom. A later one with the same id has none of its members, settings and messages.

@@ -4,6 +4,7 @@
 //! effects: it hands batches to the store thread, entries to sessions, and frames to links. It never waits for a socket or the
 //! disk. [`Hub`] is the handle for all other modules.
 
+mod accounts;
 mod appender;
 pub mod apps;
 mod calls;

@@ -121,6 +121,26 @@ impl Histogram {
         self.observe(u64::try_from(value.as_micros()).unwrap_or(u64::MAX));
     }
 
+    /// The number of values in each bucket, for [`Self::quantile_since`].
+    pub fn snapshot(&self) -> Vec<u64> {
+        self.buckets.iter().map(|bucket| bucket.load(Relaxed)).collect()
+    }
+
+    /// Estimates a quantile of the values since a snapshot, as Prometheus does. `None` if there are none.
+    pub fn quantile_since(&self, snapshot: &[u64], share: f64) -> Option<u64> {
+        let counts: Vec<_> = self.snapshot().iter().zip(snapshot).map(|(now, then)| now - then).collect();
+        let mut rank = counts.iter().sum::<u64>() as f64 * share;
+        for (index, count) in counts.into_iter().enumerate().filter(|(_, count)| *count > 0) {
+            if rank <= count as f64 {
+                let low = index.checked_sub(1).map_or(0, |before| self.bounds[before]);
+                let high = self.bounds.get(index).copied().unwrap_or(low);
+                return Some(low + ((high - low) as f64 * rank / count as f64) as u64);
+            }
+            rank -= count as f64;
+        }
+        None
+    }
+
     /// The sum of all values.
     pub fn sum(&self) -> u64 {
         self.sum.load(Relaxed)

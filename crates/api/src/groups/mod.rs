@@ -1,6 +1,7 @@
 //! Groups: members and names.
 //!
-//! Calls for unknown groups and users succeed, because existing back ends expect that.
+//! Calls for unknown groups and users succeed, because existing back ends expect that. Given the id of a discussion, a call either
+//! acts on the discussion or fails.
 
 pub(crate) mod joins;
 pub(crate) mod mutes;
@@ -53,9 +54,9 @@ impl Parameters for Announcement {
 
 impl Announcement {
     /// Sends the message, if there is one. The response contains its id.
-    async fn send(self, context: &Context, group: &UserKey) -> Outcome {
+    async fn send(self, context: &Context, group: &GroupKey) -> Outcome {
         let Some((from, message)) = self.0 else { return Ok(Fields::none()) };
-        let sent = message.batch(Kind::Group, from, vec![group.clone()]).send(context).await?;
+        let sent = message.batch(group.kind, from, vec![group.key.clone()]).send(context).await?;
         let uid = sent.get("messageUIDs").ok_or_else(ApiError::internal)?[0]["messageUID"].clone();
         Ok(Fields::none().with("messageUID", uid))
     }
@@ -81,13 +82,14 @@ call! {
 
 impl Create {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let members = context.join(&self.group, &self.users.0, Some(self.name.0), self.max).await?;
-        Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
+        let group = group_key(self.group);
+        let members = context.join(&group, &self.users.0, Some(self.name.0), self.max).await?;
+        Ok(self.announcement.send(&context, &group).await?.with("memberCount", members))
     }
 }
 
 call! {
-    /// Adds members to a group. Creates the group if it does not exist. New members receive messages that are sent from now on, and
+    /// Adds members to a group or discussion. Creates a group if neither exists. New members receive messages that are sent from now on, and
     /// the history contains no earlier ones for them.
     Join("group/join") {
         /// The new members.
@@ -107,14 +109,18 @@ call! {
 
 impl Join {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let members =
-            context.join(&self.group, &self.users.0, self.name.map(|name| name.0), self.max).await?;
-        Ok(self.announcement.send(&context, &self.group).await?.with("memberCount", members))
+        let group = context.group_or_discussion(self.group).await?;
+        let members = if group.kind == Kind::Discussion {
+            context.retry(|| context.hub.manage_discussion(&group, &self.users.0, true)).await?
+        } else {
+            context.join(&group, &self.users.0, self.name.map(|name| name.0), self.max).await?
+        };
+        Ok(self.announcement.send(&context, &group).await?.with("memberCount", members))
     }
 }
 
 call! {
-    /// Removes members from a group. They keep the history of their membership.
+    /// Removes members from a group or discussion. They keep the history of their membership.
     Quit("group/quit") {
         /// The members.
         users: Users<1_000> = "userId",
@@ -128,9 +134,13 @@ call! {
 
 impl Quit {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let sent = self.announcement.send(&context, &self.group).await?;
-        let group = group_key(self.group);
-        context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
+        let group = context.group_or_discussion(self.group).await?;
+        let sent = self.announcement.send(&context, &group).await?;
+        if group.kind == Kind::Discussion {
+            context.retry(|| context.hub.manage_discussion(&group, &self.users.0, false)).await?;
+        } else {
+            context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
+        }
         Ok(sent)
     }
 }
@@ -150,8 +160,8 @@ call! {
 
 impl Dismiss {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let sent = self.announcement.send(&context, &self.group).await?;
-        let group = group_key(self.group);
+        let group = context.only_group(self.group).await?;
+        let sent = self.announcement.send(&context, &group).await?;
         context.retry(|| context.hub.dismiss(&group)).await?;
         Ok(sent)
     }
@@ -173,8 +183,9 @@ call! {
 impl Rename {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let name = Some(FactValue::Text(self.name.0));
-        context.set(vec![(setting(GroupSetting::Name, self.group.clone()), name)]).await?;
-        self.announcement.send(&context, &self.group).await
+        let group = context.only_group(self.group).await?;
+        context.set(vec![(FactKey::Group(GroupSetting::Name, group.clone()), name)]).await?;
+        self.announcement.send(&context, &group).await
     }
 }
 
@@ -202,7 +213,7 @@ impl Parameter for GroupNames {
 }
 
 call! {
-    /// Lists all members of a group.
+    /// Lists all members of a group or discussion.
     Members("group/user/query") {
         /// The group.
         group: UserKey = "groupId",
@@ -212,7 +223,7 @@ call! {
 
 impl Members {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let key = group_key(self.group);
+        let key = context.group_or_discussion(self.group).await?;
         let (members, _) = context.hub.read(move |view| read::members(view, &key, "", usize::MAX)).await?;
         let users: Vec<Value> = members.iter().map(|(id, _)| json!({"id": &**id})).collect();
         Ok(Fields::none().with("users", users))
@@ -253,7 +264,7 @@ impl SetHistory {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let value = self.open.then(|| context.since_now()).flatten();
         let (setting, group) = match self.group.0 {
-            Some(group) => (GroupSetting::OpenHistory, group),
+            Some(group) => (GroupSetting::OpenHistory, context.only_group(group).await?.key),
             None => {
                 let key = &context.app.key;
                 let app = UserKey::new(key, key).map_err(|why| ApiError::bad_id("the app key", why))?;
@@ -273,21 +284,35 @@ pub(crate) const fn setting(which: GroupSetting, group: UserKey) -> FactKey {
 }
 
 impl Context {
+    async fn group_or_discussion(&self, id: UserKey) -> Result<GroupKey, ApiError> {
+        Ok(self.hub.read(move |view| read::group_or_discussion(view, id)).await?)
+    }
+
+    /// The group with this id. Fails for the id of a discussion, on which the call would have no effect.
+    async fn only_group(&self, id: UserKey) -> Result<GroupKey, ApiError> {
+        let group = self.group_or_discussion(id).await?;
+        if group.kind == Kind::Discussion {
+            return Err(ApiError::parameter("groupId", "is a discussion, and this call is only for groups"));
+        }
+        Ok(group)
+    }
+
     /// Adds members to a group, which gets this name if it has none. Returns the number of its members.
     async fn join(
         &self,
-        group: &UserKey,
+        group: &GroupKey,
         users: &[UserKey],
         name: Option<Arc<str>>,
         max: Option<MaxMembers>,
     ) -> Result<usize, ApiError> {
-        let key = group_key(group.clone());
+        let key = group.clone();
         let members =
             self.add_members(&key, users, max.map(|max| max.0 as usize).filter(|max| *max > 0)).await?;
         if let Some(name) = name
             && self.hub.read(move |view| read::group_name(view, &key)).await?.is_none()
         {
-            self.set(vec![(setting(GroupSetting::Name, group.clone()), Some(FactValue::Text(name)))]).await?;
+            self.set(vec![(setting(GroupSetting::Name, group.key.clone()), Some(FactValue::Text(name)))])
+                .await?;
         }
         Ok(members)
     }

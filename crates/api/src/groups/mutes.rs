@@ -1,12 +1,11 @@
-//! Mutes of groups and of their members.
+//! Mutes of groups and discussions, and of their members.
 
-use super::group_key;
 use crate::{
     context::Context,
     settings::{Minutes, PageNumber, ids, page},
 };
 use hongyan_core::{
-    log::{FactValue, GroupSetting, MemberSetting},
+    log::{FactKey, FactValue, GroupSetting, MemberSetting},
     model::{Kind, UserKey},
     read,
 };
@@ -67,7 +66,9 @@ impl MutedMembers {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let (app, now) = (context.app.key.clone(), context.hub.now());
         let muted = match self.group {
-            Some(group) => context.members_with(MemberSetting::Muted, group_key(group)).await?,
+            Some(group) => {
+                context.members_with(MemberSetting::Muted, context.group_or_discussion(group).await?).await?
+            }
             None => context.hub.read(move |view| read::muted_in_all(view, &app, Kind::Group, now)).await?,
         };
         context.until_list(&muted)
@@ -85,7 +86,7 @@ call! {
 
 impl MuteGroups {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Muted, Kind::Group, self.groups.0, context.since_now()).await
+        context.mute_groups(self.groups.0, context.since_now()).await
     }
 }
 
@@ -100,7 +101,7 @@ call! {
 
 impl UnmuteGroups {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.set_groups(GroupSetting::Muted, Kind::Group, self.groups.0, None).await
+        context.mute_groups(self.groups.0, None).await
     }
 }
 
@@ -128,7 +129,8 @@ impl MutedGroups {
         };
         let groups = context.hub.read(move |view| {
             let find = |group: &UserKey| {
-                let muted = read::group_setting(view, &group_key(group.clone()), GroupSetting::Muted)?;
+                let key = read::group_or_discussion(view, group.clone())?;
+                let muted = read::group_setting(view, &key, GroupSetting::Muted)?;
                 Ok(state(group, muted.is_some()))
             };
             groups.0.iter().map(find).collect::<Result<Vec<Value>, _>>()
@@ -150,8 +152,8 @@ call! {
 
 impl Exempt {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let since = context.since_now();
-        context.set_members(MemberSetting::MuteExempt, &group_key(self.group), &self.users.0, since).await
+        let group = context.group_or_discussion(self.group).await?;
+        context.set_members(MemberSetting::MuteExempt, &group, &self.users.0, context.since_now()).await
     }
 }
 
@@ -168,7 +170,8 @@ call! {
 
 impl EndExemption {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        context.set_members(MemberSetting::MuteExempt, &group_key(self.group), &self.users.0, None).await
+        let group = context.group_or_discussion(self.group).await?;
+        context.set_members(MemberSetting::MuteExempt, &group, &self.users.0, None).await
     }
 }
 
@@ -183,16 +186,31 @@ call! {
 
 impl ExemptMembers {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let exempt = context.members_with(MemberSetting::MuteExempt, group_key(self.group)).await?;
+        let group = context.group_or_discussion(self.group).await?;
+        let exempt = context.members_with(MemberSetting::MuteExempt, group).await?;
         Ok(Fields::none().with("userIds", ids(&exempt)))
     }
 }
 
 impl Context {
+    async fn mute_groups(&self, ids: Vec<UserKey>, since: Option<FactValue>) -> Outcome {
+        let mut facts = Vec::new();
+        for id in ids {
+            facts.push((
+                FactKey::Group(GroupSetting::Muted, self.group_or_discussion(id).await?),
+                since.clone(),
+            ));
+        }
+        self.set(facts).await
+    }
+
     /// Mutes users in a group, or in all groups. Without `until`, ends this.
     async fn mute(&self, group: Option<UserKey>, users: Vec<UserKey>, until: Option<FactValue>) -> Outcome {
         match group {
-            Some(group) => self.set_members(MemberSetting::Muted, &group_key(group), &users, until).await,
+            Some(group) => {
+                self.set_members(MemberSetting::Muted, &self.group_or_discussion(group).await?, &users, until)
+                    .await
+            }
             None => self.mute_in_all(Kind::Group, users, until).await,
         }
     }

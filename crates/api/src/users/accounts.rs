@@ -62,11 +62,18 @@ impl Ids {
 }
 
 impl Context {
-    /// Fails if a user is deactivated.
+    /// Fails if a user is deactivated or removed.
     pub(crate) async fn check_active(&self, user: &UserKey) -> Result<(), ApiError> {
         let user = user.clone();
-        if self.hub.read(move |view| Account::read(view, &user)).await?.is_deactivated {
+        let account = self.hub.read(move |view| Account::read(view, &user)).await?;
+        if account.is_deactivated {
             return Err(ApiError::parameter("userId", "is deactivated. Call user/reactivate first"));
+        }
+        if account.is_removed {
+            return Err(ApiError::parameter(
+                "userId",
+                "was removed by an operator. See: hongyan user restore",
+            ));
         }
         Ok(())
     }

@@ -143,7 +143,16 @@ impl FactKey {
         match self {
             Self::Level(level) => *level,
             Self::Group(GroupSetting::Dismissed, _) | Self::Forgotten(_) | Self::Invited(..) => 1,
-            Self::Record(Table::OLD_TOKENS | Table::COPIED_FILES | Table::EARLY_RECALLS, ..) => 3,
+            Self::Record(
+                Table::OLD_TOKENS
+                | Table::COPIED_FILES
+                | Table::EARLY_RECALLS
+                | Table::REMOVED_USERS
+                | Table::SESSION_ENDS
+                | Table::CONSOLE_LOGINS
+                | Table::AUDIT,
+                ..,
+            ) => 3,
             Self::Record(..) => 2,
             Self::Banned(_)
             | Self::TokensBefore(_)

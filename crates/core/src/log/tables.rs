@@ -97,6 +97,14 @@ tables! {
     COPIED_FILES = 131, Data::Personal("copiedFiles");
     /// Recalls of messages that have not been imported yet. The owner is the cluster. The name is a hash of old id, conversation and sender.
     EARLY_RECALLS = 132, Data::Shared;
+    /// Users whom an operator has removed. The owner is the app, and the name is the user's id.
+    REMOVED_USERS = 140, Data::Shared;
+    /// Each write makes the devices of a user connect again. The owner is the app, and the name is the user's id.
+    SESSION_ENDS = 141, Data::Shared;
+    /// The logins and links of the console. The owner is the cluster, and the name is the hash of the secret.
+    CONSOLE_LOGINS = 142, Data::Shared;
+    /// The audit log. The owner is the cluster, and the names sort from the newest entry to the oldest.
+    AUDIT = 143, Data::Shared;
 }
 
 impl Table {

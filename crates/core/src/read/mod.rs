@@ -22,6 +22,7 @@ pub mod permissions;
 pub mod records;
 mod rows;
 mod search;
+mod sent;
 mod shown;
 mod summaries;
 mod times;
@@ -40,8 +41,8 @@ pub use directory::{Profile, banned, blocks, cluster, profile, users};
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, classes, dismissed,
-    group_name, group_setting, groups_with, invitations, is_muted, member_setting, members, members_with,
-    muted_in_all, readers, settings, valid_facts,
+    group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted, member_setting,
+    members, members_with, muted_in_all, readers, settings, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};
@@ -49,6 +50,7 @@ pub use memberships::{
     Joined, Memberships, Named, RECENTLY_LEFT, access, groups, groups_after, is_banned, readable, room_access,
 };
 pub use search::readable_groups;
+pub use sent::{SentPage, sent_by};
 pub use shown::Shown;
 pub use summaries::{all_summaries, marks};
 pub use times::direction_at;

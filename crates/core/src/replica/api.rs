@@ -189,7 +189,7 @@ pub enum Kick {
 impl From<Denied> for Kick {
     fn from(why: Denied) -> Self {
         match why {
-            Denied::Deactivated => Self::Banned(Timestamp::MAX),
+            Denied::Deactivated | Denied::Removed => Self::Banned(Timestamp::MAX),
             Denied::Banned(until) => Self::Banned(until),
             Denied::Revoked => Self::TokenRevoked,
         }

@@ -68,6 +68,9 @@ impl Replica {
                     self.streams.erased(turn.steady, user, fact.at);
                 }
             }
+            FactKey::Record(Table::SESSION_ENDS, app, id) => {
+                self.sessions.kick(turn, UserId::in_app(app.app(), id), Kick::Stale);
+            }
             FactKey::Record(Table::APPS, owner, name) if author != self.options.node => {
                 self.app_changed(if *owner == UserKey::of_cluster() { name } else { owner.app() });
             }

@@ -14,7 +14,10 @@ use crate::{
 /// Whether an item is a revocation: a fact that ends somebody's access, or deletes a file or an hourly log.
 pub(super) fn is_revocation(body: &Body) -> bool {
     ends_access(body)
-        || matches!(body, Body::Fact(FactKey::Record(Table::FILES, ..), Fact { value: None, .. }))
+        || matches!(
+            body,
+            Body::Fact(FactKey::Record(Table::FILES | Table::CONSOLE_LOGINS, ..), Fact { value: None, .. })
+        )
         || matches!(body, Body::Fact(FactKey::Record(Table::DELETED_LOGS, ..), _))
 }
 
@@ -25,9 +28,14 @@ pub(super) fn ends_access(body: &Body) -> bool {
         FactKey::Banned(_)
         | FactKey::TokensBefore(_)
         | FactKey::Member(MemberSetting::Banned, ..)
-        | FactKey::Record(Table::ERASURES | Table::DEACTIVATED | Table::SIGN_OUTS, ..) => {
-            fact.value.is_some()
-        }
+        | FactKey::Record(
+            Table::ERASURES
+            | Table::DEACTIVATED
+            | Table::REMOVED_USERS
+            | Table::SESSION_ENDS
+            | Table::SIGN_OUTS,
+            ..,
+        ) => fact.value.is_some(),
         FactKey::Record(Table::APPS, ..) => true,
         _ => false,
     }

@@ -9,6 +9,7 @@ use crate::{
     session::Session,
 };
 use hongyan_core::{
+    account,
     discussion::{self, Change, Discussion},
     log::{ConversationSetting, FactKey, FactValue, GroupKey, GroupSetting},
     model::{Conversation, Kind, MessageId, Timestamp, UserId, UserKey},
@@ -369,6 +370,12 @@ pub(crate) async fn find(session: Arc<Session>, text: Arc<str>, from: FindFrom, 
         return Err(ClientError::new(Code::NotAllowed, why));
     }
     let app = session.client.user.app().to_owned();
-    let found = session.hub.read(move |view| read::find_users(view, &app, text.trim(), from, limit));
+    let found = session.hub.read(move |view| {
+        let mut page = read::find_users(view, &app, text.trim(), from, limit)?;
+        let removals: Vec<_> = page.users.iter().map(|(user, _)| account::removal(user)).collect();
+        let mut removals = view.store.facts_of(&removals)?.into_iter();
+        page.users.retain(|_| removals.next().flatten().is_none_or(|fact| fact.value.is_none()));
+        Ok(page)
+    });
     Ok(Response::Found(found.await?))
 }

@@ -135,7 +135,7 @@ impl Session {
         match self.hub.read(move |view| account::denies_token(view, &user, issued, now)).await? {
             None => Ok(()),
             Some(why @ Denied::Revoked) => Err(ClientError::new(Code::TokenExpired, why.to_string())),
-            Some(why @ (Denied::Banned(_) | Denied::Deactivated)) => {
+            Some(why @ (Denied::Banned(_) | Denied::Deactivated | Denied::Removed)) => {
                 Err(ClientError::new(Code::Banned, why.to_string()))
             }
         }

@@ -62,7 +62,7 @@ impl Files {
         match self.hub.read(move |view| account::denies_token(view, &user, issued, now)).await? {
             None => Ok(claims),
             Some(why @ Denied::Revoked) => Err(FileError::new(Code::BadToken, why.to_string())),
-            Some(Denied::Banned(_) | Denied::Deactivated) => {
+            Some(Denied::Banned(_) | Denied::Deactivated | Denied::Removed) => {
                 Err(FileError::new(Code::Banned, "the user is banned"))
             }
         }

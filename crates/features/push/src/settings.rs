@@ -11,7 +11,7 @@ use hongyan_core::{
 
 /// What restricts a user's notifications at one time.
 pub(super) struct Restrictions {
-    /// Also if the user is deactivated.
+    /// Also if the user is deactivated or removed.
     banned: bool,
     /// The level of the quiet hours. [`Level::Unset`] outside of them.
     quiet: Level,

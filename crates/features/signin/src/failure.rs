@@ -13,7 +13,8 @@ use serde_json::json;
 
 /// Why a request has failed. It is sent between nodes, so add new variants at the end.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub(super) enum Reason {
+#[expect(missing_docs, reason = "`docs/sign-in.md` explains each code")]
+pub enum Reason {
     BadRequest,
     InvitationInvalid,
     InvitationExpired,
@@ -79,17 +80,20 @@ impl Reason {
 /// A reason and its explanation, which contains no secret.
 #[derive(Clone, Debug, Serialize, Deserialize, thiserror::Error)]
 #[error("{message}")]
-pub(super) struct Failure {
+pub struct Failure {
+    /// The reason.
     pub reason: Reason,
+    /// The explanation.
     pub message: String,
 }
 
 impl Failure {
-    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
+    pub(crate) fn new(reason: Reason, message: impl Into<String>) -> Self {
         Self { reason, message: message.into() }
     }
 
     /// Whether the operator has to act. The explanation is then for the log.
+    #[must_use]
     pub const fn concerns_provider(&self) -> bool {
         matches!(self.reason, Reason::ProviderUnreachable | Reason::ProviderFailed)
     }

@@ -16,7 +16,7 @@ const EMAIL: &str = "email";
 const VERIFIED: &str = "email_verified";
 
 /// What a provider says about a person.
-pub(super) struct Claims(pub Map<String, Value>);
+pub struct Claims(pub(super) Map<String, Value>);
 
 /// A person whom the settings admit.
 pub(super) struct Identity {
@@ -27,7 +27,7 @@ pub(super) struct Identity {
 
 impl Claims {
     /// Adds the claims of the UserInfo endpoint.
-    pub fn add(&mut self, more: Map<String, Value>) {
+    pub(super) fn add(&mut self, more: Map<String, Value>) {
         if more.get(EMAIL).is_some_and(|email| self.0.get(EMAIL) != Some(email)) {
             self.0.remove(VERIFIED);
         }
@@ -58,12 +58,15 @@ impl Claims {
     }
 
     /// The value of a claim that has exactly one.
-    fn text(&self, name: &str) -> Option<String> {
+    #[must_use]
+    pub fn text(&self, name: &str) -> Option<String> {
         let [text] = <[String; 1]>::try_from(self.values(name)).ok()?;
         (!text.trim().is_empty()).then_some(text)
     }
 
-    fn matches(&self, rule: &Rule<'_>) -> bool {
+    /// Whether a rule admits this person.
+    #[must_use]
+    pub fn matches(&self, rule: &Rule<'_>) -> bool {
         match *rule {
             Rule::Everybody => true,
             Rule::Domain(claim, domain) => self.values(claim).iter().any(|address| {
@@ -75,7 +78,7 @@ impl Claims {
     }
 
     /// The user of the app with the key `app`.
-    pub fn identity(&self, app: &str, oidc: &Oidc) -> Result<Identity, Failure> {
+    pub(super) fn identity(&self, app: &str, oidc: &Oidc) -> Result<Identity, Failure> {
         let refusal = |why: String| Failure::new(Reason::NotAdmitted, why);
         let rules = || oidc.allow.iter().filter_map(|rule| Rule::parse(rule));
         if !rules().any(|rule| self.matches(&rule)) {
@@ -99,12 +102,13 @@ impl Claims {
     }
 
     /// The name of a new user for whom the provider has none.
-    pub fn substitute_name(&self, user: &UserKey) -> Arc<str> {
+    pub(super) fn substitute_name(&self, user: &UserKey) -> Arc<str> {
         self.text("preferred_username").map_or_else(|| user.id().into(), |name| display_name(&name))
     }
 
     /// The names of the claims, without their values.
-    fn overview(&self) -> String {
+    #[must_use]
+    pub fn overview(&self) -> String {
         let names: Vec<_> = self.0.keys().map(String::as_str).collect();
         let is_unverified = self.0.contains_key(EMAIL) && self.get(EMAIL).is_none();
         let note = if is_unverified {

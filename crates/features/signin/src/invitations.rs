@@ -4,7 +4,7 @@
 //! Of the nodes that are linked, rendezvous hashing selects the one that writes this record, so two browsers cannot both be first.
 
 use super::{
-    SignIn, Via, digest,
+    MAX_NAME, SignIn, Via, digest,
     failure::{Failure, Reason},
     hash,
 };
@@ -29,6 +29,9 @@ const TIMEOUT: Duration = Duration::from_secs(3);
 /// For this many microseconds, the browser that has used an invitation can repeat its request.
 const REPEAT_US: u64 = 600_000_000;
 
+/// Longest validity of an invitation, in seconds: 90 days.
+pub const MAX_VALIDITY: u64 = 90 * 86_400;
+
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 struct Use {
     /// The hash of the browser's key.
@@ -37,12 +40,24 @@ struct Use {
     at: Timestamp,
 }
 
-/// Creates an invitation.
+/// Creates the link of an invitation.
 ///
+/// * `base`: the address of the chat page.
 /// * `secret`: that of the user's app.
 #[must_use]
-pub fn issue(secret: &str, user: UserKey, issued: Timestamp, expires: Timestamp) -> String {
-    token::issue(&signing_key(secret), &Claims { user, issued, expires: Some(expires) })
+pub fn link(base: &str, secret: &str, user: UserKey, issued: Timestamp, expires: Timestamp) -> String {
+    let invitation = token::issue(&signing_key(secret), &Claims { user, issued, expires: Some(expires) });
+    // Browsers do not send the fragment, so it is in no access log.
+    format!("{base}/#invite={invitation}")
+}
+
+/// Checks the name of an invited user.
+///
+/// # Errors
+/// The end of a sentence that begins with the name of the field.
+pub fn check_name(name: &str) -> Result<(), String> {
+    let is_valid = !name.trim().is_empty() && name.len() <= MAX_NAME && !name.chars().any(char::is_control);
+    if is_valid { Ok(()) } else { Err(format!("must be 1 to {MAX_NAME} bytes without control characters")) }
 }
 
 fn signing_key(secret: &str) -> Arc<str> {
@@ -145,6 +160,18 @@ impl SignIn {
             return Ok(());
         }
         Err(Failure::new(Reason::InvitationUsed, "the invitation has been used"))
+    }
+
+    /// Uses up another kind of link that works once. Returns whether this was its first use in the cluster.
+    ///
+    /// * `id`: a hash of the link.
+    /// * `attempt`: a random text.
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn use_once(&self, id: u128, attempt: &str) -> Result<bool, Failure> {
+        let wanted = Use { browser: browser(attempt), at: self.hub.now() };
+        Ok(self.enter(id, wanted.clone()).await? == wanted)
     }
 
     /// Lets the responsible node record a use. Returns the first.

@@ -20,9 +20,11 @@ mod routes;
 mod sign_outs;
 
 pub use devices::{Device, Login, Via};
+pub use failure::{Failure, Reason};
+pub use identity::Claims as PersonClaims;
+pub use oidc::Callback;
 pub use sign_outs::SignOuts;
 
-use failure::{Failure, Reason};
 use hongyan_config::Config;
 use hongyan_core::{
     account::{Account, Denied, token_digest as digest},
@@ -111,7 +113,7 @@ impl SignIn {
         }
     }
 
-    /// Refuses users who are banned or deactivated.
+    /// Refuses users who are banned, deactivated or removed.
     async fn account(&self, user: &UserKey) -> Result<Known, Failure> {
         let (user, now) = (user.clone(), self.hub.now());
         let read = self.hub.read(move |view| {
@@ -129,7 +131,9 @@ impl SignIn {
         });
         match read.await? {
             (known, None) => Ok(known),
-            (_, Some(why @ Denied::Deactivated)) => Err(Failure::new(Reason::Deactivated, why.to_string())),
+            (_, Some(why @ (Denied::Deactivated | Denied::Removed))) => {
+                Err(Failure::new(Reason::Deactivated, why.to_string()))
+            }
             (_, Some(why @ (Denied::Banned(_) | Denied::Revoked))) => {
                 Err(Failure::new(Reason::Banned, why.to_string()))
             }

@@ -9,7 +9,7 @@ use super::{
     identity::{Claims, Identity},
 };
 use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
-use hongyan_config::BaseUrl;
+use hongyan_config::{BaseUrl, sign_in::Oidc};
 use hongyan_core::{
     model::{Timestamp, UserKey},
     signature::Purpose,
@@ -36,7 +36,7 @@ pub(super) struct Begin {
 
 /// The provider has sent the browser back.
 #[derive(Deserialize)]
-pub(super) struct Callback {
+pub struct Callback {
     flow: String,
     state: String,
     code: String,
@@ -50,6 +50,22 @@ struct Flow {
     redirect_uri: String,
     expires: Timestamp,
     random: [u8; 16],
+}
+
+impl Callback {
+    fn flow(&self) -> Result<Flow, Failure> {
+        let bytes = URL_SAFE_NO_PAD.decode(&self.flow).map_err(|_| expired())?;
+        serde_json::from_slice(&bytes).map_err(|_| expired())
+    }
+}
+
+fn expired() -> Failure {
+    Failure::new(Reason::Expired, "the sign-in has expired, or was begun in another browser")
+}
+
+/// Takes the place of an app's secret for the console. No app can have it, so the flows of users and administrators cannot be exchanged.
+fn administrators_secret(oidc: &Oidc) -> Secret {
+    format!("hongyan-console\0{}", oidc.client_secret).as_str().into()
 }
 
 fn attempt(secret: &Secret, flow: &str, redirect_uri: &str) -> Attempt {
@@ -77,6 +93,37 @@ impl SignIn {
     /// The address at the provider, and the flow.
     pub(super) async fn begin(&self, begin: Begin) -> Result<(String, String), Failure> {
         let app = self.app(&begin.app)?;
+        self.authorize(&app.oidc, &app.secret, begin).await
+    }
+
+    /// Begins the sign-in of an administrator. Returns the address at the provider, and the flow.
+    ///
+    /// # Errors
+    /// If `redirect_uri` is invalid, or the provider cannot be used.
+    pub async fn begin_administrator(
+        &self,
+        oidc: &Oidc,
+        redirect_uri: String,
+    ) -> Result<(String, String), Failure> {
+        // After a sign-out, the next person at this browser must not get in with the provider's session.
+        let begin = Begin { app: String::new(), redirect_uri, again: true };
+        self.authorize(oidc, &administrators_secret(oidc), begin).await
+    }
+
+    /// Finishes the sign-in of an administrator. The caller decides whether the claims admit this person.
+    ///
+    /// # Errors
+    /// If the sign-in has expired, or the provider does not confirm it.
+    pub async fn finish_administrator(&self, oidc: &Oidc, callback: Callback) -> Result<Claims, Failure> {
+        self.claims(oidc, &[&administrators_secret(oidc)], callback).await.map(|(claims, _)| claims)
+    }
+
+    async fn authorize(
+        &self,
+        oidc: &Oidc,
+        secret: &Secret,
+        begin: Begin,
+    ) -> Result<(String, String), Failure> {
         if BaseUrl::parse(&begin.redirect_uri).is_none() {
             return Err(Failure::new(
                 Reason::BadRequest,
@@ -88,8 +135,32 @@ impl SignIn {
         let expires = self.hub.now().plus(FLOW_US);
         let flow = Flow { app: begin.app, redirect_uri: begin.redirect_uri, expires, random };
         let text = URL_SAFE_NO_PAD.encode(json!(flow).to_string());
-        let attempt = attempt(&app.secret, &text, &flow.redirect_uri);
-        Ok((self.providers.authorization_url(app.oidc.registration(), attempt, begin.again).await?, text))
+        let attempt = attempt(secret, &text, &flow.redirect_uri);
+        Ok((self.providers.authorization_url(oidc.registration(), attempt, begin.again).await?, text))
+    }
+
+    /// Exchanges the code. Returns the claims, and why those of the UserInfo endpoint are missing.
+    async fn claims(
+        &self,
+        oidc: &Oidc,
+        secrets: &[&Secret],
+        callback: Callback,
+    ) -> Result<(Claims, Option<hongyan_oidc::Error>), Failure> {
+        let flow = callback.flow()?;
+        let attempt = secrets
+            .iter()
+            .map(|secret| attempt(secret, &callback.flow, &flow.redirect_uri))
+            .find(|attempt| attempt.state.as_bytes().ct_eq(callback.state.as_bytes()).into());
+        let is_valid = flow.expires > self.hub.now() && callback.iss.is_none_or(|iss| iss == oidc.issuer);
+        let attempt = attempt.filter(|_| is_valid).ok_or_else(expired)?;
+
+        let person = self.providers.person(oidc.registration(), attempt, callback.code).await?;
+        let mut claims = Claims(person.id_token);
+        let incomplete = person.user_info.map(|more| claims.add(more)).err();
+        if let Some(error) = &incomplete {
+            tracing::warn!(app = flow.app, %error, "a sign-in has only the claims of the ID token");
+        }
+        Ok((claims, incomplete))
     }
 
     /// Exchanges the code, registers the user, and returns a token.
@@ -98,24 +169,9 @@ impl SignIn {
         callback: Callback,
         label: String,
     ) -> Result<(UserKey, String), Failure> {
-        let expired =
-            || Failure::new(Reason::Expired, "the sign-in has expired, or was begun in another browser");
-        let bytes = URL_SAFE_NO_PAD.decode(&callback.flow).map_err(|_| expired())?;
-        let flow: Flow = serde_json::from_slice(&bytes).map_err(|_| expired())?;
-        let app = self.app(&flow.app)?;
-        let attempt = app
-            .secrets()
-            .map(|secret| attempt(secret, &callback.flow, &flow.redirect_uri))
-            .find(|attempt| attempt.state.as_bytes().ct_eq(callback.state.as_bytes()).into());
-        let is_valid = flow.expires > self.hub.now() && callback.iss.is_none_or(|iss| iss == app.oidc.issuer);
-        let attempt = attempt.filter(|_| is_valid).ok_or_else(expired)?;
-
-        let person = self.providers.person(app.oidc.registration(), attempt, callback.code).await?;
-        let mut claims = Claims(person.id_token);
-        let incomplete = person.user_info.map(|more| claims.add(more)).err();
-        if let Some(error) = &incomplete {
-            tracing::warn!(app = &*app.key, %error, "a sign-in has only the claims of the ID token");
-        }
+        let app = self.app(&callback.flow()?.app)?;
+        let secrets: Vec<_> = app.secrets().collect();
+        let (claims, incomplete) = self.claims(&app.oidc, &secrets, callback).await?;
         let Identity { user, name, portrait } = claims.identity(&app.key, &app.oidc).map_err(|refusal| {
             tracing::info!(app = &*app.key, reason = %refusal, "a sign-in was refused");
             incomplete.map_or(refusal, Failure::from)

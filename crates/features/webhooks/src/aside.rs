@@ -174,7 +174,10 @@ impl Webhooks {
     }
 
     /// Sends an event that is set aside, and removes it if the receiver accepts it. Returns whether there is such an event.
-    pub(super) async fn send_again(&self, app: &str, name: &str) -> Result<bool, String> {
+    ///
+    /// # Errors
+    /// Why it is still set aside.
+    pub async fn send_again(&self, app: &str, name: &str) -> Result<bool, String> {
         let (owner, of) = (UserKey::of_app(app), name.to_owned());
         let lists = self.lists(app);
         let found = self.hub.read(move |view| load(view, &owner, &of, lists)).await;
@@ -186,7 +189,10 @@ impl Webhooks {
     }
 
     /// Removes an event that is set aside. Returns whether there was one.
-    pub(super) async fn discard(&self, app: &str, name: &str) -> Result<bool, String> {
+    ///
+    /// # Errors
+    /// If the store fails.
+    pub async fn discard(&self, app: &str, name: &str) -> Result<bool, String> {
         let owner = UserKey::of_app(app);
         let record = self.hub.record::<SetAside>(Table::EVENTS_SET_ASIDE, &owner, name).await;
         if record.map_err(|error| error.to_string())?.is_none() {
@@ -197,7 +203,10 @@ impl Webhooks {
     }
 
     /// Up to `limit` events that are set aside, by app and time. `after`: the app and the id of the last one of the previous page.
-    pub(super) async fn list(
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub async fn list(
         &self,
         after: Option<(String, String)>,
         limit: usize,

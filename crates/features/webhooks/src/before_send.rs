@@ -100,7 +100,22 @@ impl Webhooks {
         class: &str,
         text: &str,
     ) -> Result<Arc<str>, Rejected> {
-        let mut message = Outgoing {
+        let mut message = self.text_message(conversation, class, text);
+        self.before_send(from, address, &mut message).await?;
+        let content = hongyan_core::model::json::parse(message.content.json()).unwrap_or_default();
+        let why =
+            "the application's server has replaced the text, but not with JSON whose field content is a text";
+        content["content"].as_str().map(Arc::from).ok_or_else(|| Rejected::Refused(why.into()))
+    }
+
+    /// A message whose content is `{"content":TEXT}`.
+    pub(super) fn text_message(
+        &self,
+        conversation: Option<&Conversation>,
+        class: &str,
+        text: &str,
+    ) -> Outgoing {
+        Outgoing {
             cid: self.hub.new_id(),
             kind: conversation.map_or(Kind::Private, |of| of.kind),
             to: conversation.map(|of| of.target.clone()).unwrap_or_default(),
@@ -113,23 +128,21 @@ impl Webhooks {
             check_allowed: true,
             again: false,
             follows: None,
-        };
-        self.before_send(from, address, &mut message).await?;
-        let content = hongyan_core::model::json::parse(message.content.json()).unwrap_or_default();
-        let why =
-            "the application's server has replaced the text, but not with JSON whose field content is a text";
-        content["content"].as_str().map(Arc::from).ok_or_else(|| Rejected::Refused(why.into()))
+        }
     }
 
-    async fn ask(&self, app: &App, payload: &Payload) -> Result<Answer, Failure> {
+    pub(super) async fn ask(&self, app: &App, payload: &Payload) -> Result<Answer, Failure> {
         let (timeout, started) = (app.webhooks.before_send_timeout, Instant::now());
         let max_body = Answer::max_bytes(self.max_content);
         let request = request::build(app, Hook::BeforeSend, payload, self.hub.now())?;
-        let mut response = self.client.send(request, timeout, max_body).await;
+        let mut response = self.client(app, Hook::BeforeSend).send(request, timeout, max_body).await;
         if matches!(response, Err(Error::Transport(_))) {
             // The receiver may have closed an idle connection at the same moment.
             let request = request::build(app, Hook::BeforeSend, payload, self.hub.now())?;
-            response = self.client.send(request, timeout.saturating_sub(started.elapsed()), max_body).await;
+            response = self
+                .client(app, Hook::BeforeSend)
+                .send(request, timeout.saturating_sub(started.elapsed()), max_body)
+                .await;
         }
         let response = response.map_err(Failure::new)?;
         Failure::check(response.status())?;

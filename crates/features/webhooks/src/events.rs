@@ -105,7 +105,7 @@ pub(super) fn stored(item: &Item, lists: Lists) -> Payload {
     of_message(item.concerned().message, item.message(), lists)
 }
 
-fn of_message(id: MessageId, message: Option<&Message>, lists: Lists) -> Payload {
+pub(super) fn of_message(id: MessageId, message: Option<&Message>, lists: Lists) -> Payload {
     let body = message.map(|message| message_form(id, message, lists)).unwrap_or_default();
     Payload { id: format!("msg_{id}{}", message.map(suffix).unwrap_or_default()), body: body.into() }
 }

@@ -7,7 +7,7 @@
 //! | `aside`, `erasure` | events that a receiver keeps refusing, and their removal with their user |
 //! | `presence` | events of sessions, including those of lost nodes |
 //! | `before_send`, `answer` | the check of a message |
-//! | `status` | what operators see |
+//! | `status`, `trial` | what operators see, and their test requests |
 //!
 //! The log is the queue of `messages`. The events of `presence` and `rooms` wait in memory.
 
@@ -22,6 +22,7 @@ mod metrics;
 mod presence;
 mod request;
 mod status;
+mod trial;
 
 pub use aside::{Listed, Outcome};
 use hongyan_config::webhooks::{Hook, Lists};
@@ -33,7 +34,7 @@ use hongyan_config::Config;
 use hongyan_http::{Client, Options};
 use hongyan_hub::{
     Hub,
-    apps::{Apps, SharedApps},
+    apps::{App, Apps, SharedApps},
     follow::{self, Begin},
     peer_calls::PeerCalls,
 };
@@ -62,6 +63,8 @@ pub struct Webhooks {
     apps: SharedApps,
     calls: PeerCalls,
     client: Client,
+    /// For `webhooks.guarded`.
+    guarded_client: Client,
     /// `limits.content`.
     max_content: usize,
     endpoints: Mutex<BTreeMap<Key, Arc<Endpoint>>>,
@@ -83,6 +86,7 @@ impl Webhooks {
             apps: apps.clone(),
             calls: calls.clone(),
             client: Client::new(Options { use_proxy: true, ..Options::default() }),
+            guarded_client: Client::new(guard(config)),
             max_content: config.limits.content,
             endpoints: Mutex::default(),
             set_aside: Mutex::default(),
@@ -130,6 +134,10 @@ impl Webhooks {
     #[must_use]
     pub fn has(&self, app: &str, hook: Hook) -> bool {
         self.apps.now().get(app).is_some_and(|app| app.webhooks.url(hook).is_some())
+    }
+
+    fn client(&self, app: &App, hook: Hook) -> &Client {
+        if app.webhooks.guarded.contains(&hook) { &self.guarded_client } else { &self.client }
     }
 
     fn lists(&self, app: &str) -> Lists {
@@ -214,6 +222,17 @@ impl Webhooks {
             };
             running.insert(key, (is_on, task));
         }
+    }
+}
+
+/// The address guard for the webhooks in `webhooks.guarded`.
+#[must_use]
+pub fn guard(config: &Config) -> Options {
+    Options {
+        public_only: true,
+        allow_hosts: config.console.allow_hosts.clone(),
+        use_proxy: true,
+        ..Options::default()
     }
 }
 

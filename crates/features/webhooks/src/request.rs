@@ -104,7 +104,7 @@ impl Webhooks {
         let apps = self.apps.now();
         let app = apps.get(app).ok_or_else(|| Failure::new("the app does not exist"))?;
         let request = build(app, hook, payload, self.hub.now())?.map(hongyan_http::full);
-        let result = match self.client.stream(request, app.webhooks.timeout).await {
+        let result = match self.client(app, hook).stream(request, app.webhooks.timeout).await {
             Ok(response) => {
                 let status = response.status();
                 let body = Limited::new(response.into_body(), IGNORED_BYTES).collect();

@@ -26,6 +26,8 @@ const MAX_PREVIOUS: usize = 8;
 /// Longest wait for the end of an overlap without a look at the clock, which can be set meanwhile.
 const CLOCK_INTERVAL: Duration = Duration::from_secs(60);
 
+const UNKNOWN: &str = "this node has no app with this key. List them with: hongyan app list";
+
 /// A change of an app. It has no `Debug`, because it can contain secrets.
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "snake_case")]
@@ -93,6 +95,17 @@ impl ClusterApps {
         let state = self.state.lock();
         let keys = state.configured.iter().map(|app| &app.key).chain(state.stored.keys());
         (keys.cloned().collect(), state.stored.values().flatten().map(|stored| stored.app.clone()).collect())
+    }
+
+    /// All apps that this node uses, each with whether the cluster stores it. Sorted by key.
+    #[must_use]
+    pub fn all(&self) -> Vec<(config::App, bool)> {
+        let state = self.state.lock();
+        let configured = state.configured.iter().filter(|app| !state.stored.contains_key(&app.key));
+        let stored = state.stored.values().flatten().map(|stored| (stored.app.clone(), true));
+        let mut all: Vec<_> = configured.map(|app| (app.clone(), false)).chain(stored).collect();
+        all.sort_by(|(a, _), (b, _)| a.key.cmp(&b.key));
+        all
     }
 
     /// Reads the apps. `replace` gets all apps now, and after each change.
@@ -196,10 +209,45 @@ impl ClusterApps {
     /// # Errors
     /// If the change is invalid, or cannot be stored.
     pub async fn change(&self, key: &str, change: Change) -> anyhow::Result<()> {
+        self.store(key, || Ok(Some(change))).await
+    }
+
+    /// Lets `edit` change some settings of an app. No other change at this node comes between its read and its write.
+    ///
+    /// # Errors
+    /// That of `edit`, and those of [`Self::change`].
+    pub async fn edit(
+        &self,
+        key: &str,
+        edit: impl FnOnce(&mut config::App) -> anyhow::Result<()>,
+    ) -> anyhow::Result<()> {
+        let change = || {
+            let (old, _) = self.all().into_iter().find(|(app, _)| app.key == key).context(UNKNOWN)?;
+            let mut new = old.clone();
+            edit(&mut new)?;
+            let has_settings =
+                config::App { name: old.name.clone(), disabled: old.disabled, ..new.clone() } != old;
+            let update = Change::Update {
+                name: (new.name != old.name).then(|| new.name.clone()),
+                disabled: (new.disabled != old.disabled).then_some(new.disabled),
+                settings: has_settings.then(|| Box::new(new.clone())),
+            };
+            Ok((new != old).then_some(update))
+        };
+        self.store(key, change).await
+    }
+
+    /// Reads the latest apps, then stores the result of `change`, if it has one.
+    async fn store(
+        &self,
+        key: &str,
+        change: impl FnOnce() -> anyhow::Result<Option<Change>>,
+    ) -> anyhow::Result<()> {
         ensure!(!self.hub.is_suspended(), "the node cannot write to its store. See: hongyan status");
         ensure!(self.hub.is_ready(), "the node is starting. Try again in a moment");
         let _updating = self.updating.lock().await;
         self.load().await?;
+        let Some(change) = change()? else { return Ok(()) };
         let changed = self.changed(key, change)?;
         if let Some((field, why)) =
             changed.as_ref().and_then(|stored| stored.app.problems().into_iter().next())
@@ -225,9 +273,7 @@ impl ClusterApps {
             Some(stored) => {
                 stored.clone().context("this node cannot decrypt the app. Check its store.key_file")
             }
-            None => configured
-                .map(|app| Stored::new(app.clone(), Timestamp::ZERO))
-                .context("this node has no app with this key. List them with: hongyan app list"),
+            None => configured.map(|app| Stored::new(app.clone(), Timestamp::ZERO)).context(UNKNOWN),
         };
         let mut stored = match change {
             Change::Create(app) => {

@@ -19,7 +19,7 @@ mod multipart;
 pub mod objects;
 pub mod parameter;
 pub mod params;
-mod rate;
+pub mod rate;
 pub mod reference;
 pub mod reply;
 pub mod routes;

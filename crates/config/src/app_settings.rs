@@ -1,0 +1,273 @@
+//! The settings of an app by name, such as `webhooks.messages`. `[[apps]]`, `hongyan app set` and the console all use this table.
+
+use crate::{App, keys::similar, typed::unquoted, webhooks::Hook};
+use toml::{Table, Value};
+
+/// The type of a setting.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Type {
+    /// A text.
+    Text,
+    /// `true` or `false`.
+    Flag,
+    /// A number of seconds.
+    Number,
+    /// A list of texts.
+    List,
+    /// Texts by name.
+    Table,
+    /// One of these words.
+    Choice(&'static [&'static str]),
+}
+
+/// A setting of an app.
+#[derive(Debug)]
+pub struct AppSetting {
+    /// Its full name.
+    pub name: &'static str,
+    /// The type of its values.
+    pub kind: Type,
+}
+
+const fn setting(name: &'static str, kind: Type) -> AppSetting {
+    AppSetting { name, kind }
+}
+
+/// All settings except the key and the secret.
+pub static SETTINGS: &[AppSetting] = &[
+    setting("name", Type::Text),
+    setting("disabled", Type::Flag),
+    setting("profile.name", Type::Flag),
+    setting("profile.portrait", Type::Flag),
+    setting("webhooks.messages", Type::Text),
+    setting("webhooks.presence", Type::Text),
+    setting("webhooks.rooms", Type::Text),
+    setting("webhooks.before_send", Type::Text),
+    setting("webhooks.before_send_timeout", Type::Number),
+    setting("webhooks.before_send_failure", Type::Choice(&["pass", "refuse"])),
+    setting("webhooks.before_send_texts", Type::Flag),
+    setting("webhooks.server_messages", Type::Flag),
+    setting("webhooks.timeout", Type::Number),
+    setting("webhooks.headers", Type::Table),
+    setting("webhooks.lists", Type::Choice(&["repeated", "brackets"])),
+    setting("webhooks.guarded", Type::List),
+    setting("oidc.issuer", Type::Text),
+    setting("oidc.client_id", Type::Text),
+    setting("oidc.client_secret", Type::Text),
+    setting("oidc.label", Type::Text),
+    setting("oidc.scopes", Type::List),
+    setting("oidc.allow", Type::List),
+    setting("oidc.register", Type::Flag),
+    setting("oidc.user_claim", Type::Text),
+    setting("oidc.name_claim", Type::Text),
+    setting("oidc.picture_claim", Type::Text),
+];
+
+impl Type {
+    /// The value in this type, if its meaning is clear. Otherwise, the value itself.
+    fn normalised(self, value: Value) -> Value {
+        let typed = match (self, &value) {
+            (Self::Text, Value::Integer(number)) => Some(Value::String(number.to_string())),
+            (Self::Flag, Value::String(text)) => {
+                unquoted(text).to_ascii_lowercase().parse().ok().map(Value::Boolean)
+            }
+            (Self::Number, Value::String(text)) => unquoted(text).parse().ok().map(Value::Float),
+            (Self::Choice(_), Value::String(text)) => {
+                Some(Value::String(unquoted(text).to_ascii_lowercase()))
+            }
+            (Self::List | Self::Table, Value::String(text)) if text.trim().starts_with(['[', '{']) => {
+                text.trim().parse().ok()
+            }
+            (Self::List, Value::String(text)) if text.trim().is_empty() => Some(Value::Array(Vec::new())),
+            (Self::List, Value::String(text)) => Some(Value::Array(vec![text.trim().into()])),
+            (Self::Table, Value::String(text)) if text.trim().is_empty() => Some(Value::Table(Table::new())),
+            _ => None,
+        };
+        typed.unwrap_or(value)
+    }
+
+    fn allows(self, value: &Value) -> bool {
+        match (self, value) {
+            (Self::Text, Value::String(_))
+            | (Self::Flag, Value::Boolean(_))
+            | (Self::Number, Value::Integer(_) | Value::Float(_)) => true,
+            (Self::List, Value::Array(list)) => list.iter().all(Value::is_str),
+            (Self::Table, Value::Table(table)) => table.values().all(Value::is_str),
+            (Self::Choice(words), Value::String(text)) => words.contains(&text.as_str()),
+            _ => false,
+        }
+    }
+
+    fn allowed(self) -> String {
+        match self {
+            Self::Text => "a text".into(),
+            Self::Flag => "true or false".into(),
+            Self::Number => "a number of seconds".into(),
+            Self::List => "a text, or a list such as [\"a\", \"b\"]".into(),
+            Self::Table => "a table such as { Authorization = \"Bearer …\" }".into(),
+            Self::Choice(words) => words.join(" or "),
+        }
+    }
+}
+
+impl AppSetting {
+    /// The setting with this full name.
+    ///
+    /// # Errors
+    /// A sentence with a similar name, if there is one.
+    pub fn find(name: &str) -> Result<&'static Self, String> {
+        SETTINGS.iter().find(|setting| setting.name == name).ok_or_else(|| {
+            match similar(name, SETTINGS.iter().map(|setting| setting.name)) {
+                Some(known) => format!("unknown setting {name:?}, did you mean {known}?"),
+                None if name == "secret" => {
+                    "the secret is no setting. Change it with: hongyan app rotate".into()
+                }
+                None => format!("unknown setting {name:?}. List the settings with: hongyan app show"),
+            }
+        })
+    }
+
+    /// The webhook whose URL this is.
+    #[must_use]
+    pub fn webhook(&self) -> Option<Hook> {
+        Hook::ALL.into_iter().find(|hook| self.name.strip_prefix("webhooks.") == Some(hook.name()))
+    }
+
+    /// Whether its value is a secret. The URL of a [`Self::webhook`] can contain one, too.
+    #[must_use]
+    pub fn is_secret(&self) -> bool {
+        matches!(self.name, "webhooks.headers" | "oidc.client_secret")
+    }
+
+    /// Its value in an app.
+    #[must_use]
+    pub fn get(&self, app: &App) -> Option<Value> {
+        self.slot(&mut table(app)).cloned()
+    }
+
+    /// Changes it in an app. `None` is the default. [`App::problems`] then says whether the app is valid.
+    ///
+    /// # Errors
+    /// If the value has the wrong type. The sentence does not repeat it, because it can be a secret.
+    pub fn set(&self, app: &mut App, value: Option<Value>) -> Result<(), String> {
+        let invalid = || format!("{} must be {}", self.name, self.kind.allowed());
+        let value = value.or_else(|| self.get(&App::default())).map(|value| self.kind.normalised(value));
+        let mut all = table(app);
+        *self.slot(&mut all).ok_or_else(invalid)? =
+            value.filter(|value| self.kind.allows(value)).ok_or_else(invalid)?;
+        *app = all.try_into().map_err(|_| format!("{} has an invalid value", self.name))?;
+        Ok(())
+    }
+
+    fn slot<'a>(&self, app: &'a mut Table) -> Option<&'a mut Value> {
+        match self.name.split_once('.') {
+            Some((table, key)) => app.get_mut(table)?.get_mut(key),
+            None => app.get_mut(self.name),
+        }
+    }
+}
+
+/// All values of an app, including those that are not written while they have their defaults.
+fn table(app: &App) -> Table {
+    let mut all = Table::try_from(app).unwrap_or_default();
+    if let Some(Value::Table(webhooks)) = all.get_mut("webhooks") {
+        let omitted = [
+            ("before_send_texts", Value::Boolean(false)),
+            ("timeout", Value::Integer(app.webhooks.timeout.as_secs().cast_signed())),
+            ("headers", Value::Table(Table::new())),
+            ("lists", "repeated".into()),
+            ("guarded", Value::Array(Vec::new())),
+        ];
+        for (key, value) in omitted {
+            webhooks.entry(key).or_insert(value);
+        }
+    }
+    all
+}
+
+/// The field `name` of `[[apps]]`, with its values in their types where their meaning is clear.
+pub(super) fn normalised(name: &str, value: Value) -> Value {
+    match (AppSetting::find(name), value) {
+        (Ok(setting), value) => setting.kind.normalised(value),
+        (Err(_), Value::Table(table)) => {
+            let field = |(key, value): (String, Value)| {
+                let value = normalised(&format!("{name}.{key}"), value);
+                (key, value)
+            };
+            Value::Table(table.into_iter().map(field).collect())
+        }
+        (Err(_), value) => value,
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use std::{collections::BTreeSet, time::Duration};
+
+    fn set(app: &mut App, name: &str, text: &str) -> Result<(), String> {
+        AppSetting::find(name)?.set(app, Some(text.into()))
+    }
+
+    #[test]
+    fn the_table_has_every_field_and_each_default_can_be_set() {
+        let mut names = BTreeSet::new();
+        for (name, value) in table(&App::default()) {
+            match value {
+                Value::Table(table) => names.extend(table.keys().map(|key| format!("{name}.{key}"))),
+                _ => names.extend([name]),
+            }
+        }
+        assert_eq!(
+            names,
+            SETTINGS.iter().map(|of| of.name).chain(["key", "secret"]).map(String::from).collect()
+        );
+        for setting in SETTINGS {
+            let mut app = App::default();
+            setting.set(&mut app, None).unwrap();
+            assert_eq!(app, App::default(), "{}", setting.name);
+        }
+    }
+
+    #[test]
+    fn texts_become_the_type_of_their_setting_and_others_stay() {
+        let mut app = App { secret: "s3cret-value".into(), ..App::default() };
+        for (name, text) in [
+            ("name", "true"),
+            ("profile.name", "True"),
+            ("webhooks.timeout", "2.5"),
+            ("webhooks.lists", "Brackets"),
+            ("webhooks.headers", r#"{ X-Key = "1" }"#),
+            ("oidc.allow", "groups=a,b"),
+            ("oidc.scopes", r#"["email", "groups"]"#),
+        ] {
+            set(&mut app, name, text).unwrap();
+        }
+        assert_eq!(
+            (app.name.as_str(), app.secret.as_str(), app.profile.name),
+            ("true", "s3cret-value", true)
+        );
+        assert_eq!(app.webhooks.timeout, Duration::from_millis(2_500));
+        assert_eq!(app.webhooks.lists, crate::webhooks::Lists::Brackets);
+        assert_eq!(app.webhooks.headers["X-Key"], "1");
+        assert_eq!(app.oidc.allow, ["groups=a,b"]);
+        assert_eq!(app.oidc.scopes, ["email", "groups"]);
+    }
+
+    #[test]
+    fn an_error_changes_nothing_and_repeats_no_value() {
+        for name in [
+            "webhooks.headers",
+            "webhooks.timeout",
+            "webhooks.guarded",
+            "disabled",
+            "secret",
+            "webhook.messages",
+        ] {
+            let mut app = App::default();
+            let error = set(&mut app, name, "hunter2").unwrap_err();
+            assert!(!error.contains("hunter2"), "{error}");
+            assert_eq!(app, App::default());
+        }
+    }
+}

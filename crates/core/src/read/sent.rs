@@ -1,0 +1,60 @@
+//! Finds the messages of a sender, for operators. It includes those that their readers have deleted.
+
+use super::{View, copies::message, rows::Rows};
+use crate::{
+    log::Item,
+    model::{ConversationId, MessageId, UserId},
+    store::Result,
+};
+use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
+
+/// About this many rows are read for one page, in all conversations together.
+const MAX_ROWS: usize = crate::small_in_tests(50_000, 6);
+
+/// A page of messages.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct SentPage {
+    /// The messages, newest first.
+    pub messages: Vec<Arc<Item>>,
+    /// The highest id of the next page, if there may be more.
+    pub next: Option<MessageId>,
+}
+
+/// The newest messages of `sender` in these conversations. A page has more than `limit` only if its last id is in several of them.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn sent_by(
+    view: View<'_>,
+    sender: UserId,
+    conversations: &[ConversationId],
+    ids: RangeInclusive<MessageId>,
+    limit: usize,
+) -> Result<SentPage> {
+    let (mut found, mut next) = (BTreeSet::new(), None);
+    for conversation in conversations {
+        let mut rows = Rows::new(view, *conversation, ids.clone(), true).with_imported();
+        let (before, mut count) = (found.len(), 0);
+        while let Some(page) = rows.next()? {
+            count += page.len();
+            let own = page.iter().filter(|(_, row)| row.sender == sender.short());
+            found.extend(own.map(|(id, _)| (*id, *conversation)));
+            if found.len() - before > limit || count >= MAX_ROWS / conversations.len() {
+                break;
+            }
+        }
+        // No page may go beyond the first row that was not read.
+        next = next.max(rows.position());
+    }
+    let mut page = SentPage { messages: Vec::new(), next };
+    let mut last = None;
+    for (id, conversation) in found.into_iter().rev().take_while(|(id, _)| Some(*id) > next) {
+        if page.messages.len() >= limit && last != Some(id) {
+            page.next = Some(id);
+            break;
+        }
+        last = Some(id);
+        page.messages.extend(message(view, conversation, id, |item| item.concerned().user == sender)?);
+    }
+    Ok(page)
+}
