@@ -3,6 +3,9 @@
  */
 
 import { tables } from './i18n.js';
+import { fillIn } from './wording.js';
+
+export { chooseLanguage } from './wording.js';
 
 /** @typedef {keyof typeof tables} Language */
 
@@ -13,23 +16,7 @@ import { tables } from './i18n.js';
  */
 export function translate(lang, key, params = {}) {
   const text = tables[lang][key];
-  if (text === undefined) return key;
-  return text.replace(/( ?)\{(\w+)(?:\|([^|}]*)\|([^}]*))?\}( ?)/gu, (_, before, name, one, many, after) => {
-    if (one !== undefined) return before + (Number(params[name]) === 1 ? one : many) + after;
-    const value = String(params[name] ?? '');
-    if (lang !== 'zh') return before + value + after;
-    return (isChinese(value.at(0)) ? '' : before) + value + (isChinese(value.at(-1)) ? '' : after);
-  });
-}
-
-/** @param {string | undefined} character */
-const isChinese = (character) => /[\p{Script=Han}\u3000-\u303f\uff00-\uffef]/u.test(character ?? '');
-
-/** @param {string | null} stored @param {readonly string[]} wanted @returns {Language} */
-export function chooseLanguage(stored, wanted) {
-  if (stored === 'en' || stored === 'zh') return stored;
-  const first = wanted.find((w) => /^(?:en|zh)\b/iu.test(w));
-  return first?.toLowerCase().startsWith('zh') ? 'zh' : 'en';
+  return text === undefined ? key : fillIn(lang, text, params);
 }
 
 /** The language of one chat. Emits `change`. */
