@@ -1,0 +1,94 @@
+/**
+ * Reads lists that people type or paste.
+ */
+
+/**
+ * @typedef {object} Row
+ * @property {number} line from 1
+ * @property {string} id
+ * @property {string} name may be empty
+ * @property {'title' | 'duplicate' | 'invalid'} [skip] why nobody is invited for it
+ */
+
+const MAX_ID_BYTES = 64;
+const ID_TITLE = /^(?:id|user|user[ _]?(?:id|name)|login|account|账号|帐号|用户 ?id|用户名|工号)$/iu;
+const MAIL_TITLE = /^(?:(?:e-?)?mail(?: address)?|(?:电子|企业)?邮箱)$/iu;
+const NAME_TITLE = /^(?:(?:full |display )?name|姓名|名字|名称|昵称)$/iu;
+const MAIL = /^[^\s@<>]+@[^\s@<>]+$/u;
+/** Such as `Ann Lee <ann@example.com>`. */
+const NAMED_MAIL = /^([^<>]*)<([^\s@<>]+@[^\s@<>]+)>$/u;
+/** Such as `zhangsan 张三`. Other spaces can be part of an id. */
+const ID_AND_CHINESE_NAME = /^([!-~]+)\s+(\p{Script=Han}.*)$/u;
+
+/** The lines that are not empty. @param {string} text */
+export const linesOf = (text) => text.split(/[\r\n]+/u).map((line) => line.trim()).filter(Boolean);
+
+/** Splits a list into requests. @template T @param {T[]} items @param {number} size */
+export function inParts(items, size) {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, n) => items.slice(n * size, (n + 1) * size));
+}
+
+/** The cells of a line. Tabs separate them if there are any, otherwise commas and semicolons. @param {string} line */
+function cellsOf(line) {
+  const separators = line.includes('\t') ? '\t' : ',，;；、';
+  const cell = new RegExp(`(?:^|[${separators}])( *"(?:[^"]|"")*"[^${separators}]*|[^${separators}]*)`, 'gu');
+  // The space keeps an empty first cell from matching no characters.
+  return [...` ${line}`.matchAll(cell)].map(([, text]) => unquote(text));
+}
+
+/** @param {string} text */
+function unquote(text) {
+  const quoted = /^"(.*)"$/su.exec(text.trim());
+  return (quoted ? quoted[1].replaceAll('""', '"') : text).trim();
+}
+
+/** The columns that a title row names, or nothing if these cells are not one. @param {string[]} cells */
+function columnsOf(cells) {
+  const find = (/** @type {RegExp} */ title) => cells.findIndex((cell) => title.test(cell));
+  const id = find(ID_TITLE) >= 0 ? find(ID_TITLE) : find(MAIL_TITLE);
+  const name = find(NAME_TITLE);
+  const isTitle = id >= 0 && (name >= 0 || find(MAIL_TITLE) >= 0 || cells.length === 1);
+  return isTitle ? { id, name } : undefined;
+}
+
+/** @param {string} cell */
+function personIn(cell) {
+  const mail = NAMED_MAIL.exec(cell);
+  if (mail) return { id: mail[2], name: unquote(mail[1]) };
+  const [, id = cell, name = ''] = ID_AND_CHINESE_NAME.exec(cell) ?? [];
+  return { id, name };
+}
+
+/** The people in a line of a list without titles. @param {string[]} cells */
+function peopleIn(cells) {
+  const people = cells.filter(Boolean).map(personIn);
+  if (people.every(({ id }) => MAIL.test(id))) return people;
+  const [first, second] = cells;
+  if (!second) return [personIn(first)];
+  return [MAIL.test(second) && !MAIL.test(first) ? { id: second, name: first } : { id: first, name: second }];
+}
+
+/** @param {string} id */
+const isValidId = (id) => id !== '' && new TextEncoder().encode(id).length <= MAX_ID_BYTES && !/\p{Cc}/u.test(id);
+
+/** Reads lines with an id and perhaps a name, rows of a spreadsheet, or the recipients of a mail. @param {string} text @returns {Row[]} */
+export function parsePeople(text) {
+  const lines = text.split(/\r\n|[\r\n]/u).map((line, n) => ({ line: n + 1, cells: cellsOf(line) })).filter(({ cells }) => cells.some(Boolean));
+  const columns = columnsOf(lines[0]?.cells ?? []);
+  /** @type {Row[]} */
+  const rows = [];
+  const seen = new Set();
+  for (const { line, cells } of lines) {
+    const people = columns ? [{ id: cells[columns.id] ?? '', name: cells[columns.name] ?? '' }] : peopleIn(cells);
+    for (const person of people) {
+      /** @type {Row} */
+      const row = { line, ...person };
+      if (columns && rows.length === 0) row.skip = 'title';
+      else if (!isValidId(row.id)) row.skip = 'invalid';
+      else if (seen.has(row.id)) row.skip = 'duplicate';
+      else seen.add(row.id);
+      rows.push(row);
+    }
+  }
+  return rows;
+}

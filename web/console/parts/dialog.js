@@ -1,0 +1,88 @@
+/**
+ * Dialogs, and the buttons that ask before they call an operation.
+ */
+
+import { h, setText } from '../../view/dom.js';
+import { t } from '../language.js';
+import { button, form } from './form.js';
+import { actions, phrase } from './layout.js';
+
+/** @typedef {import('../types.js').Child} Child */
+/** @typedef {import('../types.js').Values} Values */
+
+const TOAST_TIME = 4000;
+/** @type {ReturnType<typeof setTimeout> | undefined} */
+let toastTimer;
+
+/** Says for a moment that something has worked. @param {string} text */
+export function toast(text) {
+  const element = /** @type {HTMLElement} */ (document.getElementById('toast'));
+  setText(element, text);
+  clearTimeout(toastTimer);
+  toastTimer = setTimeout(() => setText(element, ''), TOAST_TIME);
+}
+
+export function closeDialogs() {
+  for (const dialog of document.querySelectorAll('dialog')) dialog.close();
+}
+
+/** @param {Child} title @param {...Child} children */
+function open(title, ...children) {
+  const id = `dialog-${Math.random().toString(36).slice(2)}`;
+  const dialog = h('dialog', { 'aria-labelledby': id, onclose: () => dialog.remove() }, h('h2', { id }, title), ...children);
+  document.body.append(dialog);
+  dialog.showModal();
+  return dialog;
+}
+
+/** Shows a result. @param {Child} title @param {...Child} children */
+export function tell(title, ...children) {
+  const dialog = open(title, ...children, actions(button(t('close'), () => dialog.close())));
+}
+
+/**
+ * Asks, and closes when `submit` has succeeded. The focus begins at the first field, or else at the button that cancels.
+ *
+ * @param {Child} title
+ * @param {Child} text
+ * @param {Omit<Parameters<typeof form>[0], 'before'>} options
+ */
+export function ask(title, text, options) {
+  /** @param {Values} values */
+  async function submit(values) {
+    await options.submit(values);
+    dialog.close();
+  }
+  const cancel = button(t('cancel'), () => dialog.close());
+  const dialog = open(title, h('p', {}, text), form({ ...options, submit, before: cancel }));
+}
+
+/**
+ * A button that asks, calls an operation of the app, and loads the view again. There is none if the login may not call the operation.
+ * Its texts have the keys `KEY`, `KEY.title` and `KEY.text`.
+ *
+ * @param {import('../types.js').View} view
+ * @param {string} name of the operation
+ * @param {object} options
+ * @param {string} options.target what the title names
+ * @param {(values: Values) => object} options.request
+ * @param {string} [options.key] of the texts, if it is not the name of the operation
+ * @param {() => Child} [options.fields]
+ * @param {(answer: any, values: Values) => unknown} [options.done] replaces the toast
+ * @param {boolean} [options.isDanger]
+ * @param {boolean} [options.isInRow] whether it is one of many equal buttons in a table
+ */
+export function operation(view, name, { target, request, key = name, fields, done, isDanger, isInRow }) {
+  if (!view.may(name)) return null;
+  const label = t(key);
+  /** @param {Values} values */
+  async function submit(values) {
+    const answer = await view.call(name, request(values));
+    if (done) done(answer, values);
+    else toast(t('done'));
+    view.refresh();
+  }
+  const question = () => ask(phrase(`${key}.title`, target), t(`${key}.text`), { fields: fields?.(), label, submit, isDanger });
+  const style = `${isInRow ? 'link' : 'button'}${isDanger ? ' risky' : ''}`;
+  return button(label, question, { class: style, 'aria-label': isInRow && `${label}: ${target}` });
+}

@@ -1,0 +1,81 @@
+/**
+ * What several views show of users and groups.
+ */
+
+import { fill, h } from '../../view/dom.js';
+import { DAY, ending, HOUR, listOf, number, t, term } from '../language.js';
+import { isBanned } from '../model/verdict.js';
+import { choice, durations, field } from './form.js';
+import { badge, bdi, code, note, table, time } from './layout.js';
+
+/** @typedef {import('../types.js').View} View */
+
+const TYPING_PAUSE = 300;
+const SUGGESTIONS = 8;
+
+/** Names a user or group in a question. Names need not be unique. @param {{id: string, name: string}} one */
+export const fullName = ({ id, name }) => (name && name !== id ? `${name} (${id})` : id);
+
+/** @param {View} view @param {string} id @param {string} [name] */
+export const userLink = (view, id, name) => h('a', { href: view.href('user', { id }) }, bdi(name || id));
+
+/** @param {View} view @param {string} id @param {string} [name] */
+export const groupLink = (view, id, name) => h('a', { href: view.href('group', { id }) }, bdi(name || id));
+
+/** @param {import('../types.js').User} user */
+export function userState(user) {
+  if (user.isRemoved) return badge('plain', t('user.removed'));
+  if (user.isDeactivated) return badge('plain', t('user.deactivated'));
+  if (isBanned(user, Date.now())) return badge('bad', t('user.banned', { until: ending(user.bannedUntil ?? 0) }));
+  return user.registered ? badge('good', t('user.active')) : badge('plain', t('user.unregistered'));
+}
+
+/** @param {View} view @returns {import('./pages.js').Layout<import('../types.js').Group>} */
+export function groupColumns(view) {
+  return {
+    columns: [t('column.name'), t('column.group'), t('column.kind')],
+    cells: (group) => [groupLink(view, group.id, group.name), code(group.id), term('kind', group.kind)],
+    empty: t('groups.empty'),
+  };
+}
+
+/** @param {import('../types.js').Refusal[]} refusals */
+export function refusalTable(refusals) {
+  const rows = refusals.map(({ at, reason, count, node }) => [time(at), bdi(reason), number(count), node]);
+  return table([t('column.time'), t('column.reason'), t('column.count'), t('column.node')], rows);
+}
+
+/** @param {string[]} nodes */
+export const unreachableNote = (nodes) => nodes.length > 0 && note('warn', t('unreachable', { nodes: listOf(nodes) }));
+
+/** For a ban or a mute. The value `seconds` is empty if it has no end. */
+export const periodChoice = () => choice(t('period'), 'seconds', [...durations(HOUR, DAY, 7 * DAY, 30 * DAY), ['', t('period.endless')]]);
+
+/**
+ * A field for a user's id. It suggests users whose id or name matches.
+ *
+ * @param {View} view
+ * @param {string} label
+ * @param {string} name
+ * @param {import('../../view/dom.js').Props} [props]
+ */
+export function userField(view, label, name, props) {
+  const suggestions = h('datalist', { id: `users-${name}` });
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+  /** @param {HTMLInputElement} input */
+  async function suggest(input) {
+    const text = input.value;
+    if (!text || view.signal.aborted) return;
+    const found = await view.call('users.list', { text, limit: SUGGESTIONS }).catch(() => null);
+    if (found && input.value === text) fill(suggestions, found.users.map((user) => h('option', { value: user.id }, fullName(user))));
+  }
+  /** @param {Event} event */
+  function oninput(event) {
+    clearTimeout(timer);
+    timer = setTimeout(suggest, TYPING_PAUSE, event.target);
+  }
+  const element = field(label, name, { list: suggestions.id, oninput, ...props });
+  element.append(suggestions);
+  return element;
+}

@@ -1,0 +1,92 @@
+/**
+ * The key, the secret and the settings of an app.
+ */
+
+import { fill, h } from '../../view/dom.js';
+import { DAY, hasText, HOUR, listOf, t, term } from '../language.js';
+import { changedSettings, settingText } from '../model/settings.js';
+import { ask, operation, toast } from '../parts/dialog.js';
+import { button, checkbox, choice, durations, field, form, textArea } from '../parts/form.js';
+import { actions, card, code, facts, hint, note, phrase } from '../parts/layout.js';
+import { appFrame, tellSecret } from './app-frame.js';
+
+/** @typedef {import('../types.js').View} View */
+/** @typedef {import('../types.js').Setting} Setting */
+
+/** @param {View} view */
+export async function appView(view) {
+  const { key, isStored, settings } = await view.call('apps.show');
+  const editor = h('div', {}, settingsForm(view, settings));
+
+  async function showSecret() {
+    tellSecret(view.appName, key, (await view.call('apps.secrets')).secret);
+  }
+  async function showHidden() {
+    const shown = (await view.call('apps.secrets')).settings;
+    fill(editor, settingsForm(view, shown.map((setting) => ({ ...setting, isHidden: false }))));
+  }
+  const rotate = operation(view, 'apps.rotate', {
+    target: view.appName,
+    fields: () => choice(t('apps.rotate.overlap'), 'overlap', [...durations(7 * DAY, DAY, HOUR), ['0', t('apps.rotate.now')]]),
+    request: ({ overlap }) => ({ overlap: Number(overlap) }),
+    done: ({ secret }) => tellSecret(view.appName, key, secret),
+    isDanger: true,
+  });
+  const maySee = view.may('apps.secrets');
+  return appFrame(view,
+    !isStored && view.may('apps.set') && note('plain', t('app.unstored')),
+    card(t('app.credentials'),
+      facts([[t('app.key'), code(key)], [t('app.secret'), t('hidden')]]),
+      actions(maySee && button(t('secret.show'), showSecret), maySee && button(t('settings.show'), showHidden), rotate),
+      maySee && hint(t('audited'))),
+    editor);
+}
+
+/** @param {Setting} setting */
+const sectionOf = ({ name }) => (name.includes('.') ? name.split('.')[0] : 'general');
+
+/** @param {View} view @param {Setting[]} settings */
+function settingsForm(view, settings) {
+  const sections = [...new Set(settings.map(sectionOf))].map((section) => {
+    const fields = settings.filter((setting) => sectionOf(setting) === section).map(settingField);
+    return card(term('section', section), h('div', { class: 'columns' }, fields));
+  });
+  if (!view.may('apps.set')) return h('div', { class: 'stack' }, sections);
+  const element = form({ fields: sections, label: t('save'), submit: (texts) => confirmChanges(view, changedSettings(settings, texts)) });
+  element.className = 'settings';
+  return element;
+}
+
+/** @param {Setting} setting */
+function settingField(setting) {
+  const { name, type, isHidden, isEditable, choices = [] } = setting;
+  const label = term('setting', name);
+  const value = settingText(setting);
+  const help = hasText(`setting.${name}.help`) ? `${name} · ${t(`setting.${name}.help`)}` : name;
+  const props = { help, disabled: !isEditable, placeholder: isHidden && t('settings.hidden') };
+  switch (type) {
+    case 'flag': return checkbox(label, name, { ...props, checked: value !== '' });
+    case 'choice': return choice(label, name, choices.map((one) => [one, term('choice', one)]), { ...props, value });
+    case 'number': return field(label, name, { ...props, value, type: 'number', step: 'any' });
+    case 'list':
+    case 'table': return textArea(label, name, { ...props, value, rows: 2 });
+    default: return field(label, name, { ...props, value });
+  }
+}
+
+/** @param {View} view @param {Record<string, unknown>} settings the changed ones */
+function confirmChanges(view, settings) {
+  const names = Object.keys(settings).map((name) => term('setting', name));
+  if (names.length === 0) {
+    toast(t('settings.unchanged'));
+    return;
+  }
+  async function submit() {
+    await view.call('apps.set', { settings });
+    toast(t('settings.saved'));
+    view.refresh();
+  }
+  const isDanger = settings.disabled === true;
+  const fields = isDanger && note('bad', t('setting.disabled.help'));
+  ask(phrase('settings.title', view.appName), t('settings.changed', { names: listOf(names) }), { fields, label: t('save'), submit, isDanger });
+}

@@ -1,0 +1,58 @@
+/**
+ * One group: its members and mutes.
+ */
+
+import { ending, t, term } from '../language.js';
+import { linesOf } from '../model/lists.js';
+import { operation } from '../parts/dialog.js';
+import { actions, backLink, badge, bdi, card, code, facts, heading, time } from '../parts/layout.js';
+import { pagedTable } from '../parts/pages.js';
+import { fullName, periodChoice, userLink } from '../parts/people.js';
+import { membersField } from './groups.js';
+
+/** @typedef {import('../types.js').View} View */
+
+/** @param {View} view */
+export async function groupView(view) {
+  const first = await view.call('groups.show', { group: view.params.id });
+  const { group, isMuted } = first;
+  /** @param {unknown} after */
+  async function load(after) {
+    const { members, next } = after === undefined ? first : await view.call('groups.show', { group: group.id, after });
+    return { rows: members, next };
+  }
+  const members = await pagedTable(load, {
+    columns: [t('column.name'), t('column.user'), t('column.state'), t('column.joined'), ''],
+    cells: (member) => memberCells(view, group.id, member),
+    empty: t('members.empty'),
+  });
+  const target = fullName(group);
+  const request = () => ({ group: group.id });
+  const mute = isMuted
+    ? operation(view, 'groups.unmute', { key: 'groups.unmute-all', target, request })
+    : operation(view, 'groups.mute', { key: 'groups.mute-all', target, request, isDanger: true });
+  const add = operation(view, 'groups.add', { target, fields: membersField, request: ({ users }) => ({ group: group.id, users: linesOf(users) }) });
+  return [
+    backLink(view.href('groups'), t('nav.groups')),
+    heading(bdi(group.name || group.id), add, mute),
+    card('', facts([
+      [t('column.group'), code(group.id)],
+      [t('column.kind'), term('kind', group.kind)],
+      [t('column.state'), isMuted ? badge('warn', t('group.muted')) : badge('good', t('user.active'))],
+    ])),
+    card(t('members'), members),
+  ];
+}
+
+/** @param {View} view @param {string} group @param {import('../types.js').Member} member */
+function memberCells(view, group, member) {
+  const { id: user, mutedUntil } = member;
+  const isMuted = (mutedUntil ?? 0) > Date.now();
+  const common = { target: fullName(member), isInRow: true };
+  const mute = isMuted
+    ? operation(view, 'groups.unmute', { ...common, request: () => ({ group, user }) })
+    : operation(view, 'groups.mute', { ...common, fields: periodChoice, request: ({ seconds }) => ({ group, user, seconds: Number(seconds) || undefined }) });
+  const remove = operation(view, 'groups.remove', { ...common, isDanger: true, request: () => ({ group, users: [user] }) });
+  const state = [member.isRemoved && badge('plain', t('user.removed')), isMuted && badge('warn', t('member.muted', { until: ending(mutedUntil ?? 0) }))];
+  return [userLink(view, user, member.name), code(user), state, time(member.joined), actions(mute, remove)];
+}

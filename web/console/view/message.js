@@ -1,0 +1,96 @@
+/**
+ * One message: whether it has arrived, and its way over the nodes.
+ */
+
+import { fill, h } from '../../view/dom.js';
+import { hasText, listOf, t, term } from '../language.js';
+import { verdictOf } from '../model/verdict.js';
+import { operation } from '../parts/dialog.js';
+import { button, searchForm } from '../parts/form.js';
+import { actions, backLink, bdi, card, code, facts, heading, hint, jsonBlock, note, phrase, sign, time } from '../parts/layout.js';
+import { fullName, userField, userLink } from '../parts/people.js';
+import { isToUser, keyOf, kindOf, receiverLink } from './messages.js';
+
+/** @typedef {import('../types.js').View} View */
+/** @typedef {import('../types.js').Why} Why */
+/** @typedef {{tone: import('../types.js').Tone, text: import('../types.js').Child, at?: number, detail?: string}} Step */
+
+/** @type {Record<string, import('../types.js').Tone>} */
+const WEBHOOK_TONES = { delivered: 'good', waiting: 'warn', set_aside: 'bad' };
+
+/** @param {View} view */
+export async function messageView(view) {
+  const key = keyOf(view.params);
+  const why = await view.call('messages.why', { ...key, user: view.params.user });
+  const { message } = why;
+  const recall = !message.isRecalled && operation(view, 'messages.recall', { target: message.id, request: () => key, isDanger: true });
+  const member = !isToUser(message) && searchForm(view, userField(view, t('message.member'), 'user', { value: view.params.user }), key);
+  return [
+    backLink(view.href('messages', { from: message.from, to: message.to }), t('nav.messages')),
+    heading(t('message'), button(t('refresh'), view.refresh, { name: 'refresh' }), recall),
+    conclusion(view, why),
+    card('', facts([
+      [t('column.sender'), userLink(view, message.from)],
+      [t('column.receiver'), receiverLink(view, message)],
+      [t('column.kind'), kindOf(message)],
+      [t('column.class'), code(message.class)],
+      [t('messages.id'), code(message.id)],
+    ]), member),
+    card(t('timeline'), h('ol', { class: 'timeline' }, [...nodeSteps(why), ...receiverSteps(why)].map(stepItem))),
+    view.may('messages.content') && contentCard(view, key),
+  ];
+}
+
+/** @param {View} view @param {Why} why */
+function conclusion(view, why) {
+  const { reason, tone, nodes = [] } = verdictOf(why, Date.now());
+  const key = hasText(`verdict.${reason}`) ? `verdict.${reason}` : 'verdict.other';
+  const user = why.receiver?.user;
+  const link = user && h('p', {}, userLink(view, user.id, fullName(user)));
+  return note(tone, h('strong', {}, t(key)), t(`${key}.text`, { nodes: listOf(nodes) }), link);
+}
+
+/** @param {Why} why @returns {Step[]} */
+function nodeSteps({ message, acceptedBy, nodes, webhook }) {
+  const others = nodes.filter(({ name, has }) => name !== acceptedBy || !has);
+  others.sort((a, b) => Number(Boolean(b.has)) - Number(Boolean(a.has)) || (a.storedBy ?? 0) - (b.storedBy ?? 0));
+  /** @type {Step[]} */
+  const steps = [{ tone: 'good', text: t('step.accepted', { node: acceptedBy }), at: message.at }];
+  for (const { name: node, has, storedBy, error } of others) {
+    if (has) steps.push({ tone: 'good', text: storedBy ? t('step.stored.by', { node }) : t('step.stored', { node }), at: storedBy });
+    else if (error) steps.push({ tone: 'bad', text: t('step.silent', { node }), detail: error });
+    else steps.push({ tone: 'warn', text: t('step.lacks', { node }) });
+  }
+  if (webhook.state !== 'off') steps.push({ tone: WEBHOOK_TONES[webhook.state] ?? 'plain', text: term('step.webhook', webhook.state), detail: webhook.reason });
+  return steps;
+}
+
+/** @param {Why} why @returns {Step[]} */
+function receiverSteps({ message, receiver }) {
+  if (!receiver) return [];
+  const name = fullName(receiver.user);
+  /** @type {Step[]} */
+  const steps = [];
+  for (const { node, at, text } of receiver.notifications.filter((one) => one.at >= message.at)) {
+    steps.push({ tone: 'plain', text: t('step.push', { node }), at, detail: text });
+  }
+  for (const { node, text } of receiver.sessions) steps.push({ tone: 'good', text: t('step.connected', { node }), detail: text });
+  if (receiver.state === 'read') steps.push({ tone: 'good', text: phrase('step.read', name) });
+  if (receiver.state !== 'unread') return steps;
+  if (receiver.sessions.length === 0) steps.push({ tone: 'warn', text: phrase('step.offline', name) });
+  steps.push({ tone: 'warn', text: phrase('step.unread', name) });
+  return steps;
+}
+
+/** @param {Step} step */
+function stepItem({ tone, text, at, detail }) {
+  const body = h('div', {}, h('p', {}, text), at ? hint(time(at)) : null, detail && h('p', { class: 'detail' }, bdi(detail)));
+  return h('li', {}, h('span', { class: `timeline-mark ${tone}` }, sign(tone)), body);
+}
+
+/** @param {View} view @param {object} key */
+function contentCard(view, key) {
+  const content = h('div', { class: 'slot', 'aria-live': 'polite' });
+  const show = async () => fill(content, jsonBlock((await view.call('messages.content', key)).content));
+  return card(t('message.content'), hint(t('audited')), actions(button(t('message.show'), show)), content);
+}

@@ -1,0 +1,115 @@
+/**
+ * One user: state, devices, sessions and groups, and what an administrator can do.
+ */
+
+import { h } from '../../view/dom.js';
+import { Failure } from '../api.js';
+import { listOf, t, term } from '../language.js';
+import { isBanned } from '../model/verdict.js';
+import { operation, tell } from '../parts/dialog.js';
+import { button, field } from '../parts/form.js';
+import { actions, backLink, badge, bdi, card, code, facts, heading, hint, note, phrase, table, time } from '../parts/layout.js';
+import { allRows, localTable } from '../parts/pages.js';
+import { fullName, groupColumns, periodChoice, refusalTable, unreachableNote, userState } from '../parts/people.js';
+import { download } from '../parts/transfer.js';
+import { inviteOne } from './invite.js';
+
+/** @typedef {import('../types.js').View} View */
+/** @typedef {import('../types.js').User} User */
+/** @typedef {import('../types.js').UserDetails} UserDetails */
+
+/** @param {View} view */
+export async function userView(view) {
+  const details = await view.call('users.show', { user: view.params.id });
+  const { user, sessions, refusals, groups } = details;
+  const connections = sessions.map(({ node, text }) => [node, bdi(text)]);
+  return [
+    backLink(view.href('users'), t('nav.users')),
+    heading(bdi(user.name || user.id),
+      view.may('messages.find') && h('a', { class: 'button', href: view.href('messages', { from: user.id }) }, t('user.messages')),
+      view.may('users.invite') && !user.isRemoved && button(t('invite.again'), () => inviteOne(view, user))),
+    unreachableNote(details.unreachable),
+    user.isRemoved && note('plain', t('user.removed.text')),
+    card('', summary(details), accessButtons(view, user)),
+    refusals.length > 0 && card(t('refusals'), refusalTable(refusals)),
+    card(t('user.sessions'), sessions.length > 0 ? table([t('column.node'), t('column.detail')], connections) : hint(t('user.sessions.empty'))),
+    card(t('user.devices'), deviceTable(view, details)),
+    card(t('nav.groups'),
+      localTable(groups, groupColumns(view)),
+      details.moreGroups && h('a', { href: view.href('groups', { user: user.id }) }, t('user.groups.all'))),
+    dataCard(view, user),
+  ];
+}
+
+/** @param {UserDetails} details */
+function summary({ user, tokensFrom, erased, push }) {
+  return facts([
+    [t('column.user'), code(user.id)],
+    [t('column.state'), userState(user)],
+    [t('column.registered'), time(user.registered)],
+    [t('user.push'), listOf(push) || t('none')],
+    [t('user.tokens'), time(tokensFrom)],
+    [t('user.erased'), time(erased)],
+  ]);
+}
+
+/** @param {View} view @param {User} user */
+function accessButtons(view, user) {
+  const common = { target: fullName(user), request: () => ({ user: user.id }) };
+  if (user.isRemoved) return actions(operation(view, 'users.restore', common));
+  const banRequest = (/** @type {import('../types.js').Values} */ { seconds }) => ({ user: user.id, seconds: Number(seconds) || undefined });
+  return actions(
+    view.may('push.test') && button(t('push.test'), () => testPush(view, user)),
+    operation(view, 'users.sign-out', { ...common, isDanger: true }),
+    isBanned(user, Date.now())
+      ? operation(view, 'users.unban', common)
+      : operation(view, 'users.ban', { ...common, isDanger: true, fields: periodChoice, request: banRequest }),
+    operation(view, 'users.remove', { ...common, isDanger: true }));
+}
+
+/** @param {View} view @param {UserDetails} details */
+function deviceTable(view, { user, devices }) {
+  /** @param {import('../types.js').Device} device */
+  function cells({ id, label, via, created }) {
+    const target = label || id;
+    const request = () => ({ user: user.id, device: id });
+    const signOut = operation(view, 'users.sign-out', { key: 'device.sign-out', target, request, isDanger: true, isInRow: true });
+    return [bdi(target), term('via', via), time(created), signOut];
+  }
+  return localTable(devices, { columns: [t('column.device'), t('column.via'), t('column.time'), ''], cells, empty: t('user.devices.empty') });
+}
+
+/** @param {View} view @param {User} user */
+async function testPush(view, user) {
+  const { results } = await view.call('push.test', { user: user.id });
+  const rows = results.map(({ service, device, accepted, gone, answer }) => {
+    const refusal = gone ? t('push.gone') : t('push.refused');
+    return [service, bdi(device), [accepted ? badge('good', t('push.accepted')) : badge('bad', refusal), h('p', { class: 'detail' }, answer)]];
+  });
+  tell(t('push.test'), rows.length > 0 ? table([t('user.push'), t('column.device'), t('column.result')], rows) : h('p', {}, t('push.none')));
+}
+
+/** @param {View} view @param {User} user */
+function dataCard(view, user) {
+  /** @param {import('../types.js').Values} values */
+  function request({ id }) {
+    if (id !== user.id.trim()) throw new Failure('mismatch');
+    return { user: user.id };
+  }
+  const fields = () => [h('p', {}, phrase('users.erase.type', user.id)), field(t('column.user'), 'id', { required: true })];
+  const buttons = [
+    view.may('users.export') && button(t('users.export'), () => exportUser(view, user)),
+    operation(view, 'users.erase', { target: fullName(user), request, fields, isDanger: true }),
+  ];
+  return buttons.some(Boolean) && card(t('user.data'), hint(t('user.data.text')), actions(buttons));
+}
+
+/** @param {View} view @param {User} user */
+async function exportUser(view, user) {
+  /** @param {unknown} after */
+  async function load(after) {
+    const { items, next } = await view.call('users.export', { user: user.id, after });
+    return { rows: items.map((item) => `${JSON.stringify(item)}\n`), next };
+  }
+  download(`${user.id.replace(/[^\p{L}\p{N}@_-]/gu, '_')}.jsonl`, 'application/x-ndjson', await allRows(load, view.signal));
+}

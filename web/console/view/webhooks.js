@@ -1,0 +1,61 @@
+/**
+ * The webhooks of an app, and the events that their receivers have refused.
+ */
+
+import { h } from '../../view/dom.js';
+import { duration, millis, number, t, term } from '../language.js';
+import { operation, tell, toast } from '../parts/dialog.js';
+import { button } from '../parts/form.js';
+import { actions, badge, bdi, card, code, hint, note, table } from '../parts/layout.js';
+import { pagedTable } from '../parts/pages.js';
+import { appFrame } from './app-frame.js';
+
+/** @typedef {import('../types.js').View} View */
+
+/** @param {View} view */
+export async function webhooksView(view) {
+  const { webhooks } = await view.call('apps.show');
+  const columns = [t('column.webhook'), t('column.state'), t('column.waiting'), t('column.lag'), t('events'), ''];
+  const rows = webhooks.map(({ webhook, error, waiting, lag, set_aside: setAside }) => [
+    term('webhook', webhook),
+    error ? [badge('bad', t('webhooks.failing')), h('p', { class: 'detail' }, bdi(error))] : badge('good', t('webhooks.working')),
+    number(waiting),
+    duration(lag),
+    number(setAside),
+    view.may('webhooks.test') && button(t('webhooks.test'), () => test(view, webhook), { class: 'link' }),
+  ]);
+  return appFrame(view,
+    card(t('tab.webhooks'), rows.length > 0 ? table(columns, rows) : hint(t('webhooks.empty'))),
+    view.may('events.list') && card(t('events'), hint(t('events.text')), await eventTable(view)));
+}
+
+/** @param {View} view @param {string} webhook */
+async function test(view, webhook) {
+  const { error, millis: time } = await view.call('webhooks.test', { webhook });
+  const failure = error && note('bad', t('webhooks.refused'), h('p', { class: 'detail' }, bdi(error)));
+  tell(term('webhook', webhook), failure || note('good', t('webhooks.accepted', { time: millis(time) })));
+}
+
+/** @param {View} view */
+function eventTable(view) {
+  /** @param {unknown} after */
+  async function load(after) {
+    const { events, next } = await view.call('events.list', { after });
+    return { rows: events, next };
+  }
+  /** @param {string} id */
+  async function retry(id) {
+    await view.call('events.retry', { id });
+    toast(t('events.delivered'));
+    view.refresh();
+  }
+  /** @param {string} id */
+  const buttons = (id) => actions(
+    view.may('events.retry') && button(t('retry'), () => retry(id), { class: 'link' }),
+    operation(view, 'events.discard', { target: id, request: () => ({ id }), isDanger: true, isInRow: true }));
+  return pagedTable(load, {
+    columns: [t('column.event'), t('column.webhook'), t('column.age'), t('column.reason'), ''],
+    cells: ({ id, webhook, age, reason }) => [code(id), term('webhook', webhook), duration(age), bdi(reason), buttons(id)],
+    empty: t('events.empty'),
+  });
+}
