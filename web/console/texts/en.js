@@ -528,7 +528,7 @@ export const en = {
   'audit.change': 'Changed',
   'audit.read': 'Read',
   'audit.failed': 'Failed: {code}',
-  'role.all': 'Everything',
+  'role.all': 'Full access',
   'role.read': 'Read only',
   'role.app': 'One app',
   'access.logins': 'Logins',

@@ -14,9 +14,13 @@ import { hint } from '../parts/layout.js';
 
 /** With more nodes, there is no room for a label on each link. */
 const FEW_NODES = 4;
+/** With more nodes, the label of a link has only its round trip. */
+const DETAILED_NODES = 3;
 const MAX_LABEL = 18;
 /** Room around the ellipse for the labels of the nodes. */
-const MARGIN = { x: 70, y: 76 };
+const MARGIN = { above: 76, beside: 70, besideMany: 150 };
+/** A node that is further from the middle has its label at its side. */
+const SIDE = 160;
 const SIGNS = { good: drawings.check, warn: drawings.clock, bad: drawings.close, plain: drawings.info };
 
 /** @param {ClusterLink} link */
@@ -62,7 +66,7 @@ export function clusterMap(nodes, links, own) {
   const lines = links.map((link) => svg('path', { class: `map-link ${linkTone(link)}`, d: pathThrough([pointOf(link.from), pointOf(link.to)]) }));
   const labels = links.filter((link) => isFew || link.from === own || link.to === own).map((link) => {
     const [near, far] = link.to === own ? [link.to, link.from] : [link.from, link.to];
-    return linkLabel(link, labelPoint(pointOf(near), pointOf(far), isFew), isFew);
+    return linkLabel(link, labelPoint(pointOf(near), pointOf(far), isFew), nodes.length <= DETAILED_NODES);
   });
   const marks = nodes.map((node, n) => nodeMark(node, points[n]));
 
@@ -73,9 +77,9 @@ export function clusterMap(nodes, links, own) {
 
 /** @param {Point[]} points */
 function viewBox(points) {
-  const half = Math.max(...points.map(({ x }) => x), 130) + MARGIN.x;
-  const top = Math.min(...points.map(({ y }) => y)) - MARGIN.y;
-  const bottom = Math.max(...points.map(({ y }) => y)) + MARGIN.y;
+  const half = Math.max(...points.map(({ x }) => x), 130) + (points.length > FEW_NODES ? MARGIN.besideMany : MARGIN.beside);
+  const top = Math.min(...points.map(({ y }) => y)) - MARGIN.above;
+  const bottom = Math.max(...points.map(({ y }) => y)) + MARGIN.above;
   return [-half, top, 2 * half, bottom - top].map(Math.round).join(' ');
 }
 
@@ -100,15 +104,22 @@ function linkLabel(link, point, hasDetails) {
   return svg('g', { class: `map-label ${linkTone(link)}`, transform: moveTo(point) }, box, ...texts);
 }
 
+/** Outside of the ellipse, relative to the node. @param {Point} point */
+function namePosition(point) {
+  if (point.x > SIDE) return { x: 42, y: -3, anchor: 'start' };
+  if (point.x < -SIDE) return { x: -42, y: -3, anchor: 'end' };
+  return { x: 0, y: point.y < -1 ? -56 : 50, anchor: 'middle' };
+}
+
 /** @param {ClusterNode} node @param {Point} point */
 function nodeMark(node, point) {
   const tone = nodeTone(node);
   const state = tone === 'good' ? t('map.sessions', { n: node.status?.sessions ?? 0 }) : term('node', node.state);
-  const top = point.y < -1 ? -56 : 50;
-  return svg('g', { class: `map-node ${tone}`, transform: moveTo(point) },
+  const { x, y, anchor } = namePosition(point);
+  return svg('g', { class: `map-node ${tone}`, transform: moveTo(point), 'text-anchor': anchor },
     svgText('title', {}, node.name),
     svg('circle', { r: '20' }),
     svg('path', { d: SIGNS[tone].join(''), transform: 'translate(-12 -12)' }),
-    svgText('text', { y: `${top}`, class: 'strong' }, shorten(node.name)),
-    svgText('text', { y: `${top + 16}` }, [shorten(node.region), state].filter(Boolean).join(' · ')));
+    svgText('text', { x: `${x}`, y: `${y}`, class: 'strong' }, shorten(node.name)),
+    svgText('text', { x: `${x}`, y: `${y + 16}` }, [shorten(node.region), state].filter(Boolean).join(' · ')));
 }
