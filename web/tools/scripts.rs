@@ -1,4 +1,4 @@
-//! Joins the modules of `web/` into the scripts that browsers load: that of the page, that of the element, and the parts of `parts.js`.
+//! Joins the modules of `web/` into the scripts that browsers load: those of the page, the console and the element, and the parts of `parts.js`.
 //!
 //! The npm package uses esbuild instead (`sdk/js/tools/element.js`).
 
@@ -37,6 +37,7 @@ pub fn scripts(read: Read<'_>) -> Result<Vec<(String, String)>, String> {
     };
     let entries = [
         script("/app.js".to_owned(), "web/app.js", "default"),
+        script("/console/console.js".to_owned(), "web/console/main.js", "default"),
         script("/sdk/chat.js".to_owned(), "web/element/element.js", "const { HongyanChat } ="),
     ];
     let parts = parts
