@@ -1,4 +1,4 @@
-//! Embeds the files of the chat page (`web/`) and the browser SDK (`sdk/js/`) into the binary.
+//! Embeds the files of the chat page and the console (`web/`) and the browser SDK (`sdk/js/`) into the binary.
 //!
 //! Writes `assets.rs` to `OUT_DIR`: the version of the files, and each file with its compressed forms. Some files are joined from
 //! others. `RongIMLib.js` is one script because pages use it as soon as it has loaded, and copy it to their own sites. The chat is
@@ -74,6 +74,7 @@ fn main() {
     for (name, text) in [
         ("/sdk/RongIMLib.js", rong_im_lib(&root.join("sdk/js")).map_err(|error| format!("sdk/js/{error}"))),
         (DECODER_ADDRESS, Ok(DECODER.to_owned())),
+        ("/console/console.css", scripts::style("web/console/main.css", &read)),
         ("/page.css", scripts::style("web/page.css", &read)),
     ] {
         let text = text.unwrap_or_else(|error| panic!("cannot create {name}: {error}"));

@@ -1,4 +1,4 @@
-//! The admin server: HTTP for operators on `admin_listen`, without authentication.
+//! The admin server: HTTP for operators on `admin_listen`.
 //!
 //! | request | response |
 //! | --- | --- |
@@ -10,6 +10,8 @@
 //! | `POST /forget?nodes=eu-2,us-3` | 200 after these lost nodes have been removed from the cluster, otherwise 409 with the reason |
 //! | `POST /apps` | lists and changes apps, see `node::apps`. Needs the token of [`access`] |
 //! | `POST /drain` | 202. The node drains and shuts down, as after SIGTERM. `?timeout=60` sets the longest duration in seconds |
+//!
+//! Only with `admin_require_token` do the other `POST` requests need that token, too. `node::operator` adds the routes of commands and the console.
 //!
 //! Web pages can send requests to loopback addresses. `POST` requests from browsers are therefore refused, and `only_local_names`
 //! prevents pages from reading responses.

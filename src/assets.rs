@@ -1,11 +1,13 @@
-//! The chat page and the SDK, embedded in the binary. `build.rs` joins and compresses the files.
+//! The chat page, the console and the SDK, embedded in the binary. `build.rs` joins and compresses the files.
 //!
 //! Each file has two addresses. Browsers revalidate `/NAME` at each use, and keep `/assets/VERSION/NAME` for a year.
 
 use axum::{
+    Router,
     body::Bytes,
     http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header},
-    response::{IntoResponse, Response},
+    response::{IntoResponse, Redirect, Response},
+    routing::get,
 };
 use hongyan_server::api::{
     error::{ApiError, Code},
@@ -18,6 +20,16 @@ include!(concat!(env!("OUT_DIR"), "/assets.rs"));
 /// Content security policy of the page: own scripts and styles, avatars and files of messages on any host, connections to all nodes.
 const POLICY: &str = "default-src 'self'; script-src 'self'; style-src 'self'; img-src 'self' data: blob: http: https:; \
     media-src 'self' data: blob: http: https:; connect-src *; frame-ancestors 'self'; base-uri 'none'; form-action 'self'";
+/// That of the console: only its own files and routes, and no frames.
+const CONSOLE_POLICY: &str = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self'; \
+    frame-ancestors 'none'; base-uri 'none'; form-action 'none'";
+/// The paths of the console, and the names of their files.
+const CONSOLE: [(&str, &str); 4] = [
+    ("/console/", "/console/index.html"),
+    ("/console/console.js", "/console/console.js"),
+    ("/console/console.css", "/console/console.css"),
+    ("/console/logo.svg", "/logo.svg"),
+];
 
 struct Asset {
     /// The URL path.
@@ -86,18 +98,48 @@ fn locate(path: &str) -> (&str, bool) {
 /// Responds with the file at this path. `/` is the chat page.
 pub async fn serve(uri: Uri, request: HeaderMap) -> Response {
     let (name, is_immutable) = locate(uri.path());
-    let Ok(index) = ASSETS.binary_search_by_key(&name, |asset| asset.name) else {
-        let error = ApiError::new(Code::NotFound, "there is no such file or call. See /docs.");
-        return reply::respond(Format::Json, uri.path(), Err(error));
-    };
-    let asset = &ASSETS[index];
-    let (coding, body) = asset.form(&request);
+    let response = Some(name)
+        .filter(|name| !is_console(name))
+        .and_then(|name| respond(name, is_immutable, POLICY, &request));
+    response.unwrap_or_else(|| {
+        let why = match is_console(name) {
+            true => "the console is on the admin address, unless console.public is set. Run: hongyan console",
+            false => "there is no such file or call. See /docs.",
+        };
+        reply::respond(Format::Json, uri.path(), Err(ApiError::new(Code::NotFound, why)))
+    })
+}
+
+/// Whether a path belongs to the console.
+pub fn is_console(path: &str) -> bool {
+    path == "/console" || path.starts_with("/console/")
+}
+
+/// The files of the console.
+pub fn console() -> Router {
+    // The page has relative links, which need the slash.
+    let routes = Router::new().route("/console", get(|| async { Redirect::temporary("console/") }));
+    CONSOLE.into_iter().fold(routes, |routes, (path, name)| {
+        let file = move |request: HeaderMap| async move {
+            // A page that opens the console in a window gets no reference to it.
+            let isolated = [("cross-origin-opener-policy", "same-origin")];
+            respond(name, false, CONSOLE_POLICY, &request)
+                .map(|file| (isolated, file))
+                .ok_or(StatusCode::NOT_FOUND)
+        };
+        routes.route(path, get(file))
+    })
+}
+
+fn respond(name: &str, is_immutable: bool, policy: &'static str, request: &HeaderMap) -> Option<Response> {
+    let asset = &ASSETS[ASSETS.binary_search_by_key(&name, |asset| asset.name).ok()?];
+    let (coding, body) = asset.form(request);
     let tag = match coding {
         Some(coding) => format!("\"{}-{coding}\"", asset.hash),
         None => format!("\"{}\"", asset.hash),
     };
     // A proxy that compresses a response makes its tag weak.
-    let is_fresh = items(&request, header::IF_NONE_MATCH)
+    let is_fresh = items(request, header::IF_NONE_MATCH)
         .any(|known| known == "*" || known.trim_start_matches("W/") == tag);
     let mut response = if is_fresh {
         ([(header::ETAG, tag)], StatusCode::NOT_MODIFIED).into_response()
@@ -118,10 +160,10 @@ pub async fn serve(uri: Uri, request: HeaderMap) -> Response {
         // Pages of other hosts load the SDK as modules, which requires this header. It does not depend on `origins`.
         set(header::ACCESS_CONTROL_ALLOW_ORIGIN, "*");
     } else {
-        set(header::CONTENT_SECURITY_POLICY, POLICY);
+        set(header::CONTENT_SECURITY_POLICY, policy);
         set(header::REFERRER_POLICY, "no-referrer");
     }
-    response
+    Some(response)
 }
 
 #[cfg(test)]

@@ -8,6 +8,5 @@ mod certificate;
 pub mod cli;
 pub mod node;
 mod services;
-mod why;
 
 pub use services::server_api;

@@ -140,7 +140,7 @@ impl Services {
     }
 
     /// All calls of the server API, in the order of its reference.
-    fn reference(&self) -> Reference {
+    pub fn reference(&self) -> Reference {
         let subjects = [
             subjects::of_users(&self.api),
             vec![self.words.api()],

@@ -16,6 +16,8 @@ use subtle::ConstantTimeEq as _;
 
 /// The header with the token.
 pub const HEADER: &str = "hongyan-admin-token";
+/// The header with the name under which the audit log records a command, percent-encoded.
+pub const OPERATOR: &str = "hongyan-operator";
 const FILE: &str = "admin.json";
 
 /// How to reach the node that uses a data directory.

@@ -1,8 +1,9 @@
 //! `hongyan app`: create, list and change apps.
 
 mod node;
+mod settings;
 
-use super::output;
+use super::{operator, output};
 use crate::node::apps::Listing;
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
@@ -17,7 +18,11 @@ pub(super) enum Command {
     Create(CreateArguments),
     /// List the apps of this node and of its cluster
     List(ListArguments),
-    /// Change the name or the settings of an app on all nodes
+    /// Show all settings of an app
+    Show(settings::Show),
+    /// Change some settings of an app on all nodes, and keep the others
+    Set(settings::Set),
+    /// Change the name of an app on all nodes, or replace all its settings
     Update(UpdateArguments),
     /// Refuse the users and back ends of an app on all nodes. Its data is kept
     Disable(Key),
@@ -110,10 +115,9 @@ pub(super) fn run(command: Command, config: &Config) -> anyhow::Result<()> {
         Command::Create(arguments) => return create(&arguments, config),
         Command::List(arguments) => return list(arguments.show_secret, config),
         Command::Rotate(arguments) => return rotate(&arguments, config),
-        Command::Update(UpdateArguments { key, name, file }) => {
-            let settings = file.map(|file| apps_file::settings(&file, &key).map(Box::new)).transpose()?;
-            (key, Change::Update { name, disabled: None, settings }, "is changed")
-        }
+        Command::Show(arguments) => return settings::show(&arguments, config),
+        Command::Set(arguments) => return settings::set(&arguments, config),
+        Command::Update(arguments) => return update(arguments, config),
         Command::Disable(Key { key }) => (key, set(Some(true)), "is disabled"),
         Command::Enable(Key { key }) => (key, set(Some(false)), "is enabled"),
         Command::Share(Key { key }) => (key, set(None), "is stored in the cluster"),
@@ -121,6 +125,24 @@ pub(super) fn run(command: Command, config: &Config) -> anyhow::Result<()> {
     };
     node::change(config, &key, &change)?;
     Ok(output::line(&format!("The app {key} {done}."))?)
+}
+
+fn update(UpdateArguments { key, name, file }: UpdateArguments, config: &Config) -> anyhow::Result<()> {
+    let settings = file.map(|file| apps_file::settings(&file, &key).map(Box::new)).transpose()?;
+    let mut dropped = if settings.is_some() { settings::non_default(config, &key) } else { Vec::new() };
+    node::change(config, &key, &Change::Update { name, disabled: None, settings })?;
+    output::line(&format!("The app {key} is changed."))?;
+    if !dropped.is_empty() {
+        let kept = settings::non_default(config, &key);
+        dropped.retain(|name| !kept.contains(name));
+    }
+    if !dropped.is_empty() {
+        eprintln!(
+            "These settings now have their defaults, because the file replaces all settings: {}.\nTo change single ones, use: hongyan app set",
+            dropped.join(", ")
+        );
+    }
+    Ok(())
 }
 
 /// The configured apps, and those of the cluster if a node is running.
@@ -177,6 +199,8 @@ fn create(arguments: &CreateArguments, config: &Config) -> anyhow::Result<()> {
                 "Only this node has the app: {error:#}.\nGive it to the others with: hongyan app share {key}"
             );
         }
+    } else {
+        operator::note(config, "apps.create", Some(&app.key), "", true);
     }
     Ok(())
 }
@@ -205,6 +229,9 @@ fn list(show_secrets: bool, config: &Config) -> anyhow::Result<()> {
     if apps.is_empty() {
         eprintln!("No apps found. Create one with: hongyan app create");
         return Ok(());
+    }
+    if show_secrets {
+        operator::note(config, "apps.secrets", None, "", false);
     }
     let key_width = apps.iter().map(|app| app.key.len()).max().unwrap_or_default().max(3);
     let row = |key: &str, state: &str, secret: &str, name: &str| {

@@ -1,6 +1,6 @@
 //! `hongyan backup`: copy the data of the local node while it runs.
 
-use super::{http, output, status};
+use super::{http, operator, output, status};
 use anyhow::{Context as _, bail};
 use clap::Args;
 use hongyan_config::Config;
@@ -19,7 +19,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let directory = std::path::absolute(&arguments.directory)?;
     let Some(text) = directory.to_str() else { bail!("{} is not UTF-8", directory.display()) };
     let path = format!("/backup?directory={}", http::percent_encode(text));
-    let response = http::post_within(None, address, &path, &[], &[]).with_context(|| {
+    let response = operator::post_to(config, address, None, &path).with_context(|| {
         format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
     })?;
     if response.body.starts_with(hongyan_files::INCOMPLETE) || response.body.starts_with(crate::admin::BEHIND)

@@ -24,7 +24,8 @@ pub(super) fn run(loaded: &Loaded, sources: &Sources) -> anyhow::Result<()> {
         lines.push(format!("{key} = {value}  ({origin})"));
     }
     output::line(&lines.join("\n"))?;
-    for warning in config::overridden(sources).into_iter().chain(start::caveat(&loaded.config)) {
+    let caveats = [start::caveat(&loaded.config), config::open_admin_routes(&loaded.config)];
+    for warning in config::overridden(sources).into_iter().chain(caveats.into_iter().flatten()) {
         eprintln!("Warning: {warning}.");
     }
     let exposed = secrets::exposed(&loaded.config, sources.file.as_deref());

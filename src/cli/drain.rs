@@ -2,7 +2,7 @@
 //!
 //! Exit codes: 0 all clients have moved and another node has all data; 1 otherwise.
 
-use super::{http, output, status};
+use super::{http, operator, output, status};
 use crate::{admin::MAX_DRAIN, node::Drain};
 use anyhow::{Context as _, bail};
 use clap::Args;
@@ -20,6 +20,9 @@ const PRINT_INTERVAL: Duration = Duration::from_secs(1);
 /// Time to shut down after the drain: up to 30 s for the last writes, and some time to close the links.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(40);
 
+/// How long the node may take to accept the request.
+const REQUEST_TIMEOUT: Duration = Duration::from_secs(5);
+
 /// Options of `hongyan drain`.
 #[derive(Debug, Args)]
 pub(super) struct Arguments {
@@ -35,8 +38,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let (node, has_peers) = (before.node, !before.address.is_empty());
     let path =
         arguments.timeout.map_or_else(|| "/drain".to_owned(), |seconds| format!("/drain?timeout={seconds}"));
-    let response =
-        http::post(address, &path, &[], &[]).with_context(|| format!("cannot reach {node} at {address}"))?;
+    let response = operator::post_to(config, address, Some(REQUEST_TIMEOUT), &path)
+        .with_context(|| format!("cannot reach {node} at {address}"))?;
     if response.status != 202 {
         bail!("cannot drain {node} at {address}: {} {}", response.status, response.body.trim());
     }

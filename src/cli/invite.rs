@@ -1,6 +1,6 @@
 //! `hongyan invite`: register a user, and print a link that signs this user in once. Also the part of `hongyan check` about sign-in.
 
-use super::{UsageError, app, http, output, token};
+use super::{UsageError, app, http, operator, output, token};
 use anyhow::{bail, ensure};
 use clap::Args;
 use hongyan_config::{BaseUrl, Config};
@@ -57,6 +57,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         },
         |base| base.to_string(),
     );
+    operator::note(config, "users.invite", Some(&app.key), &format!("users={id}"), true);
     let now = hub::now();
     Ok(output::line(&invitations::link(&base, &app.secret, user, now, now.plus(expires * 1_000_000)))?)
 }
@@ -66,7 +67,7 @@ fn local_address(config: &Config) -> String {
     format!("{scheme}://{}", http::connect_address(config.listen))
 }
 
-/// Checks the OpenID Connect providers of all apps.
+/// Checks the OpenID Connect providers of all apps and of the console.
 pub(super) fn check_providers(config: &Config) -> anyhow::Result<()> {
     let base = BaseUrl::configured(config).map_or_else(|| local_address(config), |base| base.to_string());
     let mut problems = Vec::new();
@@ -77,6 +78,17 @@ pub(super) fn check_providers(config: &Config) -> anyhow::Result<()> {
                 app.key
             ),
             Err(why) => problems.push(format!("sign-in of the app {}: {why}", app.key)),
+        }
+    }
+    let console = config.console.oidc();
+    if console.is_on() {
+        match hongyan_oidc::check(console.registration(), &format!("{base}/console/")) {
+            Ok(()) => eprintln!(
+                "The provider of the console is reachable and does not refuse the client. Its redirect URI must be the address of the console, such as {base}/console/"
+            ),
+            Err(why) => {
+                problems.push(format!("sign-in of the console: {}", why.replace("oidc.", "console.oidc_")));
+            }
         }
     }
     ensure!(problems.is_empty(), problems.join("\nhongyan: "));

@@ -190,6 +190,9 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     operator::access(config)?;
     let apps = app::all(config)?;
     let app = token::select_app(&apps, input.app.as_deref())?;
+    if !input.dry_run {
+        operator::note(config, "migrate", Some(&app.key), "", true);
+    }
     let admin = || {
         let found = operator::access(config).map_err(|error| format!("{error:#}"))?;
         Ok(Admin { address: http::connect_address(found.address), header: (access::HEADER, found.token) })

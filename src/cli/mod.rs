@@ -3,14 +3,17 @@
 //! Exit codes: 0 success; 1 failure; 2 invalid arguments or configuration, and nothing was changed.
 
 mod app;
+mod audit;
 mod backup;
 mod bench;
 mod certs;
 mod check;
 mod completions;
+mod console;
 mod demo;
 mod drain;
 mod forget;
+mod group;
 mod health;
 mod import;
 mod invite;
@@ -22,9 +25,12 @@ mod reload;
 mod repair;
 mod secrets;
 mod serve;
+mod shown;
 mod status;
 mod token;
+mod user;
 mod webhooks;
+mod why;
 
 use clap::{Args, Parser, Subcommand};
 use hongyan_config::{self as config, Problems, Setting, Sources, apps_file::AppsFileError};
@@ -51,6 +57,8 @@ enum Command {
     Serve(serve::Arguments),
     /// Run a cluster of several nodes on this machine, to try it out
     Demo(demo::Arguments),
+    /// Print a link that opens the console for administrators once
+    Console(console::Arguments),
     /// Create, list and change apps
     #[command(subcommand)]
     App(app::Command),
@@ -68,10 +76,15 @@ enum Command {
     /// Show the status of the local node and its cluster
     Status(status::Arguments),
     /// Explain what has happened to a message or a user
-    Why(operator::Why),
-    /// Export or erase the data of a user
+    Why(why::Arguments),
+    /// List, ban, remove, export and erase users
     #[command(subcommand)]
-    User(operator::User),
+    User(user::Command),
+    /// List groups, and change their members
+    #[command(subcommand)]
+    Group(group::Command),
+    /// Show who has changed or read what, newest first
+    Audit(audit::Arguments),
     /// Remove erased, recalled and expired content from the files of all nodes now
     Purge,
     /// Drain the local node: move its users to other nodes, then shut down
@@ -179,7 +192,9 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
     let sources = arguments.settings.sources();
     let loaded = config::load(&sources)?;
     if matches!(arguments.command, None | Some(Command::Serve(_) | Command::Check)) {
-        loaded.former_keys().iter().for_each(|warning| eprintln!("hongyan: warning: {warning}"));
+        for warning in loaded.former_keys().into_iter().chain(config::ignored_variables(&sources)) {
+            eprintln!("hongyan: warning: {warning}");
+        }
     }
     match arguments.command.unwrap_or_else(|| Command::Serve(serve::Arguments::default())) {
         Command::Serve(arguments) => serve::run(&arguments, loaded, sources),
@@ -191,9 +206,12 @@ fn run(arguments: Arguments) -> anyhow::Result<()> {
         Command::Check => check::run(&loaded, &sources),
         Command::Health => health::run(&loaded.config),
         Command::Status(arguments) => status::run(&arguments, &loaded.config),
-        Command::Why(arguments) => operator::why(&arguments, &loaded.config),
-        Command::User(command) => operator::user(&command, &loaded.config),
-        Command::Purge => operator::purge(&loaded.config),
+        Command::Why(arguments) => why::run(&arguments, &loaded.config),
+        Command::User(command) => user::run(&command, &loaded.config),
+        Command::Group(command) => group::run(&command, &loaded.config),
+        Command::Audit(arguments) => audit::run(&arguments, &loaded.config),
+        Command::Console(arguments) => console::run(&arguments, &loaded.config),
+        Command::Purge => Ok(output::line(&operator::command(&loaded.config, "purge", &[])?)?),
         Command::Drain(arguments) => drain::run(&arguments, &loaded.config),
         Command::Forget(arguments) => forget::run(&arguments, &loaded.config),
         Command::Webhooks(arguments) => webhooks::run(&arguments, &loaded.config),

@@ -1,50 +1,17 @@
-//! `hongyan why`, `hongyan user` and `hongyan purge`. The running node that uses the data directory carries them out.
+//! Requests of commands to the running node that uses the data directory.
 
-use super::{UsageError, http, output};
+use super::{UsageError, http};
 use crate::admin::access::{self, Access};
 use anyhow::{Context as _, bail};
-use clap::{Args, Subcommand};
 use hongyan_config::Config;
+use hongyan_console::{Code, Error};
+use serde_json::{Value, json};
+use std::{io, net::SocketAddr, time::Duration};
 
-/// Options of `hongyan why`.
-#[derive(Debug, Args)]
-pub(super) struct Why {
-    /// The id of a message (messageUID)
-    #[arg(value_name = "MESSAGE_ID", required_unless_present = "user")]
-    message: Option<String>,
-    /// A user. With a message: the member of its group whom to look at
-    #[arg(long, value_name = "ID")]
-    user: Option<String>,
-    /// App key of the user. Optional if there is only one app
-    #[arg(long, value_name = "KEY")]
-    app: Option<String>,
-}
-
-/// A user.
-#[derive(Debug, Args)]
-pub(super) struct Which {
-    /// User ID
-    #[arg(long, value_name = "ID")]
-    user: String,
-    /// App key. Optional if there is only one app
-    #[arg(long, value_name = "KEY")]
-    app: Option<String>,
-}
-
-/// Commands of `hongyan user`.
-#[derive(Debug, Subcommand)]
-pub(super) enum User {
-    /// Print the user's account, links to uploaded files, and messages, as one JSON object per line
-    Export(Which),
-    /// Erase the user's messages, files and account in the whole cluster
-    Erase {
-        #[command(flatten)]
-        which: Which,
-        /// Confirm that this cannot be undone
-        #[arg(long)]
-        yes: bool,
-    },
-}
+/// Rows that a command requests at a time. The largest ones fit into a response.
+const PAGE: usize = 200;
+/// How long a command waits for an entry of the audit log that it can do without.
+const NOTE_TIME: Duration = Duration::from_secs(5);
 
 fn no_node(config: &Config) -> String {
     let data = config.data.display();
@@ -60,53 +27,95 @@ pub(super) fn access(config: &Config) -> anyhow::Result<Access> {
     read?.with_context(|| no_node(config))
 }
 
-fn request(config: &Config, command: &str, form: &[(&str, Option<&str>)]) -> anyhow::Result<String> {
-    let (access, absent) = (access(config)?, || no_node(config));
+/// The account that runs the command, for the audit log.
+pub(super) fn name() -> String {
+    let variable = |name| std::env::var(name).ok().filter(|value| !value.is_empty());
+    let name = ["SUDO_USER", "USER", "LOGNAME"].into_iter().find_map(variable);
+    name.unwrap_or_else(|| format!("uid {}", rustix::process::getuid().as_raw()))
+}
+
+/// Sends a request with the token.
+pub(super) fn post(
+    access: &Access,
+    timeout: Option<Duration>,
+    path: &str,
+    form: &[(&str, &str)],
+) -> io::Result<http::Response> {
+    let headers =
+        [(access::HEADER, access.token.as_str()), (access::OPERATOR, &http::percent_encode(&name()))];
+    http::post_within(timeout, http::connect_address(access.address), path, &headers, form)
+}
+
+/// Sends a request that needs the token only with `admin_require_token`. The token goes only to the node that has written it.
+pub(super) fn post_to(
+    config: &Config,
+    address: SocketAddr,
+    timeout: Option<Duration>,
+    path: &str,
+) -> io::Result<http::Response> {
+    match access(config).ok().filter(|access| http::connect_address(access.address) == address) {
+        Some(access) => post(&access, timeout, path, &[]),
+        None => http::post_within(timeout, address, path, &[], &[]),
+    }
+}
+
+/// Runs one of the commands that return text.
+pub(super) fn command(config: &Config, name: &str, form: &[(&str, Option<&str>)]) -> anyhow::Result<String> {
     let form: Vec<_> = form.iter().filter_map(|(name, value)| Some((*name, (*value)?))).collect();
-    let (address, path) = (http::connect_address(access.address), format!("/commands/{command}"));
-    let response = http::post_within(None, address, &path, &[(access::HEADER, &access.token)], &form)
-        .with_context(absent)?;
+    let response =
+        post(&access(config)?, None, &format!("/commands/{name}"), &form).with_context(|| no_node(config))?;
     match response.status {
         200 => Ok(response.body),
         409 => bail!("{}", response.body),
-        _ => bail!(absent()),
+        _ => bail!(no_node(config)),
     }
 }
 
-pub(super) fn why(arguments: &Why, config: &Config) -> anyhow::Result<()> {
-    let Why { message, user, app } = arguments;
-    let form = [("message", message.as_deref()), ("user", user.as_deref()), ("app", app.as_deref())];
-    Ok(output::line(&request(config, "why", &form)?)?)
+/// Runs an operation of the console.
+pub(super) fn run(config: &Config, name: &str, arguments: &Value) -> anyhow::Result<Value> {
+    run_within(config, None, name, arguments)
 }
 
-pub(super) fn purge(config: &Config) -> anyhow::Result<()> {
-    Ok(output::line(&request(config, "purge", &[])?)?)
-}
-
-pub(super) fn user(command: &User, config: &Config) -> anyhow::Result<()> {
-    let (User::Export(Which { user, app }) | User::Erase { which: Which { user, app }, .. }) = command;
-    let (user, app) = (("user", Some(user.as_str())), ("app", app.as_deref()));
-    match command {
-        User::Erase { yes: false, .. } => {
-            bail!(UsageError("an erasure cannot be undone. Confirm it with --yes".into()))
-        }
-        User::Erase { .. } => {
-            request(config, "erase", &[user, app])?;
-            Ok(output::line(
-                "The user is erased. To remove the content from the files of all nodes now, run: hongyan purge",
-            )?)
-        }
-        User::Export(_) => {
-            let mut page = String::new();
-            loop {
-                let response = request(config, "export", &[user, app, ("page", Some(&page))])?;
-                let mut lines = response.split('\n');
-                page = lines.next().unwrap_or_default().to_owned();
-                lines.try_for_each(output::line)?;
-                if page.is_empty() {
-                    return Ok(());
-                }
-            }
-        }
+fn run_within(
+    config: &Config,
+    timeout: Option<Duration>,
+    name: &str,
+    arguments: &Value,
+) -> anyhow::Result<Value> {
+    let (path, arguments) = (format!("/operations/{name}"), arguments.to_string());
+    let response = post(&access(config)?, timeout, &path, &[("arguments", &arguments)])
+        .with_context(|| no_node(config))?;
+    if response.status == 200 {
+        return serde_json::from_str(&response.body).context("the node's response is invalid");
     }
+    match serde_json::from_str::<Error>(&response.body) {
+        Ok(error) if error.code == Code::Invalid => bail!(UsageError(error.message)),
+        Ok(error) => bail!(error),
+        Err(_) if response.status == 404 => bail!("the node runs an older version. Upgrade it first"),
+        Err(_) => bail!(no_node(config)),
+    }
+}
+
+/// Passes each page of an operation to `each`, until that returns `false`.
+pub(super) fn pages(
+    config: &Config,
+    name: &str,
+    mut arguments: Value,
+    mut each: impl FnMut(&Value) -> anyhow::Result<bool>,
+) -> anyhow::Result<()> {
+    arguments["limit"] = PAGE.into();
+    loop {
+        let mut page = run(config, name, &arguments)?;
+        if !each(&page)? || page["next"].is_null() {
+            return Ok(());
+        }
+        arguments["after"] = page["next"].take();
+    }
+}
+
+/// Records in the audit log what a command does by itself. That needs a running node.
+pub(super) fn note(config: &Config, action: &str, app: Option<&str>, target: &str, is_change: bool) {
+    let note = json!({ "action": action, "app": app, "target": target, "isChange": is_change });
+    // These commands also work without a node.
+    let _ = run_within(config, Some(NOTE_TIME), "audit.note", &note);
 }

@@ -1,6 +1,6 @@
 //! `hongyan push test`: send a notification to a user's devices, and print what their services answer.
 
-use super::{UsageError, http, output, status, token};
+use super::{UsageError, http, operator, output, status, token};
 use anyhow::{Context as _, bail, ensure};
 use clap::{Args, Subcommand};
 use hongyan_config::Config;
@@ -38,7 +38,7 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     };
     let address = status::admin_address(config)?;
     let path = format!("/push/test?app={}&user={}", http::percent_encode(&app), http::percent_encode(user));
-    let response = http::post_within(Some(TIMEOUT), address, &path, &[], &[]).with_context(|| {
+    let response = operator::post_to(config, address, Some(TIMEOUT), &path).with_context(|| {
         format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
     })?;
     let tested: Vec<Tested> = match response.status {

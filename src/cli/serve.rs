@@ -1,7 +1,7 @@
 //! `hongyan serve`: run a node.
 
 use super::{
-    files,
+    console, files,
     output::{self, bold, cyan},
     reload::Reloader,
     secrets,
@@ -9,6 +9,7 @@ use super::{
 use crate::node::Node;
 use anyhow::Context as _;
 use clap::Args;
+use futures_util::FutureExt as _;
 use hongyan_config::{self as config, App, Config, Loaded, Sources, apps_file, logging};
 use std::{
     io::{self, IsTerminal as _},
@@ -125,14 +126,13 @@ async fn serve(config: Config, apps: &[App], reloader: &Reloader, with_parent: b
             version = env!("CARGO_PKG_VERSION"),
             "serving"
         );
-        if config.local {
-            output::line(&banner(&config, apps, address, admin))?;
-        }
+        let mut announced = std::pin::pin!(announce(&config, apps, address, admin).fuse());
         let reloaded = node.reloaded();
         let mut running = std::pin::pin!(node.run(stop.clone()));
         loop {
             tokio::select! {
                 result = &mut running => break result?,
+                result = &mut announced => result?,
                 // A terminal that is closed sends this signal, too.
                 _ = hangup.recv() => if had_terminal && !io::stderr().is_terminal() {
                     stop.cancel();
@@ -180,8 +180,36 @@ async fn next_signal(terminate: &mut Signal, interrupt: &mut Signal) -> &'static
     }
 }
 
-/// The text that is printed at the start in local mode.
-fn banner(config: &Config, apps: &[App], address: SocketAddr, admin: Option<SocketAddr>) -> String {
+/// In local mode, prints where the node is. The link to the console needs the running node.
+async fn announce(
+    config: &Config,
+    apps: &[App],
+    address: SocketAddr,
+    admin: Option<SocketAddr>,
+) -> anyhow::Result<()> {
+    if !config.local {
+        return Ok(());
+    }
+    let mut console = None;
+    if admin.is_some() {
+        let command = match config.data == Config::default().data {
+            true => "hongyan console".to_owned(),
+            false => format!("hongyan console --data {}", config.data.display()),
+        };
+        let config = config.clone();
+        console = Some(tokio::task::spawn_blocking(move || console::announcement(&config, &command)).await?);
+    }
+    Ok(output::line(&banner(config, apps, address, admin, console))?)
+}
+
+/// The text that is printed at the start in local mode. `console` is the line about the console.
+fn banner(
+    config: &Config,
+    apps: &[App],
+    address: SocketAddr,
+    admin: Option<SocketAddr>,
+    console: Option<String>,
+) -> String {
     let scheme = if config.tls_files().is_some() { "https" } else { "http" };
     let host = if address.ip().is_unspecified() { "localhost".to_owned() } else { url_host(address) };
     let key = apps.first().map_or("none", |app| app.key.as_str());
@@ -201,6 +229,7 @@ fn banner(config: &Config, apps: &[App], address: SocketAddr, admin: Option<Sock
         format!("  App key     {key}"),
         format!("  App secret  in {}", secrets.display()),
     ];
+    lines.extend(console);
     if let Some(admin) = admin {
         lines.push(format!("  Metrics     http://{admin}/metrics"));
     }
@@ -252,13 +281,13 @@ mod tests {
     fn the_banner_contains_the_address_but_not_the_secret() {
         let app = App { key: "k1".into(), secret: "s3cr3t-example".into(), ..App::default() };
         let config = Config { local: true, ..Config::default() };
-        let text = banner(&config, std::slice::from_ref(&app), "127.0.0.1:8080".parse().unwrap(), None);
+        let text = banner(&config, std::slice::from_ref(&app), "127.0.0.1:8080".parse().unwrap(), None, None);
         assert!(
             text.contains("http://127.0.0.1:8080/") && text.contains("k1") && text.contains("with any name")
         );
         assert!(!text.contains("s3cr3t-example"));
         let open = Config { listen: "[::]:8080".parse().unwrap(), ..config };
-        let text = banner(&open, &[app], open.listen, open.admin_listen);
+        let text = banner(&open, &[app], open.listen, open.admin_listen, None);
         assert!(
             text.contains("http://localhost:8080/")
                 && text.contains("hongyan token")

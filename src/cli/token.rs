@@ -3,7 +3,7 @@
 //! Tokens are signed and not stored, so this works without a running node. If one runs, the user is also registered through
 //! its server API, so that others can find the user. `--name` and `--portrait` need this.
 
-use super::{UsageError, http, local_node, output};
+use super::{UsageError, http, local_node, operator, output};
 use anyhow::{Context as _, anyhow, bail};
 use clap::Args;
 use hongyan_config::{App, Config};
@@ -49,6 +49,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
             "The token is valid, but others find its user only after a registration at a running node: {error:#}"
         );
     }
+    operator::note(config, "tokens.create", Some(&app.key), &format!("user={}", user.id()), true);
     let days = arguments.days.unwrap_or(config.tokens.lifetime);
     let expires = (days != 0).then(|| Timestamp(now.0.saturating_add(u64::from(days) * DAY_US)));
     let claims = Claims { user, issued: now, expires };

@@ -1,6 +1,6 @@
 //! `hongyan webhooks`: show the webhooks of the local node, and send events again that were set aside.
 
-use super::{UsageError, http, output, status};
+use super::{UsageError, http, operator, output, status};
 use anyhow::{Context as _, bail, ensure};
 use clap::{Args, Subcommand};
 use hongyan_config::Config;
@@ -50,8 +50,10 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     }
     match &arguments.command {
         None | Some(Command::List) => Ok(output::line(&table(&listing))?),
-        Some(Command::Retry { ids }) => change(address, "retry", &select(listing.set_aside, ids)?),
-        Some(Command::Discard { ids, .. }) => change(address, "discard", &select(listing.set_aside, ids)?),
+        Some(Command::Retry { ids }) => change(config, address, "retry", &select(listing.set_aside, ids)?),
+        Some(Command::Discard { ids, .. }) => {
+            change(config, address, "discard", &select(listing.set_aside, ids)?)
+        }
     }
 }
 
@@ -124,14 +126,14 @@ fn listed_id(events: &[Listed], given: &str) -> String {
     if !has_prefix || events.iter().any(|event| event.id == long) { long } else { parts[0].to_owned() }
 }
 
-fn change(address: SocketAddr, action: &str, events: &[Listed]) -> anyhow::Result<()> {
+fn change(config: &Config, address: SocketAddr, action: &str, events: &[Listed]) -> anyhow::Result<()> {
     if events.is_empty() {
         output::line("No event is set aside.")?;
     }
     let mut failed = 0;
     for event in events {
         let path = format!("/webhooks/{action}{}", name(event));
-        let response = http::post_within(Some(TIMEOUT), address, &path, &[], &[])
+        let response = operator::post_to(config, address, Some(TIMEOUT), &path)
             .with_context(|| format!("cannot reach the node at {address}"))?;
         // 404: it was delivered in the meantime.
         failed += usize::from(!matches!(response.status, 200 | 404));

@@ -2,15 +2,15 @@
 //!
 //! The body is a form. With the fields `key` and `change`, the JSON of a [`Change`], it changes an app. The response is a [`Listing`].
 
-use crate::admin::access::AccessFile;
 use axum::{
-    Json, Router,
+    Extension, Json, Router,
     body::Bytes,
-    http::{HeaderMap, StatusCode},
+    http::StatusCode,
     response::{IntoResponse as _, Response},
     routing::post,
 };
 use hongyan_config as config;
+use hongyan_console::{Action, Actor, Audit, Code};
 use hongyan_hub::apps::{
     cluster::{Change, ClusterApps},
     differences::Differences,
@@ -36,30 +36,47 @@ pub struct AppRoutes {
     pub apps: Arc<ClusterApps>,
     /// Those of other nodes.
     pub differences: Arc<Differences>,
-    /// Checks the token.
-    pub access: Arc<AccessFile>,
+    /// Records the changes.
+    pub audit: Arc<Audit>,
     /// See [`Listing::is_cluster`].
     pub is_cluster: bool,
 }
 
 impl AppRoutes {
-    /// The route.
+    /// The route. The caller checks the token, and adds the [`Actor`].
     pub fn router(self) -> Router {
         let routes = Arc::new(self);
-        let respond = move |headers: HeaderMap, body: Bytes| {
+        let respond = move |Extension(actor): Extension<Actor>, body: Bytes| {
             let routes = routes.clone();
-            async move { routes.respond(&headers, &body).await }
+            async move { routes.respond(&actor, &body).await }
         };
         Router::new().route("/apps", post(respond))
     }
 
-    async fn respond(&self, headers: &HeaderMap, body: &[u8]) -> Response {
-        if !self.access.admits(headers) {
-            return (StatusCode::FORBIDDEN, "this needs access to the data directory. Use: hongyan app\n")
-                .into_response();
-        }
+    async fn change(&self, actor: &Actor, key: String, change: Change) -> Result<(), hongyan_console::Error> {
+        let (action, target) = match &change {
+            Change::Create(_) => ("apps.create", ""),
+            Change::Update { settings: Some(_), .. } => ("apps.set", "settings=all"),
+            Change::Update { disabled: Some(_), .. } => ("apps.set", "settings=disabled"),
+            Change::Update { name: Some(_), .. } => ("apps.set", "settings=name"),
+            Change::Update { .. } => ("apps.share", ""),
+            Change::Rotate { .. } => ("apps.rotate", ""),
+            Change::Unshare => ("apps.unshare", ""),
+        };
+        let action =
+            Action { action: action.into(), app: Some(key.clone()), target: target.into(), is_change: true };
+        let work = async {
+            self.apps
+                .change(&key, change)
+                .await
+                .map_err(|error| Code::Conflict.because(format_args!("{error:#}")))
+        };
+        self.audit.record(actor, action, work).await
+    }
+
+    async fn respond(&self, actor: &Actor, body: &[u8]) -> Response {
         let changed = match parse(body) {
-            Ok(Some((key, change))) => self.apps.change(&key, change).await,
+            Ok(Some((key, change))) => self.change(actor, key, change).await,
             Ok(None) => Ok(()),
             Err(error) => return (StatusCode::BAD_REQUEST, format!("{error:#}\n")).into_response(),
         };

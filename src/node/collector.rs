@@ -16,15 +16,18 @@ use crate::{
     admin::{BEHIND, Operations},
     services::Services,
 };
+use futures_util::{FutureExt as _, future::BoxFuture};
 use hongyan_config::Config;
+use hongyan_console::Problem;
 use hongyan_core::{model::NodeId, store::StoreError};
 use hongyan_edge::{Edge, peers::Report};
 use hongyan_hub::{Hub, HubStatus, apps::differences::Differences};
 use hongyan_mesh::{Member, MeshHandle, PROTOCOL, PeerState, PeerStatus, Traffic};
 use names::Names;
 use parking_lot::Mutex;
-use problems::{ClockSkew, certificate_problem, problems, start_problem};
+use problems::{ClockSkew, Problems, certificate_problem, problems, start_problem};
 use serde::Serialize;
+use serde_json::{Value, json};
 use std::{
     collections::HashMap,
     path::PathBuf,
@@ -122,6 +125,11 @@ impl Collector {
 
     /// The current status.
     pub async fn collect(&self) -> Status {
+        self.examine().await.0
+    }
+
+    /// The current status, and its problems with their kinds.
+    async fn examine(&self) -> (Status, Vec<Problem>) {
         let hub = self.hub_status().await;
         let responds = hub.is_some();
         let files = self.services.files.status();
@@ -174,35 +182,50 @@ impl Collector {
             files: files.filter(|files| files.counts.total > 0),
             nodes,
         };
+        let mut found = Problems::default();
         if !responds && status.summary.state == State::Ready {
             let seconds = HUB_TIMEOUT.as_secs();
-            status.problems.push(format!(
-                "{} is overloaded: its state machine has not responded for {seconds} s",
-                self.node
-            ));
+            found.push(
+                "overloaded",
+                format!("{} is overloaded: its state machine has not responded for {seconds} s", self.node),
+            );
         }
         let wrong_clock = self.skew.lock().update(hub.skewed, Instant::now());
-        status.problems.extend(problems(&status, wrong_clock));
-        status.problems.extend(hub.refusing.iter().map(|node| {
+        found.0.extend(problems(&status, wrong_clock).0);
+        found.extend("store_refuses", hub.refusing.iter().map(|node| {
             format!("{} refuses messages, because its store is full or does not respond. Run hongyan status there", names.get(*node))
         }));
         if self.incomplete.is_own() && self.mesh.is_some() {
-            status.problems.push(incomplete::problem(&self.node));
+            found.push("incomplete", incomplete::problem(&self.node));
         }
-        status.problems.extend(incomplete.iter().map(|node| incomplete::problem(&names.get(*node))));
-        status.problems.extend(status.push.iter().flat_map(hongyan_push::PushStatus::problems));
-        status.problems.extend(self.apps.problems(&self.node, |node| names.get(node)));
-        status.problems.extend(self.services.failures.problems(&self.node));
+        found.extend("incomplete", incomplete.iter().map(|node| incomplete::problem(&names.get(*node))));
+        found.extend("push", status.push.iter().flat_map(hongyan_push::PushStatus::problems));
+        found.extend("apps_differ", self.apps.problems(&self.node, |node| names.get(node)));
+        found.extend("task", self.services.failures.problems(&self.node));
         let metrics = self.hub.metrics();
         let certificates = [
             ("tls.certificate", &metrics.tls_certificate_expires),
             ("mesh.certs", &metrics.mesh.mesh_certificate_expires),
         ];
         let now = self.hub.now().0 / 1_000_000;
-        status.problems.extend(
+        found.extend(
+            "certificate",
             certificates.iter().filter_map(|(key, expires)| certificate_problem(key, expires.get(), now)),
         );
-        status
+        status.problems = found.texts();
+        (status, found.0)
+    }
+}
+
+impl hongyan_console::Node for Collector {
+    fn report(&self) -> BoxFuture<'_, (Value, Vec<Problem>)> {
+        self.examine().map(|(status, problems)| (json!(status), problems)).boxed()
+    }
+
+    fn name(&self, node: NodeId) -> String {
+        let (members, peers) =
+            self.mesh.as_ref().map(|mesh| (mesh.members(), mesh.peers())).unwrap_or_default();
+        self.names(&members, &peers, None).get(node)
     }
 }
 

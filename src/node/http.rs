@@ -9,6 +9,7 @@ use super::{
     socket::{self, Counted, ReadAhead},
     tls::{self, Tls},
 };
+use crate::assets;
 use axum::{
     Router,
     body::Bytes,
@@ -60,12 +61,17 @@ pub(super) struct Routes {
     pub edge: Router,
     pub api: Router,
     pub files: Router,
+    /// `None` unless `console.public` is set.
+    pub console: Option<Router>,
     /// Answers the requests of polling sessions.
     pub polls: Arc<Edge>,
 }
 
 impl Routes {
     async fn respond(&self, request: Request) -> Result<Response, Infallible> {
+        if let Some(console) = self.console.as_ref().filter(|_| assets::is_console(request.uri().path())) {
+            return console.clone().oneshot(request).await;
+        }
         if hongyan_files::handles(&request) {
             return self.files.clone().oneshot(request).await;
         }

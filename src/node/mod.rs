@@ -6,6 +6,7 @@
 mod addresses;
 pub(crate) mod apps;
 mod collector;
+mod commands;
 mod counters;
 mod database;
 mod http;
@@ -28,15 +29,11 @@ mod written;
 pub use lifecycle::Drain;
 pub(crate) use storage::Storage;
 
-use crate::{
-    admin::{self, access::AccessFile},
-    assets,
-    node::apps::AppRoutes,
-    services::Services,
-};
+use crate::{admin::access::AccessFile, assets, node::apps::AppRoutes, services::Services};
 use anyhow::{Context as _, anyhow};
 use futures_util::{FutureExt as _, TryFutureExt as _, future::OptionFuture};
 use hongyan_config::{self as config, Config, apps_file};
+use hongyan_console::Console;
 use hongyan_core::{model::NodeId, replica, store::Store};
 use hongyan_edge::{
     Edge, Parts,
@@ -247,6 +244,34 @@ impl Node {
         let incomplete = Incomplete::new(config.store_directory(), &hub, &services.calls);
         services.load().await?;
         let (api, documents) = services.server_api(api::Options::from_config(&config));
+        let handle = peers.as_ref().map(|parts| parts.mesh.handle());
+        let collector = Arc::new(collector::Collector::new(
+            &config,
+            &lifecycle,
+            &edge,
+            &services,
+            handle.as_ref(),
+            &store,
+            (&differences, &incomplete),
+        ));
+        let console = Console::new(hongyan_console::Parts {
+            config: config.clone(),
+            listen: listener.local_addr()?,
+            node: Arc::<collector::Collector>::downgrade(&collector),
+            hub: hub.clone(),
+            peers: services.calls.clone(),
+            edge: Arc::downgrade(&edge),
+            apps: all_apps.clone(),
+            differences: differences.clone(),
+            api: api.clone(),
+            calls: services.reference().calls,
+            api_services: services.api.clone(),
+            files: services.files.clone(),
+            refusals: services.refusals.clone(),
+            webhooks: services.webhooks.clone(),
+            push: services.push.clone(),
+            sign_in: services.sign_in.clone(),
+        });
         let pages = edge
             .router()
             .merge(rong::routes(&edge, vendor.clone()))
@@ -259,6 +284,7 @@ impl Node {
             Routes {
                 edge: pages,
                 api,
+                console: config.console.public.then(|| console.routes().merge(assets::console())),
                 polls: edge.clone(),
                 files: readiness::guard(services.file_routes(&edge), &hub),
             },
@@ -276,7 +302,7 @@ impl Node {
         tasks.spawn("streams", &hub, hongyan_hub::streams::run);
         let purge = purge::Purge::new(&config, &services, &store);
         tasks.spawn("purge", &purge, purge::Purge::run);
-        let why = crate::why::Why::new(&services, &edge, &config.node);
+        console.tasks(&mut tasks);
         let (age, unsent) = (config.retention.messages, config.retention.unsent);
         tasks.spawn("retention", &hub, move |hub| retention::run(hub, age, unsent));
         let reload = (config.clone(), reloaded.subscribe(), all_apps.clone(), background.clone());
@@ -303,44 +329,30 @@ impl Node {
             tasks.spawn("incomplete_stores", &incomplete, Incomplete::run);
             handle
         });
-        let collector = Arc::new(collector::Collector::new(
-            &config,
-            &lifecycle,
-            &edge,
-            &services,
-            mesh.as_ref(),
-            &store,
-            (&differences, &incomplete),
-        ));
-        // The monitor enforces `store.max_size`, so a database needs it even without an admin address.
-        if admin.is_some() || store.shared_id().is_some() {
-            let state = (hub.clone(), collector.clone(), store.clone());
-            tasks.spawn("monitor", &state, |(hub, collector, store)| monitor::run(hub, collector, store));
-        }
+        // The monitor also enforces `store.max_size`, and measures the disk for the charts of any node's console.
+        let state = (hub.clone(), collector.clone(), store.clone());
+        tasks.spawn("monitor", &state, |(hub, collector, store)| monitor::run(hub, collector, store));
+        drop(state);
         if store.shared_id().is_none() {
             tasks.spawn("space", &store, monitor::measure_space);
         }
         if let Some(admin) = admin {
-            let mut routes = admin::router(metrics, collector.clone())
-                .merge(admin::without_browsers(services.admin_routes()));
-            if let Some(access) = access {
-                let is_cluster = config.is_cluster();
-                let base = hongyan_config::BaseUrl::configured(&config)
-                    .map(|base| base.to_string())
-                    .unwrap_or_default();
-                let (services, why) = (services.clone(), why.clone());
-                routes = routes.merge(
-                    operator::Operator { services, why, purge, access: access.clone(), base }.router(),
-                );
-                routes = routes.merge(AppRoutes { apps: all_apps, differences, access, is_cluster }.router());
-            }
-            if admin.local_addr().is_ok_and(|address| address.ip().is_loopback()) {
-                routes = routes.layer(axum::middleware::from_fn(admin::only_local_names));
-            }
-            tasks.spawn_once(
-                "admin",
-                axum::serve(admin, routes).into_future().map_err(|error| error.to_string()),
-            );
+            let operator = operator::Operator {
+                services: services.clone(),
+                console: console.clone(),
+                commands: commands::Commands { services: services.clone(), console: console.clone(), purge },
+                apps: AppRoutes {
+                    apps: all_apps,
+                    differences,
+                    audit: console.audit.clone(),
+                    is_cluster: config.is_cluster(),
+                },
+                access,
+                requires_token: config.admin_require_token,
+            };
+            let routes = operator.router(metrics, collector.clone(), admin.local_addr()?.ip().is_loopback());
+            let server = axum::serve(admin, routes.into_make_service_with_connect_info::<SocketAddr>());
+            tasks.spawn_once("admin", server.into_future().map_err(|error| error.to_string()));
         }
         let is_shared = store.shared_id().is_some();
         drop((store, collector));

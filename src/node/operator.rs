@@ -1,130 +1,164 @@
-//! The admin routes of `hongyan why`, `user`, `purge` and `migrate`. They need the token of [`access`](crate::admin::access).
+//! Assembles the admin server: the routes of [`admin`], those of commands, and the console.
 //!
-//! The last one takes a batch, the others a form. Errors have the status 409 and a text, or 503 if a batch can be repeated.
+//! | request | body | needs the token of [`access`] |
+//! | --- | --- | --- |
+//! | `POST /operations/NAME` | a form whose field `arguments` is JSON, see `hongyan_console` | yes |
+//! | `POST /commands/NAME` | a form. Errors have the status 409 and a text | yes |
+//! | the route of `hongyan migrate` | a batch. The status 503 says that it can be repeated | yes |
+//! | `POST /apps` | see `node::apps` | yes |
+//! | other `POST` requests, except those of the console | | with `admin_require_token` |
 
-use super::purge::Purge;
-use crate::{admin::access::AccessFile, services::Services, why::Why};
-use anyhow::{Context as _, anyhow, bail, ensure};
+use super::{apps::AppRoutes, collector::Collector, commands::Commands};
+use crate::{
+    admin::{
+        self,
+        access::{self, AccessFile},
+    },
+    assets,
+    services::Services,
+};
 use axum::{
-    Router,
+    Extension, Json, Router,
     body::Bytes,
-    extract::{DefaultBodyLimit, Path, Request},
+    extract::{ConnectInfo, DefaultBodyLimit, Path, Query, Request, State},
     http::StatusCode,
     middleware::{self, Next},
+    response::{IntoResponse as _, Response},
     routing::post,
 };
-use hongyan_api::users::export::{self, Place};
-use hongyan_core::model::{MessageId, UserKey};
+use hongyan_console::{Action, Actor, Code, Console, Error, Via};
+use hongyan_hub::metrics::Metrics;
 use hongyan_migrate::{batch, node::Error as ImportError};
 use hongyan_server::api::body::{Encoding, decode};
-use std::sync::Arc;
+use hongyan_support::text::shorten;
+use serde_json::Value;
+use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
 
+/// Longest name of an operator and longest value of a query in the audit log, in characters.
+const MAX_NAME: usize = 128;
+const MAX_VALUE: usize = 1_024;
+
+/// What the admin server uses.
 pub(super) struct Operator {
     pub services: Arc<Services>,
-    pub why: Arc<Why>,
-    pub purge: Arc<Purge>,
-    pub access: Arc<AccessFile>,
-    /// The public address of the node, for links to files.
-    pub base: String,
+    pub console: Arc<Console>,
+    pub commands: Commands,
+    pub apps: AppRoutes,
+    /// `None` if the file could not be written. No request has the token then.
+    pub access: Option<Arc<AccessFile>>,
+    /// `admin_require_token`.
+    pub requires_token: bool,
+}
+
+#[derive(Clone)]
+struct Gate {
+    access: Option<Arc<AccessFile>>,
+    requires_token: bool,
 }
 
 impl Operator {
-    pub fn router(self) -> Router {
-        let (importer, access) = (self.services.importer.clone(), self.access.clone());
-        let this = Arc::new(self);
-        let respond = move |Path(command): Path<String>, body: Bytes| async move {
-            // A task of its own, so that it is completed even if the caller disconnects.
-            match tokio::spawn(async move { this.run(&command, &body).await })
-                .await
-                .unwrap_or_else(|error| Err(error.into()))
-            {
-                Ok(text) => (StatusCode::OK, text),
-                Err(error) => (StatusCode::CONFLICT, format!("{error:#}")),
-            }
+    /// `is_local`: whether the admin address is a loopback address.
+    pub fn router(self, metrics: Arc<Metrics>, collector: Arc<Collector>, is_local: bool) -> Router {
+        let Self { services, console, commands, apps, access, requires_token } = self;
+        let gate = |requires_token| {
+            middleware::from_fn_with_state(Gate { access: access.clone(), requires_token }, admit)
         };
-        let import = move |body: Bytes| async move {
-            match tokio::spawn(async move { importer.import(&body).await }).await {
-                Ok(Ok(answer)) => Ok(answer),
-                Ok(Err(error @ ImportError::Busy(_))) => {
-                    Err((StatusCode::SERVICE_UNAVAILABLE, error.to_string()))
-                }
-                Ok(Err(error @ ImportError::Refused(_))) => Err((StatusCode::CONFLICT, error.to_string())),
-                Err(error) => Err((StatusCode::CONFLICT, error.to_string())),
-            }
-        };
-        let admit = move |request: Request, next: Next| {
-            let is_admitted = access.admits(request.headers());
-            let why = "this needs access to the data directory. Use the commands of hongyan";
-            async move {
-                if is_admitted { Ok(next.run(request).await) } else { Err((StatusCode::FORBIDDEN, why)) }
-            }
-        };
-        Router::new()
-            .route("/commands/{command}", post(respond))
-            .route(batch::PATH, post(import).layer(DefaultBodyLimit::max(batch::MAX_BYTES)))
-            .route_layer(middleware::from_fn(admit))
+        let open = admin::router(metrics, collector)
+            .merge(services.admin_routes())
+            .route_layer(middleware::from_fn_with_state(console.clone(), audit_route))
+            .route_layer(gate(requires_token));
+        let private = Router::new()
+            .route("/operations/{name}", post(operation))
+            .with_state(console.clone())
+            .merge(commands.router())
+            .merge(import_route(&services))
+            .merge(apps.router())
+            .route_layer(gate(true));
+        let routes =
+            admin::without_browsers(open).merge(private).merge(console.routes()).merge(assets::console());
+        if is_local { routes.layer(middleware::from_fn(admin::only_local_names)) } else { routes }
     }
+}
 
-    async fn run(&self, command: &str, body: &[u8]) -> anyhow::Result<String> {
-        let field =
-            |name| anyhow::Ok(decode(Encoding::Form, body)?.text(name)?.map(std::borrow::Cow::into_owned));
-        let (app, id) = (field("app")?, field("user")?);
-        let user = || self.user(app.as_deref(), id.as_deref().context("--user is missing")?);
-        Ok(match command {
-            "why" => match field("message")? {
-                Some(message) => self.why.message(self.message_id(&message).await?, id.as_deref()).await?,
-                None => self.why.user(&user()?).await?,
-            }
-            .join("\n"),
-            "erase" => {
-                self.services.api.erasure.erase(&[user()?]).await?;
-                String::new()
-            }
-            // The first line is the token of the next page.
-            "export" => {
-                if let Some(why) = self.services.hub.why_not_ready() {
-                    bail!(why);
-                }
-                let place = field("page")?
-                    .map_or(Some(Place::Account), |token| Place::parse(&token))
-                    .context("the page is invalid")?;
-                let (items, next) =
-                    export::page(&self.services.hub, &*self.services.files, &user()?, place, &self.base)
-                        .await?;
-                let lines = std::iter::once(next.map(Place::token).unwrap_or_default())
-                    .chain(items.iter().map(ToString::to_string));
-                lines.collect::<Vec<_>>().join("\n")
-            }
-            "purge" => {
-                let (lines, is_complete) = self.purge.everywhere().await;
-                ensure!(is_complete, "not all nodes were purged\n{}", lines.join("\n"));
-                lines.join("\n")
-            }
-            _ => bail!("unknown command"),
-        })
+/// Checks the token of a request that is not a `GET`, and adds its [`Actor`].
+async fn admit(State(gate): State<Gate>, mut request: Request, next: Next) -> Response {
+    if request.method().is_safe() {
+        return next.run(request).await;
     }
+    let has_token = gate.access.is_some_and(|access| access.admits(request.headers()));
+    if gate.requires_token && !has_token {
+        let why =
+            "this needs access to the data directory. Use the commands of hongyan, with --data or --config\n";
+        return (StatusCode::FORBIDDEN, why).into_response();
+    }
+    let name = request.headers().get(access::OPERATOR).filter(|_| has_token);
+    let name = name
+        .map(|name| percent_encoding::percent_decode(name.as_bytes()).decode_utf8_lossy())
+        .unwrap_or_default();
+    let actor = Actor {
+        who: shorten(&name, MAX_NAME),
+        via: if has_token { Via::Command } else { Via::Route },
+        address: request.extensions().get::<ConnectInfo<SocketAddr>>().map(|peer| peer.ip()),
+    };
+    request.extensions_mut().insert(actor);
+    next.run(request).await
+}
 
-    /// The id of a message. For an imported message of any app, `text` can be the old id.
-    async fn message_id(&self, text: &str) -> anyhow::Result<MessageId> {
-        let parsed = text.parse::<MessageId>();
-        for app in self.services.apps.now().iter() {
-            let id = self.services.hub.message_id(&app.key, None, text).await?;
-            if let Some(id) = id.filter(|id| parsed != Ok(*id)) {
-                return Ok(id);
+/// Records the changes of the routes that have their arguments in the query.
+async fn audit_route(State(console): State<Arc<Console>>, request: Request, next: Next) -> Response {
+    let action = match request.uri().path() {
+        "/backup" => "backup",
+        "/forget" => "forget",
+        "/webhooks/retry" => "events.retry",
+        "/webhooks/discard" => "events.discard",
+        "/push/test" => "push.test",
+        // A drain waits until other nodes have all data of this one, so it must not add any.
+        _ => return next.run(request).await,
+    };
+    let Some(actor) = request.extensions().get::<Actor>().cloned() else { return next.run(request).await };
+    let Query(query) = Query::<BTreeMap<String, String>>::try_from_uri(request.uri()).unwrap_or_default();
+    let value = |name: &str| query.get(name).map(|value| shorten(value, MAX_VALUE));
+    let target = ["directory", "nodes", "id", "user"]
+        .into_iter()
+        .filter_map(|name| Some(format!("{name}={}", value(name)?)));
+    let action = Action {
+        action: action.into(),
+        app: value("app"),
+        target: target.collect::<Vec<_>>().join(" "),
+        is_change: true,
+    };
+    let mut response = None;
+    let work = async {
+        let status = response.insert(next.run(request).await).status();
+        if status.is_success() { Ok(()) } else { Err(Code::Failed.because(status)) }
+    };
+    let recorded = console.audit.record(&actor, action, work).await;
+    response.unwrap_or_else(|| recorded.into_response())
+}
+
+async fn operation(
+    State(console): State<Arc<Console>>,
+    Extension(actor): Extension<Actor>,
+    Path(name): Path<String>,
+    body: Bytes,
+) -> Result<Json<Value>, Error> {
+    let parse = || anyhow::Ok(serde_json::from_str(&decode(Encoding::Form, &body)?.required("arguments")?)?);
+    let arguments = parse().map_err(|error| Code::Invalid.because(error))?;
+    console.command(actor, &name, arguments).await.map(Json)
+}
+
+fn import_route(services: &Services) -> Router {
+    let importer = services.importer.clone();
+    let import = move |body: Bytes| async move {
+        // A task of its own, so that it is completed even if the caller disconnects.
+        match tokio::spawn(async move { importer.import(&body).await }).await {
+            Ok(Ok(answer)) => Ok(answer),
+            Ok(Err(error @ ImportError::Busy(_))) => {
+                Err((StatusCode::SERVICE_UNAVAILABLE, error.to_string()))
             }
+            Ok(Err(error @ ImportError::Refused(_))) => Err((StatusCode::CONFLICT, error.to_string())),
+            Err(error) => Err((StatusCode::CONFLICT, error.to_string())),
         }
-        parsed.map_err(|bad| anyhow!("the message id {bad}"))
-    }
-
-    /// A user of the app with this key. Without a key, of the only app.
-    fn user(&self, app: Option<&str>, id: &str) -> anyhow::Result<UserKey> {
-        let apps = self.services.apps.now();
-        let keys: Vec<_> =
-            apps.iter().map(|app| &*app.key).filter(|key| app.is_none_or(|app| app == *key)).collect();
-        match keys[..] {
-            [key] => UserKey::new(key, id).map_err(|bad| anyhow!("--user {bad}")),
-            [] => bail!("unknown app. List all apps with: hongyan app list"),
-            _ => bail!("there are several apps. Select one with --app KEY"),
-        }
-    }
+    };
+    Router::new().route(batch::PATH, post(import).layer(DefaultBodyLimit::max(batch::MAX_BYTES)))
 }

@@ -230,11 +230,18 @@ impl Discussion {
     /// its id.
     ///
     /// # Errors
-    /// If there would be too many members.
-    pub fn manage(&self, users: &[UserKey], joined: bool, cid: MessageId) -> Result<Requests, Refused> {
+    /// If there would be more than `max` members, or more than [`MAX_MEMBERS`].
+    pub fn manage(
+        &self,
+        users: &[UserKey],
+        joined: bool,
+        max: usize,
+        cid: MessageId,
+    ) -> Result<Requests, Refused> {
+        let max = max.min(MAX_MEMBERS);
         let users: BTreeSet<_> = users.iter().filter(|user| self.has(user.id()) != joined).collect();
-        if joined && !users.is_empty() && self.members.len() + users.len() > MAX_MEMBERS {
-            return Err(Refused::Full { what: "members", max: MAX_MEMBERS });
+        if joined && !users.is_empty() && self.members.len() + users.len() > max {
+            return Err(Refused::Full { what: "members", max });
         }
         let requests = |user: &UserKey| match joined {
             true => [self.member(user, true), self.notice(user, Notice::Joined, user.id(), cid)],

@@ -54,9 +54,10 @@ impl Hub {
         discussion: &GroupKey,
         users: &[UserKey],
         joined: bool,
+        max: usize,
     ) -> Result<usize, NotRegistered> {
         let current = |key: GroupKey| self.read(move |view| Discussion::read(view, key));
-        let requests = current(discussion.clone()).await?.manage(users, joined, self.new_id())?;
+        let requests = current(discussion.clone()).await?.manage(users, joined, max, self.new_id())?;
         let notices: Vec<_> =
             requests.iter().map(|(_, request)| matches!(request, Request::Send(_))).collect();
         for (is_notice, answer) in notices.into_iter().zip(self.call_all(requests).await) {

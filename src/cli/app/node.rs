@@ -1,8 +1,8 @@
 //! Requests of `hongyan app` to the running node that uses the data directory.
 
 use crate::{
-    admin::access::{self, Access},
-    cli::http,
+    admin::access::Access,
+    cli::{http, operator},
     node::apps::Listing,
 };
 use anyhow::{Context as _, bail};
@@ -35,11 +35,10 @@ fn request(config: &Config, form: &[(&str, &str)]) -> anyhow::Result<Option<List
     let access = access.with_context(|| format!("cannot read admin.json in {}", config.data.display()))?;
     let Some(access) = access else { return Ok(None) };
     let address = http::connect_address(access.address);
-    let response =
-        match http::post_within(Some(TIMEOUT), address, "/apps", &[(access::HEADER, &access.token)], form) {
-            Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => return Ok(None),
-            response => response.with_context(|| format!("cannot reach the node at {address}"))?,
-        };
+    let response = match operator::post(&access, Some(TIMEOUT), "/apps", form) {
+        Err(error) if error.kind() == io::ErrorKind::ConnectionRefused => return Ok(None),
+        response => response.with_context(|| format!("cannot reach the node at {address}"))?,
+    };
     match response.status {
         200 => Ok(Some(serde_json::from_str(&response.body).ok().context("the node's response is invalid")?)),
         // The node has crashed, and another program has its address.

@@ -15,6 +15,7 @@ mod plan;
 mod proxy;
 
 use super::{
+    console,
     output::{self, bold, cyan},
     status::aligned,
     subprocess::TempDir,
@@ -92,7 +93,11 @@ async fn run_cluster(arguments: &Arguments, config: &Config) -> anyhow::Result<(
                 .zip(&processes)
                 .map(|(command, process)| (&command.addresses, process.pid()))
                 .collect();
-            output::line(&banner(arguments, &nodes, &app.key, directory.path()))?;
+            let first = Config { data: layout.data(&addresses[0].name), ..Config::default() };
+            let command = format!("hongyan console --data {}", first.data.display());
+            let console =
+                tokio::task::spawn_blocking(move || console::announcement(&first, &command)).await?;
+            output::line(&banner(arguments, &nodes, &app.key, directory.path(), console))?;
             let restart_after = Duration::from_secs(arguments.restart_after.into());
             read_commands(addresses, cut_off);
             let mut nodes = JoinSet::new();
@@ -271,7 +276,13 @@ async fn join_all(tasks: &mut JoinSet<anyhow::Result<()>>) -> anyhow::Result<()>
 }
 
 /// The list of nodes with their process IDs, and commands to try.
-fn banner(arguments: &Arguments, nodes: &[(&Addresses, u32)], key: &str, directory: &Path) -> String {
+fn banner(
+    arguments: &Arguments,
+    nodes: &[(&Addresses, u32)],
+    key: &str,
+    directory: &Path,
+    console: String,
+) -> String {
     const HEADER: [&str; 5] = ["REGION", "NODE", "CHAT PAGE", "ADMIN ADDRESS", "PROCESS"];
     let row = |(node, pid): &(&Addresses, u32)| {
         let page = format!("http://{}/", node.clients);
@@ -301,6 +312,7 @@ fn banner(arguments: &Arguments, nodes: &[(&Addresses, u32)], key: &str, directo
         "  Open the chat pages of several regions and log in with different names. All of you are in the"
             .to_owned(),
         "  sample group.".to_owned(),
+        console,
         format!("  App key     {key}"),
         format!("  App secret  in {}", apps_file::path(&layout.data(&first.name)).display()),
         format!("  Logs        {}", layout.log("*").display()),

@@ -1,6 +1,7 @@
 //! Finds the problems in a [`Status`]. Each is one sentence for an operator.
 
 use crate::node::status::{Database, Link, MAX_LAG, Peer, State, Status};
+use hongyan_console::Problem;
 use hongyan_core::{log::MAX_ENTRIES, store::StoreError};
 use hongyan_webhooks::EndpointStatus;
 use std::time::{Duration, Instant};
@@ -67,36 +68,64 @@ pub(super) fn start_problem(status: &Status) -> Option<String> {
     ))
 }
 
-pub(super) fn problems(status: &Status, wrong_clock: bool) -> Vec<String> {
-    let mut problems = Vec::new();
+/// A list of problems. The console has advice for each kind.
+#[derive(Default)]
+pub(super) struct Problems(pub Vec<Problem>);
+
+impl Problems {
+    pub fn push(&mut self, kind: &'static str, text: String) {
+        self.0.push(Problem { kind, text });
+    }
+
+    pub fn extend(&mut self, kind: &'static str, texts: impl IntoIterator<Item = String>) {
+        texts.into_iter().for_each(|text| self.push(kind, text));
+    }
+
+    pub fn texts(&self) -> Vec<String> {
+        self.0.iter().map(|problem| problem.text.clone()).collect()
+    }
+}
+
+pub(super) fn problems(status: &Status, wrong_clock: bool) -> Problems {
+    let mut problems = Problems::default();
     if status.summary.state == State::Failed {
-        problems.push(format!("the store of {} has failed, see its log", status.node));
+        problems.push("store_failed", format!("the store of {} has failed, see its log", status.node));
     }
     if let Some(error) = &status.store_error {
         let hangs = status.database.is_some() && *error == StoreError::Stalled.to_string();
         let advice =
             if hangs { ". Check that the database has a primary with a synchronous standby" } else { "" };
-        problems.push(format!("the store of {} refuses writes: {error}{advice}", status.node));
+        problems
+            .push("store_refuses", format!("the store of {} refuses writes: {error}{advice}", status.node));
     }
-    problems.extend(status.database.iter().flat_map(Database::problems));
-    problems.extend(start_problem(status));
-    problems.extend(status.webhooks.iter().flat_map(EndpointStatus::problems));
-    problems.extend(status.files.iter().flat_map(|files| files.problems(&status.node)));
+    problems.extend("database", status.database.iter().flat_map(Database::problems));
+    problems.extend("starting", start_problem(status));
+    problems.extend("webhook", status.webhooks.iter().flat_map(EndpointStatus::problems));
+    problems.extend("files", status.files.iter().flat_map(|files| files.problems(&status.node)));
     for peer in &status.nodes {
         let (label, error) = (peer.label(), peer.error.as_deref());
         match peer.link {
             Link::Refused => {
-                problems.push(format!("link to {label} refused: {}", error.unwrap_or("unknown reason")));
+                problems.push(
+                    "link_refused",
+                    format!("link to {label} refused: {}", error.unwrap_or("unknown reason")),
+                );
             }
             Link::Connecting => {
-                problems.push(format!("no link to {label}: {}", error.unwrap_or("no response yet")));
+                problems
+                    .push("no_link", format!("no link to {label}: {}", error.unwrap_or("no response yet")));
             }
             Link::Up if !peer.member => {
-                problems.push(format!("{label} is linked, but the failure detector considers it dead"));
+                problems.push(
+                    "silent_peer",
+                    format!("{label} is linked, but the failure detector considers it dead"),
+                );
             }
             Link::Up if peer.summary.is_none() => {
-                problems
-                    .push(format!("{label} is linked, but has not reported its state for several seconds"));
+                problems.push(
+                    "silent_peer",
+                    format!("{label} is linked, but has not reported its state for several seconds"),
+                );
             }
             Link::Up => {}
         }
@@ -105,25 +134,30 @@ pub(super) fn problems(status: &Status, wrong_clock: bool) -> Vec<String> {
         let (items, reporters) = status.lag(label);
         if items >= MAX_LAG {
             let reporters = reporters.join(", ");
-            problems.push(format!("{label} lacks {MAX_LAG} or more of the newest items of {reporters}"));
+            problems.push(
+                "behind",
+                format!("{label} lacks {MAX_LAG} or more of the newest items of {reporters}"),
+            );
         }
     }
     for backlog in &status.backlog {
         let node = &backlog.node;
         if status.is_linked(node) && backlog.seconds >= MAX_BACKLOG && status.lag(node).0 < MAX_LAG {
             let (amount, seconds) = (backlog.amount(), backlog.seconds);
-            problems.push(format!(
-                "{node} lacks {amount} and is {seconds:.0} s behind. Check its link and its disk"
-            ));
+            problems.push(
+                "behind",
+                format!("{node} lacks {amount} and is {seconds:.0} s behind. Check its link and its disk"),
+            );
         }
     }
     if let Some(epochs) = status.epochs.filter(|epochs| *epochs >= TOO_MANY_EPOCHS) {
-        problems.push(format!(
+        problems.push("epochs", format!(
             "the cluster has {epochs} of at most {MAX_ENTRIES} epochs. Keep the names and disks of its nodes, see docs/operations.md"
         ));
     }
     if wrong_clock {
         problems.push(
+            "clock",
             "another node has sent a timestamp in the future. Synchronise the clocks of all nodes".into(),
         );
     }

@@ -3,7 +3,12 @@
 //! Calls run concurrently while the group has room for all of them. Otherwise, they run one at a time.
 
 use crate::context::Context;
-use hongyan_core::{log::GroupKey, model::UserKey, read, replica::Refused};
+use hongyan_core::{
+    log::GroupKey,
+    model::{Kind, UserKey},
+    read,
+    replica::Refused,
+};
 use hongyan_hub::NotRegistered;
 use hongyan_server::api::error::ApiError;
 use parking_lot::Mutex;
@@ -46,6 +51,9 @@ impl Context {
     ) -> Result<usize, ApiError> {
         let lower = requested.filter(|max| *max < self.options.max_members);
         let max = lower.unwrap_or(self.options.max_members);
+        if group.kind == Kind::Discussion {
+            return Ok(self.retry(|| self.hub.manage_discussion(group, users, true, max)).await?);
+        }
         let (joining, lock) = {
             let mut groups = self.services.joins.0.lock();
             let entry = groups.entry(group.clone()).or_default();

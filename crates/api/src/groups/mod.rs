@@ -110,11 +110,7 @@ call! {
 impl Join {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let group = context.group_or_discussion(self.group).await?;
-        let members = if group.kind == Kind::Discussion {
-            context.retry(|| context.hub.manage_discussion(&group, &self.users.0, true)).await?
-        } else {
-            context.join(&group, &self.users.0, self.name.map(|name| name.0), self.max).await?
-        };
+        let members = context.join(&group, &self.users.0, self.name.map(|name| name.0), self.max).await?;
         Ok(self.announcement.send(&context, &group).await?.with("memberCount", members))
     }
 }
@@ -137,7 +133,7 @@ impl Quit {
         let group = context.group_or_discussion(self.group).await?;
         let sent = self.announcement.send(&context, &group).await?;
         if group.kind == Kind::Discussion {
-            context.retry(|| context.hub.manage_discussion(&group, &self.users.0, false)).await?;
+            context.retry(|| context.hub.manage_discussion(&group, &self.users.0, false, usize::MAX)).await?;
         } else {
             context.retry(|| context.hub.remove_members(&group, self.users.0.clone())).await?;
         }

@@ -2,8 +2,9 @@
 
 use super::{View, copies::message, rows::Rows};
 use crate::{
+    access::{MAX_ID_AGE, MAX_ID_AHEAD},
     log::Item,
-    model::{ConversationId, MessageId, UserId},
+    model::{ConversationId, MessageId, Timestamp, UserId},
     store::Result,
 };
 use std::{collections::BTreeSet, ops::RangeInclusive, sync::Arc};
@@ -20,7 +21,7 @@ pub struct SentPage {
     pub next: Option<MessageId>,
 }
 
-/// The newest messages of `sender` in these conversations. A page has more than `limit` only if its last id is in several of them.
+/// The newest messages of `sender` in these conversations and this period, up to the id `last`. A page has more than `limit` only if its last id is in several of them.
 ///
 /// # Errors
 /// If the store cannot be read.
@@ -28,16 +29,20 @@ pub fn sent_by(
     view: View<'_>,
     sender: UserId,
     conversations: &[ConversationId],
-    ids: RangeInclusive<MessageId>,
+    period: RangeInclusive<Timestamp>,
+    last: MessageId,
     limit: usize,
 ) -> Result<SentPage> {
+    // The time in an id comes from the sender's clock.
+    let ids = MessageId::at(period.start().minus(MAX_ID_AGE))
+        ..=MessageId::last_at(period.end().plus(MAX_ID_AHEAD)).min(last);
     let (mut found, mut next) = (BTreeSet::new(), None);
     for conversation in conversations {
         let mut rows = Rows::new(view, *conversation, ids.clone(), true).with_imported();
         let (before, mut count) = (found.len(), 0);
         while let Some(page) = rows.next()? {
             count += page.len();
-            let own = page.iter().filter(|(_, row)| row.sender == sender.short());
+            let own = page.iter().filter(|(_, row)| row.sender == sender.short() && period.contains(&row.at));
             found.extend(own.map(|(id, _)| (*id, *conversation)));
             if found.len() - before > limit || count >= MAX_ROWS / conversations.len() {
                 break;
@@ -47,13 +52,13 @@ pub fn sent_by(
         next = next.max(rows.position());
     }
     let mut page = SentPage { messages: Vec::new(), next };
-    let mut last = None;
+    let mut previous = None;
     for (id, conversation) in found.into_iter().rev().take_while(|(id, _)| Some(*id) > next) {
-        if page.messages.len() >= limit && last != Some(id) {
+        if page.messages.len() >= limit && previous != Some(id) {
             page.next = Some(id);
             break;
         }
-        last = Some(id);
+        previous = Some(id);
         page.messages.extend(message(view, conversation, id, |item| item.concerned().user == sender)?);
     }
     Ok(page)

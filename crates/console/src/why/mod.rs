@@ -1,23 +1,23 @@
-//! Explains what has happened to a message or a user (`hongyan why`). Asks all linked nodes, and never shows content.
+//! Explains what has happened to a message or a user. Asks all linked nodes, and never shows content.
+//!
+//! This module has the text of `hongyan why`, and `report` has the same for the console.
 
 mod reads;
+mod report;
 
-use crate::services::Services;
+pub(crate) use reads::find;
+
+use crate::{Parts, history::History};
 use futures_util::future::join_all;
 use hongyan_core::{
     log::{Item, ItemId},
     model::{Flags, Kind, MessageId, NodeId, Timestamp, UserId, UserKey},
 };
-use hongyan_edge::Edge;
 use hongyan_hub::peer_calls::Service;
 use hongyan_hub::refusals::Refusal;
 use hongyan_push::Recent;
 use serde::{Deserialize, Serialize};
-use std::{
-    collections::BTreeMap,
-    sync::{Arc, Weak},
-    time::Duration,
-};
+use std::{collections::BTreeMap, sync::Arc, time::Duration};
 
 const SERVICE: Service = Service(2);
 const TIMEOUT: Duration = Duration::from_secs(30);
@@ -47,9 +47,8 @@ struct Answer {
 
 /// See the module documentation.
 pub struct Why {
-    services: Arc<Services>,
-    edge: Weak<Edge>,
-    name: String,
+    parts: Arc<Parts>,
+    history: Arc<History>,
 }
 
 /// A time in UTC, with milliseconds.
@@ -74,12 +73,12 @@ fn is_recalled(item: &Item) -> bool {
 }
 
 impl Why {
-    /// Also answers the questions of other nodes. `name` is that of this node.
-    pub fn new(services: &Arc<Services>, edge: &Arc<Edge>, name: &str) -> Arc<Self> {
-        let this =
-            Arc::new(Self { services: services.clone(), edge: Arc::downgrade(edge), name: name.into() });
+    /// Also answers the questions of other nodes.
+    pub(crate) fn new(parts: &Arc<Parts>, history: &Arc<History>) -> Arc<Self> {
+        let this = Arc::new(Self { parts: parts.clone(), history: history.clone() });
+        this.answer_arrivals();
         let weak = Arc::downgrade(&this);
-        services.calls.answer(SERVICE, move |_, question: Question| {
+        parts.peers.answer(SERVICE, move |_, question: Question| {
             let this = weak.upgrade();
             async move { this.ok_or("it is shutting down")?.answer(question).await }
         });
@@ -87,7 +86,7 @@ impl Why {
     }
 
     async fn answer(&self, Question { search, item, user }: Question) -> Result<Answer, String> {
-        let read = self.services.hub.read(move |view| {
+        let read = self.parts.hub.read(move |view| {
             Ok((
                 search.map(|id| reads::find(view, id)).transpose()?,
                 item.is_some_and(|item| view.end.vector.covers(item)),
@@ -95,7 +94,7 @@ impl Why {
         });
         let (found, has_item) = read.await.map_err(|error| error.to_string())?;
         let mut answer = Answer {
-            name: self.name.clone(),
+            name: self.parts.config.node.clone(),
             has_item,
             is_search_cut: found.as_ref().is_some_and(|found| found.is_cut),
             ..Answer::default()
@@ -105,20 +104,20 @@ impl Why {
             answer.found = Some(item.erased());
         }
         if let Some(user) = &user {
-            answer.devices = self.edge.upgrade().map(|edge| edge.devices(user)).unwrap_or_default();
+            answer.devices = self.parts.edge.upgrade().map(|edge| edge.devices(user)).unwrap_or_default();
             (answer.refusals, answer.notifications) =
-                (self.services.refusals.of(user), self.services.push.recent(user));
+                (self.parts.refusals.of(user), self.parts.push.recent(user));
         }
         Ok(answer)
     }
 
-    async fn ask(&self, question: &Question) -> Answers {
-        let (calls, hub) = (&self.services.calls, &self.services.hub);
+    async fn ask(&self, question: &Question, timeout: Duration) -> Answers {
+        let (calls, hub) = (&self.parts.peers, &self.parts.hub);
         let known = hub.status().await.map(|status| status.backlog).unwrap_or_default();
         let mut answers: Answers =
             known.into_iter().map(|(node, _)| (node, Err("it is not linked".into()))).collect();
         let linked = calls.linked();
-        let others = join_all(linked.iter().map(|node| calls.call(*node, SERVICE, question, TIMEOUT))).await;
+        let others = join_all(linked.iter().map(|node| calls.call(*node, SERVICE, question, timeout))).await;
         answers.extend(
             linked
                 .into_iter()
@@ -133,9 +132,9 @@ impl Why {
     /// # Errors
     /// If the store cannot be read, or `user` is not an id.
     pub async fn message(&self, id: MessageId, user: Option<&str>) -> anyhow::Result<Vec<String>> {
-        let found = self.services.hub.read(move |view| reads::find(view, id)).await?;
+        let found = self.parts.hub.read(move |view| reads::find(view, id)).await?;
         if found.messages.is_empty() {
-            let answers = self.ask(&Question { search: Some(id), ..Question::default() }).await;
+            let answers = self.ask(&Question { search: Some(id), ..Question::default() }, TIMEOUT).await;
             let found = answers
                 .values()
                 .flatten()
@@ -168,7 +167,8 @@ impl Why {
             .or(message.kind.is_between_two().then_some(&*message.to))
             .map(|id| message.from.sibling(id))
             .transpose()?;
-        let answers = self.ask(&Question { search: None, item: Some(item.id), user: user.clone() }).await;
+        let answers =
+            self.ask(&Question { search: None, item: Some(item.id), user: user.clone() }, TIMEOUT).await;
         let kind = match message.kind {
             Kind::Private | Kind::CustomerService => "user",
             Kind::System => "user (system message)",
@@ -202,8 +202,7 @@ impl Why {
             );
             return Ok(lines);
         }
-        lines
-            .push(format!("  webhook: {}", self.services.webhooks.outcome(message.from.app(), &item).await?));
+        lines.push(format!("  webhook: {}", self.parts.webhooks.outcome(message.from.app(), &item).await?));
         let Some(user) = user else {
             lines.push("Add --user ID to see whether a member has got it.".into());
             return Ok(lines);
@@ -212,7 +211,7 @@ impl Why {
         lines.push(format!(
             "  {} {}",
             user.id(),
-            self.services.hub.read(move |view| reads::for_user(view, &copy, &key)).await?
+            self.parts.hub.read(move |view| reads::for_user(view, &copy, &key)).await?.sentence()
         ));
         lines.extend(self.describe(&user, &answers, Some(id)).await?);
         Ok(lines)
@@ -223,7 +222,7 @@ impl Why {
     /// # Errors
     /// If the store cannot be read.
     pub async fn user(&self, user: &UserKey) -> anyhow::Result<Vec<String>> {
-        let answers = self.ask(&Question { user: Some(user.clone()), ..Question::default() }).await;
+        let answers = self.ask(&Question { user: Some(user.clone()), ..Question::default() }, TIMEOUT).await;
         let mut lines = self.describe(user, &answers, None).await?;
         lines.extend(answers.iter().filter_map(|(node, answer)| {
             Some(format!("  {node} does not answer: {}", answer.as_ref().err()?))
@@ -237,7 +236,7 @@ impl Why {
         answers: &Answers,
         message: Option<MessageId>,
     ) -> anyhow::Result<Vec<String>> {
-        let (hub, key, id) = (&self.services.hub, user.clone(), UserId::of(user));
+        let (hub, key, id) = (&self.parts.hub, user.clone(), UserId::of(user));
         let now = hub.now();
         let mut lines = hub.read(move |view| reads::account(view, &key, now)).await?;
         lines.extend(hub.erasing().erased_at(id).map(|at| format!("erased at {}", time(at))));
@@ -270,14 +269,8 @@ impl Why {
                 .map(|of| format!("{}, {}×: {}", time(of.at), of.count, of.reason))
                 .collect()
         });
-        let services: Vec<_> = self
-            .services
-            .push
-            .services_of(user)
-            .await?
-            .into_iter()
-            .map(hongyan_push::Service::word)
-            .collect();
+        let services: Vec<_> =
+            self.parts.push.services_of(user).await?.into_iter().map(hongyan_push::Service::word).collect();
         lines.push(format!(
             "push registrations: {}",
             if services.is_empty() { "none".into() } else { services.join(", ") }

@@ -22,14 +22,14 @@ pub(super) const MAX_FOUND: usize = 20;
 
 /// The messages with an id, one for each conversation.
 #[derive(Default)]
-pub(super) struct Found {
+pub(crate) struct Found {
     pub messages: Vec<Arc<Item>>,
     /// Whether the search has stopped before the end of the log.
     pub is_cut: bool,
 }
 
 /// Searches the log from the time in the id on.
-pub(super) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
+pub(crate) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
     let imported = id.old_id().map(|old_id| read::imported_anywhere(view, old_id, RECEIVERS)).transpose()?;
     if let Some(item) = imported.into_iter().flatten().find(|item| item.concerned().message == id) {
         return Ok(Found { messages: vec![item], is_cut: false });
@@ -56,10 +56,45 @@ pub(super) fn find(view: View<'_>, id: MessageId) -> Result<Found> {
 }
 
 /// Whether a user gets a message, and has read it.
-pub(super) fn for_user(view: View<'_>, item: &Item, user: &UserKey) -> Result<&'static str> {
-    let (Some(message), about) = (item.message(), item.concerned()) else { return Ok("") };
+#[derive(Clone, Copy, serde::Serialize)]
+#[serde(rename_all = "snake_case")]
+pub(super) enum Delivery {
+    InRoomOnly,
+    NotInConversation,
+    NotMember,
+    Erased,
+    NoCopy,
+    Directed,
+    Deleted,
+    Sent,
+    Read,
+    Unread,
+}
+
+impl Delivery {
+    /// Follows the id of the user.
+    pub const fn sentence(self) -> &'static str {
+        match self {
+            Self::InRoomOnly => "gets it only while a device is in the chatroom",
+            Self::NotInConversation => "is not in this conversation",
+            Self::NotMember => "does not get it: was not a member of the group when it was sent",
+            Self::Erased => "does not get it: was erased after it was sent",
+            Self::NoCopy => "gets no copy: the back end has not set isIncludeSender",
+            Self::Directed => "does not get it: it is directed at other members",
+            Self::Deleted => "has deleted it",
+            Self::Sent => "has sent it",
+            Self::Read => "has read it",
+            Self::Unread => "has not read it",
+        }
+    }
+}
+
+pub(super) fn for_user(view: View<'_>, item: &Item, user: &UserKey) -> Result<Delivery> {
+    let (Some(message), about) = (item.message(), item.concerned()) else {
+        return Ok(Delivery::NotInConversation);
+    };
     if message.kind == Kind::Chatroom {
-        return Ok("gets it only while a device is in the chatroom");
+        return Ok(Delivery::InRoomOnly);
     }
     let group = user.sibling(&message.to).ok().filter(|_| !message.kind.is_between_two());
     let access =
@@ -73,25 +108,21 @@ pub(super) fn for_user(view: View<'_>, item: &Item, user: &UserKey) -> Result<&'
         )
     };
     Ok(if access.is_none() && !is_sender && *message.to != *user.id() {
-        "is not in this conversation"
+        Delivery::NotInConversation
     } else if access.as_ref().is_some_and(|access| !access.includes(message.at)) {
-        "does not get it: was not a member of the group when it was sent"
+        Delivery::NotMember
     } else if reader.erased().is_some_and(|erased| message.at <= erased) {
-        "does not get it: was erased after it was sent"
+        Delivery::Erased
     } else if !reader.sees(item) {
-        if is_sender {
-            "gets no copy: the back end has not set isIncludeSender"
-        } else {
-            "does not get it: it is directed at other members"
-        }
+        if is_sender { Delivery::NoCopy } else { Delivery::Directed }
     } else if message.flags.has(Flags::STORED) && !is_shown()? {
-        "has deleted it"
+        Delivery::Deleted
     } else if is_sender {
-        "has sent it"
+        Delivery::Sent
     } else if read::marks(view, user, about.conversation)?.covers(item.id) {
-        "has read it"
+        Delivery::Read
     } else {
-        "has not read it"
+        Delivery::Unread
     })
 }
 

@@ -1,0 +1,226 @@
+//! The audit log: who has changed or read what. Each entry is a record, so every node has all of them.
+//!
+//! An entry is stored before its action begins, and is marked if the action fails. The console does nothing without an entry. A command
+//! continues, and the node logs the entry instead: operators need commands when the store or the cluster is in trouble.
+//!
+//! Invariant: an entry contains ids and the names of settings, but no contents, values or secrets.
+
+use crate::error::{Code, Error, Result};
+use hongyan_config::Config;
+use hongyan_core::{
+    log::{FactKey, Table},
+    model::{Timestamp, UserKey},
+    read::{View, records},
+    store::Result as StoreResult,
+};
+use hongyan_hub::{Hub, follow};
+use serde::{Deserialize, Serialize};
+use std::{net::IpAddr, sync::Arc, time::Duration};
+
+/// How long an action waits for its entry.
+const WRITE_TIME: Duration = Duration::from_secs(3);
+/// Entries that are read at a time, and that a search looks at for one page.
+const ROWS: usize = 500;
+const MAX_ROWS: usize = 20_000;
+/// The shortest and the longest pause between two deletions of expired entries.
+const PAUSES: [Duration; 2] = [Duration::from_secs(1), Duration::from_secs(3_600)];
+
+/// How an administrator has reached the node.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Via {
+    /// With a login of the console.
+    Console,
+    /// With the token in `admin.json`.
+    Command,
+    /// Through a route of the admin address that needs no token.
+    Route,
+}
+
+/// Who does something.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct Actor {
+    /// The name of the login, or the account that has run the command.
+    pub who: String,
+    /// The way.
+    pub via: Via,
+    /// The address of the client.
+    pub address: Option<IpAddr>,
+}
+
+/// What is done.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Action {
+    /// Its name, such as `users.ban`.
+    pub action: String,
+    /// The key of its app.
+    pub app: Option<String>,
+    /// What it concerns, such as `user=ann`.
+    pub target: String,
+    /// Whether it changes something.
+    pub is_change: bool,
+}
+
+/// The value of a record.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Entry {
+    /// In milliseconds since 1970.
+    pub at: u64,
+    node: String,
+    #[serde(flatten)]
+    pub actor: Actor,
+    #[serde(flatten)]
+    pub action: Action,
+    failed: Option<Code>,
+}
+
+/// Entries with the names of their records.
+pub(crate) type Entries = Vec<(Arc<str>, Entry)>;
+
+/// See the module documentation.
+pub struct Audit {
+    hub: Hub,
+    node: String,
+    /// `retention.audit`.
+    retention: Duration,
+}
+
+/// Sorts after the names of all later entries, and before those of this time.
+fn position(at: Timestamp) -> String {
+    format!("{:016x}", u64::MAX - at.0)
+}
+
+/// Up to [`ROWS`] facts after this name, including removed ones.
+fn rows(view: View<'_>, after: &str) -> StoreResult<Vec<(Arc<str>, Option<Entry>)>> {
+    let facts =
+        view.store.facts(&FactKey::Record(Table::AUDIT, UserKey::of_cluster(), after.into()), ROWS)?;
+    let row = |(key, fact)| match key {
+        FactKey::Record(Table::AUDIT, _, name) => Some((name, records::value(&fact))),
+        _ => None,
+    };
+    Ok(facts.into_iter().map_while(row).collect())
+}
+
+impl Audit {
+    pub(crate) fn new(config: &Config, hub: &Hub) -> Arc<Self> {
+        Arc::new(Self { hub: hub.clone(), node: config.node.clone(), retention: config.retention.audit })
+    }
+
+    /// Records an action, then runs `work`.
+    ///
+    /// # Errors
+    /// That of `work`. For the console, also if the entry cannot be stored.
+    pub async fn record<T>(
+        &self,
+        actor: &Actor,
+        action: Action,
+        work: impl Future<Output = Result<T>>,
+    ) -> Result<T> {
+        let now = self.hub.now();
+        let name = format!("{}-{:016x}", position(now), self.hub.new_id().0 as u64);
+        let mut entry =
+            Entry { at: now.millis(), node: self.node.clone(), actor: actor.clone(), action, failed: None };
+        let written = self.write(&name, &entry).await;
+        if let Err(error) = &written {
+            if actor.via == Via::Console {
+                return Err(error.code.because(format_args!("the audit log cannot be written: {error}")));
+            }
+            let Action { action, app, target, .. } = &entry.action;
+            tracing::info!(who = actor.who, action, app, ids = target, %error, "a command is not in the audit log");
+        }
+        let result = work.await;
+        if let (Ok(()), Err(error)) = (written, &result) {
+            entry.failed = Some(error.code);
+            // Without the mark, the entry still records the attempt.
+            let _ = self.write(&name, &entry).await;
+        }
+        result
+    }
+
+    async fn write(&self, name: &str, entry: &Entry) -> Result<()> {
+        let owner = UserKey::of_cluster();
+        let written =
+            tokio::time::timeout(WRITE_TIME, self.hub.set_record(Table::AUDIT, &owner, name, Some(entry)));
+        Ok(written.await.map_err(|_| Code::Busy.because("the store does not respond"))??)
+    }
+
+    /// Earlier entries have expired.
+    fn oldest(&self) -> Timestamp {
+        if self.retention.is_zero() {
+            Timestamp::ZERO
+        } else {
+            self.hub.now().minus(self.retention.as_micros() as u64)
+        }
+    }
+
+    /// Up to `limit` entries of a period for which `matches` is true, newest first, and where the next page begins.
+    pub(crate) async fn search(
+        &self,
+        hub: &Hub,
+        (since, until): (Timestamp, Timestamp),
+        after: Option<String>,
+        limit: usize,
+        matches: impl Fn(&Entry) -> bool + Send + 'static,
+    ) -> Result<(Entries, Option<Arc<str>>)> {
+        let end = position(since.max(self.oldest()).minus(1));
+        let mut after: Arc<str> = after.unwrap_or_default().max(position(until)).into();
+        let read = hub.read(move |view| {
+            let mut found = Vec::new();
+            for _ in 0..MAX_ROWS / ROWS {
+                let page = rows(view, &after)?;
+                let is_last = page.len() < ROWS;
+                for (name, entry) in page {
+                    if *name >= *end {
+                        return Ok((found, None));
+                    }
+                    if let Some(entry) = entry.filter(&matches) {
+                        if found.len() == limit {
+                            return Ok((found, Some(after)));
+                        }
+                        found.push((name.clone(), entry));
+                    }
+                    after = name;
+                }
+                if is_last {
+                    return Ok((found, None));
+                }
+            }
+            Ok((found, Some(after)))
+        });
+        Ok(read.await?)
+    }
+
+    /// Deletes expired entries. Of the linked nodes, the one with the lowest id does it. Never returns.
+    pub(crate) async fn expire(self: Arc<Self>) {
+        let pause = if self.retention.is_zero() {
+            Duration::MAX
+        } else {
+            (self.retention / 10).clamp(PAUSES[0], PAUSES[1])
+        };
+        loop {
+            tokio::time::sleep(pause).await;
+            follow::ready(&self.hub).await;
+            let is_first =
+                self.hub.workers().await.is_some_and(|nodes| nodes.iter().min() == Some(&self.hub.node()));
+            if is_first && let Err(error) = self.delete_expired().await {
+                tracing::warn!(%error, "cannot delete the expired entries of the audit log. The node tries again");
+            }
+        }
+    }
+
+    async fn delete_expired(&self) -> std::result::Result<(), Error> {
+        let mut after: Option<Arc<str>> = Some(position(self.oldest()).into());
+        while let Some(from) = after {
+            let page = self.hub.read(move |view| rows(view, &from)).await?;
+            after = page.last().filter(|_| page.len() == ROWS).map(|(name, _)| name.clone());
+            let expired = page.into_iter().filter(|(_, entry)| entry.is_some());
+            let removals: Vec<_> =
+                expired.map(|(name, _)| (UserKey::of_cluster(), name, None::<Entry>)).collect();
+            if !removals.is_empty() {
+                self.hub.set_records(Table::AUDIT, removals).await?;
+            }
+        }
+        Ok(())
+    }
+}

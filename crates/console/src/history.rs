@@ -1,0 +1,230 @@
+//! What a node remembers of its last 24 hours: the values of the charts, and how far its log reached in each second.
+//!
+//! The values are also in a file of fixed size, with one slot for each sample of a day, so that they outlast a restart.
+
+use crate::Parts;
+use hongyan_core::{model::Timestamp, store::Seq};
+use parking_lot::Mutex;
+use serde::{Deserialize, Serialize};
+use std::{
+    collections::VecDeque,
+    fs::OpenOptions,
+    io,
+    os::unix::fs::{FileExt as _, OpenOptionsExt as _},
+    path::Path,
+    sync::Arc,
+    time::Duration,
+};
+use tokio::time::{Instant, MissedTickBehavior, interval_at};
+
+const FILE: &str = "charts.bin";
+/// The time between two samples, and the time for which they are kept, in milliseconds.
+const STEP: u64 = 15_000;
+const DAY: u64 = 86_400_000;
+/// Samples in a chart.
+const POINTS: u64 = 288;
+/// Size of a slot in bytes: the six numbers of a sample, little-endian.
+const SLOT: usize = 48;
+
+/// The state of a node at one time.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Sample {
+    /// In milliseconds since 1970.
+    at: u64,
+    sessions: u64,
+    /// Accepted messages per second.
+    messages: f64,
+    /// The p99 of writes to the store, in milliseconds. `None` without writes.
+    latency: Option<f64>,
+    /// Bytes of the store, and free bytes of its disk.
+    used: u64,
+    free: u64,
+}
+
+impl Sample {
+    fn to_slot(self) -> Vec<u8> {
+        let Self { at, sessions, messages, latency, used, free } = self;
+        [at, sessions, messages.to_bits(), latency.unwrap_or(f64::NAN).to_bits(), used, free]
+            .map(u64::to_le_bytes)
+            .concat()
+    }
+
+    fn of_slot(slot: &[u8; SLOT]) -> Self {
+        let [at, sessions, messages, latency, used, free] =
+            std::array::from_fn(|field| u64::from_le_bytes(std::array::from_fn(|i| slot[8 * field + i])));
+        let number = |bits| Some(f64::from_bits(bits)).filter(|number| number.is_finite());
+        Self {
+            at,
+            sessions,
+            messages: number(messages).unwrap_or_default(),
+            latency: number(latency),
+            used,
+            free,
+        }
+    }
+
+    fn slot_number(self) -> u64 {
+        self.at % DAY / STEP
+    }
+}
+
+/// Merges the samples of each `step` milliseconds. Peaks of sessions and latency stay visible.
+fn merged(samples: &[Sample], step: u64) -> Vec<Sample> {
+    let merge = |part: &[Sample]| Sample {
+        sessions: part.iter().map(|sample| sample.sessions).max().unwrap_or_default(),
+        messages: part.iter().map(|sample| sample.messages).sum::<f64>() / part.len() as f64,
+        latency: part.iter().filter_map(|sample| sample.latency).reduce(f64::max),
+        ..part[part.len() - 1]
+    };
+    samples.chunk_by(|a, b| a.at / step == b.at / step).map(merge).collect()
+}
+
+/// The time between two points of a chart of this many milliseconds.
+pub(crate) fn step(period: u64) -> u64 {
+    (period / POINTS).div_ceil(STEP).max(1) * STEP
+}
+
+/// The samples of the day before `now`, oldest first. Damaged slots are left out.
+fn load(path: &Path, now: u64) -> Vec<Sample> {
+    let bytes = std::fs::read(path).unwrap_or_default();
+    let slots = (0..).zip(bytes.as_chunks().0.iter().map(Sample::of_slot));
+    let is_valid = |(number, sample): &(u64, Sample)| {
+        sample.slot_number() == *number && sample.at <= now && now - sample.at < DAY
+    };
+    let mut samples: Vec<_> = slots.filter(is_valid).map(|(_, sample)| sample).collect();
+    samples.sort_by_key(|sample| sample.at);
+    samples
+}
+
+fn save(path: &Path, sample: Sample) -> io::Result<()> {
+    let file = OpenOptions::new().write(true).create(true).truncate(false).mode(0o600).open(path)?;
+    file.write_all_at(&sample.to_slot(), sample.slot_number() * SLOT as u64)
+}
+
+/// See the module documentation.
+pub(crate) struct History {
+    parts: Arc<Parts>,
+    samples: Mutex<VecDeque<Sample>>,
+    /// The end of the log after each second in which it has grown, oldest first.
+    ends: Mutex<VecDeque<(Timestamp, Seq)>>,
+}
+
+impl History {
+    pub fn new(parts: &Arc<Parts>) -> Arc<Self> {
+        let ends = Mutex::new([(parts.hub.now(), parts.hub.end())].into());
+        Arc::new(Self { parts: parts.clone(), samples: Mutex::default(), ends })
+    }
+
+    /// The points of a chart of the last `period` milliseconds.
+    pub fn points(&self, period: u64) -> Vec<Sample> {
+        let since = self.parts.hub.now().millis().saturating_sub(period);
+        let samples: Vec<_> =
+            self.samples.lock().iter().filter(|sample| sample.at >= since).copied().collect();
+        merged(&samples, step(period))
+    }
+
+    /// When this node had stored the item at this position, at most a second late. `None` if that was before its start, or too long ago.
+    pub fn stored_by(&self, seq: Seq) -> Option<Timestamp> {
+        let ends = self.ends.lock();
+        match ends.partition_point(|(_, end)| *end < seq) {
+            0 => None,
+            index => Some(ends.get(index).map_or_else(|| self.parts.hub.now(), |(at, _)| *at)),
+        }
+    }
+
+    /// Takes the samples. Never returns.
+    pub async fn run(self: Arc<Self>) {
+        tokio::join!(self.follow_log(), self.take_samples());
+    }
+
+    async fn follow_log(&self) {
+        loop {
+            tokio::time::sleep(Duration::from_secs(1)).await;
+            let (end, mut ends) = (self.parts.hub.end(), self.ends.lock());
+            if ends.back().is_none_or(|(_, last)| *last < end) {
+                ends.push_back((self.parts.hub.now(), end));
+            }
+            if ends.len() as u64 > DAY / 1_000 {
+                ends.pop_front();
+            }
+        }
+    }
+
+    async fn take_samples(&self) {
+        let Parts { hub, edge, config, .. } = &*self.parts;
+        let (path, metrics, now) = (config.data.join(FILE), hub.metrics(), hub.now().millis());
+        let of = path.clone();
+        let loaded = tokio::task::spawn_blocking(move || load(&of, now)).await.unwrap_or_default();
+        *self.samples.lock() = loaded.into();
+        // By then, the size of the store has been measured.
+        let mut ticks = interval_at(Instant::now() + Duration::from_secs(2), Duration::from_millis(STEP));
+        ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
+        let counts =
+            || (Instant::now(), metrics.messages_accepted.get(), metrics.store_write_duration.snapshot());
+        let mut last = counts();
+        loop {
+            ticks.tick().await;
+            let (began, accepted, writes) = std::mem::replace(&mut last, counts());
+            let sample = Sample {
+                at: hub.now().millis(),
+                sessions: edge.upgrade().map_or(0, |edge| edge.sessions() as u64),
+                messages: (last.1 - accepted) as f64 / began.elapsed().as_secs_f64(),
+                latency: metrics
+                    .store_write_duration
+                    .quantile_since(&writes, 0.99)
+                    .map(|micros| micros as f64 / 1e3),
+                used: metrics.store_size.get().unsigned_abs(),
+                free: metrics.disk_free.get().unsigned_abs(),
+            };
+            self.add(sample);
+            let path = path.clone();
+            // Without the file, the charts begin again at the next start.
+            let _ = tokio::task::spawn_blocking(move || save(&path, sample)).await;
+        }
+    }
+
+    fn add(&self, sample: Sample) {
+        let mut samples = self.samples.lock();
+        // The clock can be set back.
+        samples.retain(|old| old.at < sample.at && sample.at - old.at < DAY);
+        samples.push_back(sample);
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const NOW: u64 = 20_000 * DAY;
+
+    fn sample(age: u64, value: u64) -> Sample {
+        let latency = (value > 0).then_some(value as f64);
+        Sample { at: NOW - age, sessions: value, messages: value as f64, latency, used: value, free: 9 }
+    }
+
+    #[test]
+    fn the_file_keeps_one_day_and_survives_damage() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join(FILE);
+        for sample in [sample(DAY + 9 * STEP, 1), sample(DAY + STEP, 2), sample(2 * STEP, 0), sample(STEP, 4)]
+        {
+            save(&path, sample).unwrap();
+        }
+        assert_eq!(load(&path, NOW), [sample(2 * STEP, 0), sample(STEP, 4)]);
+        let mut bytes = std::fs::read(&path).unwrap();
+        assert_eq!(bytes.len() as u64, DAY / STEP * SLOT as u64);
+        bytes[..1_000].fill(0xff);
+        bytes.pop();
+        std::fs::write(&path, bytes).unwrap();
+        assert_eq!(load(&path, NOW), [sample(2 * STEP, 0)]);
+    }
+
+    #[test]
+    fn a_day_has_288_points_that_keep_the_peaks() {
+        assert_eq!((step(DAY), step(DAY / 24)), (20 * STEP, STEP));
+        let samples = [sample(4 * STEP, 0), sample(3 * STEP, 6), sample(2 * STEP, 8), sample(STEP, 2)];
+        let [first, second] = merged(&samples, 2 * STEP)[..] else { panic!("two points") };
+        assert_eq!(first, Sample { messages: 3.0, ..sample(3 * STEP, 6) });
+        assert_eq!(second, Sample { sessions: 8, messages: 5.0, latency: Some(8.0), ..sample(STEP, 2) });
+    }
+}

@@ -1,0 +1,174 @@
+//! `POST /console/api/NAME`. Each takes and returns a JSON object.
+//!
+//! The token of a login is in a header, and there are no cookies. A browser therefore never adds it to the request of another site.
+//! No response allows another origin, and requests that name one are refused.
+
+use crate::{
+    Action, Actor, Console, Via,
+    error::{Code, Error, Result},
+    logins::{self, Login},
+    operations::{Administrator, arguments},
+};
+use axum::{
+    Json, Router,
+    body::Body,
+    extract::{ConnectInfo, Path, Request},
+    http::{HeaderMap, header},
+    response::IntoResponse as _,
+    routing::post,
+};
+use hongyan_config::BaseUrl;
+use hongyan_server::{api::rate::Rates, public::Caller};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::{
+    net::{IpAddr, SocketAddr},
+    num::NonZeroU32,
+    sync::Arc,
+};
+
+/// The header with the token of a login.
+const TOKEN: &str = "hongyan-console-token";
+/// Largest body with a login and without one, in bytes.
+const MAX_BODY: usize = 1 << 20;
+const MAX_SIGN_IN: usize = 32 << 10;
+/// Requests per second of all logins with the same name.
+const RATE: NonZeroU32 = NonZeroU32::new(50).expect("it is not zero");
+
+#[derive(Deserialize)]
+struct Link {
+    link: String,
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct Begin {
+    redirect_uri: String,
+}
+
+/// Whether a request comes from the console's own page, or from a program that is no browser.
+///
+/// * `base`: the public address, if the request has arrived there. A proxy may have replaced `Host`.
+fn is_same_origin(headers: &HeaderMap, base: Option<&BaseUrl>) -> bool {
+    // Browsers send this header only to HTTPS and loopback addresses.
+    if let Some(site) = headers.get("sec-fetch-site") {
+        return site == "same-origin";
+    }
+    let Some(origin) = headers.get(header::ORIGIN) else { return true };
+    let origin = origin.to_str().unwrap_or_default();
+    let host = headers.get(header::HOST).and_then(|host| host.to_str().ok());
+    origin.split_once("://").is_some_and(|(_, of)| Some(of) == host)
+        || base.is_some_and(|base| base.origin() == origin)
+}
+
+async fn read_json(body: Body, max: usize) -> Result {
+    let bytes = axum::body::to_bytes(body, max).await;
+    let bytes =
+        bytes.map_err(|_| Error::field("the body", format_args!("is incomplete, or exceeds {max} bytes")))?;
+    let value = serde_json::from_slice(&bytes).ok().filter(Value::is_object);
+    value.ok_or_else(|| Error::field("the body", "must be a JSON object"))
+}
+
+impl Console {
+    /// The routes, for the admin address or the public one.
+    pub fn routes(self: &Arc<Self>) -> Router {
+        let (this, rates) = (self.clone(), Arc::new(Rates::new(RATE)));
+        let respond = move |Path(name): Path<String>, request: Request| async move {
+            let headers = [
+                (header::CACHE_CONTROL, "no-store"),
+                (header::X_CONTENT_TYPE_OPTIONS, "nosniff"),
+                (header::CONTENT_SECURITY_POLICY, "default-src 'none'; frame-ancestors 'none'"),
+            ];
+            (headers, this.respond(&rates, name, request).await.map(Json)).into_response()
+        };
+        Router::new().route("/console/api/{name}", post(respond))
+    }
+
+    async fn respond(self: Arc<Self>, rates: &Rates, name: String, request: Request) -> Result {
+        let (request, body) = request.into_parts();
+        let public = request.extensions.get::<Caller>();
+        if !is_same_origin(&request.headers, public.map(|caller| &caller.base)) {
+            return Err(Code::Forbidden.because("requests from other sites are refused"));
+        }
+        // Such a node may lack the revocation of a login.
+        if let Some(why) = self.hub.why_not_ready() {
+            return Err(Code::Busy.because(format_args!("{why}. Try again in a moment, or use another node")));
+        }
+        let peer = request.extensions.get::<ConnectInfo<SocketAddr>>().map(|peer| peer.ip());
+        let address = public.map(|caller| caller.address).or(peer);
+        if let Some(step) = name.strip_prefix("sign-in.") {
+            return self.sign_in(step, read_json(body, MAX_SIGN_IN).await?, address).await;
+        }
+        let token = request.headers.get(TOKEN).and_then(|token| token.to_str().ok());
+        let token = token.ok_or_else(|| {
+            Code::Unauthorized.because("this needs a login. Get a link with: hongyan console")
+        })?;
+        let login = self.logins.of_token(token).await?;
+        if !rates.allow(&login.name.as_str().into(), self.hub.now()) {
+            return Err(Code::TooMany.because(format_args!("a login can make {RATE} requests per second")));
+        }
+        let arguments = read_json(body, MAX_BODY).await?;
+        // The login may have ended while the body arrived.
+        let login = self.logins.of_token(token).await?;
+        let administrator = Administrator {
+            actor: Actor { who: login.name.clone(), via: Via::Console, address },
+            role: login.role.clone(),
+            login: Some((logins::id(token), login)),
+            base: public.map(|caller| caller.base.clone()),
+        };
+        self.run(administrator, &name, arguments).await
+    }
+
+    async fn sign_in(&self, step: &str, body: Value, address: Option<IpAddr>) -> Result {
+        let login = match step {
+            "options" => return Ok(json!({ "provider": self.parts.config.console.oidc().is_on() })),
+            "begin" => {
+                let (url, flow) = self.logins.begin(arguments::<Begin>(body)?.redirect_uri).await?;
+                return Ok(json!({ "url": url, "flow": flow }));
+            }
+            "finish" => self.logins.finish(arguments(body)?).await?,
+            "link" => self.logins.use_link(&arguments::<Link>(body)?.link).await?,
+            _ => return Err(Code::NotFound.because("there is no such operation")),
+        };
+        Ok(json!({ "token": self.log_in(&login, address).await? }))
+    }
+
+    async fn log_in(&self, login: &Login, address: Option<IpAddr>) -> Result<String> {
+        let described = login.json("");
+        let action = Action {
+            action: "sign-in".into(),
+            app: described["app"].as_str().map(String::from),
+            target: ["role", "via"]
+                .map(|name| format!("{name}={}", described[name].as_str().unwrap_or_default()))
+                .join(" "),
+            is_change: true,
+        };
+        let actor = Actor { who: login.name.clone(), via: Via::Console, address };
+        self.audit.record(&actor, action, self.logins.add(login)).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn only_the_own_origin_and_programs_are_admitted() {
+        let base = BaseUrl::parse("https://chat.example.com/im");
+        for (headers, expected) in [
+            (&[][..], true),
+            (&[("sec-fetch-site", "same-origin"), ("origin", "https://proxy.example")], true),
+            (&[("sec-fetch-site", "same-site"), ("origin", "http://node:9090")], false),
+            (&[("sec-fetch-site", "cross-site")], false),
+            (&[("origin", "http://node:9090")], true),
+            (&[("origin", "https://chat.example.com")], true),
+            (&[("origin", "http://node:8080")], false),
+            (&[("origin", "https://chat.example.com.evil.example")], false),
+            (&[("origin", "null")], false),
+        ] {
+            let all = headers.iter().chain(&[("host", "node:9090")]);
+            let map = all.map(|(name, value)| (name.parse().unwrap(), value.parse().unwrap())).collect();
+            assert_eq!(is_same_origin(&map, base.as_ref()), expected, "{headers:?}");
+        }
+    }
+}

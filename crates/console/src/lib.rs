@@ -1,0 +1,153 @@
+//! What administrators do, through the console or through commands. `docs/console.md` describes it.
+//!
+//! | module | purpose |
+//! | --- | --- |
+//! | `operations` | the table of all operations, which says who may use each, and their functions |
+//! | `logins` | links, logins, and OpenID Connect |
+//! | `audit` | who has changed or read what |
+//! | `history` | the values of the charts |
+//! | `why` | what the nodes know about a message or a user |
+//! | `http` | the routes below `/console/api/` |
+//!
+//! Invariant: every operation passes [`Console::run`], which checks the role and writes the audit log before it begins.
+
+mod audit;
+mod error;
+mod history;
+mod http;
+mod logins;
+mod operations;
+mod why;
+
+pub use audit::{Action, Actor, Audit, Via};
+pub use error::{Code, Error};
+pub use why::Why;
+
+use axum::Router;
+use futures_util::future::BoxFuture;
+use history::History;
+use hongyan_config::Config;
+use hongyan_core::model::NodeId;
+use hongyan_edge::Edge;
+use hongyan_hub::{
+    Hub, ReadQuota,
+    apps::{cluster::ClusterApps, differences::Differences},
+    peer_calls::PeerCalls,
+    refusals::Refusals,
+    supervisor::Supervisor,
+};
+use hongyan_interfaces::files::FileStore;
+use hongyan_push::Push;
+use hongyan_server::api::routes::Calls;
+use hongyan_signin::SignIn;
+use hongyan_webhooks::Webhooks;
+use logins::Logins;
+use serde::Serialize;
+use serde_json::Value;
+use std::{
+    net::SocketAddr,
+    sync::{Arc, Weak},
+};
+
+/// Reads of all administrators that run at a time. The others wait.
+const READS: usize = 2;
+
+/// Something that an operator has to solve.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct Problem {
+    /// Selects the advice of the console, such as `no_link`.
+    pub kind: &'static str,
+    /// One sentence.
+    pub text: String,
+}
+
+/// The node that the console runs in.
+pub trait Node: Send + Sync {
+    /// The JSON of `GET /status`, and its problems.
+    fn report(&self) -> BoxFuture<'_, (Value, Vec<Problem>)>;
+    /// The name of a node, or its id if the name is unknown.
+    fn name(&self, node: NodeId) -> String;
+}
+
+/// What the operations use.
+pub struct Parts {
+    /// The configuration.
+    pub config: Config,
+    /// The address that is bound for clients.
+    pub listen: SocketAddr,
+    /// The node.
+    pub node: Weak<dyn Node>,
+    /// Requests and reads.
+    pub hub: Hub,
+    /// Calls to and from other nodes.
+    pub peers: PeerCalls,
+    /// The sessions of this node.
+    pub edge: Weak<Edge>,
+    /// The apps.
+    pub apps: Arc<ClusterApps>,
+    /// The apps of other nodes.
+    pub differences: Arc<Differences>,
+    /// The server API.
+    pub api: Router,
+    /// Its calls.
+    pub calls: Arc<Calls>,
+    /// Its state.
+    pub api_services: Arc<hongyan_api::Services>,
+    /// Uploaded files.
+    pub files: Arc<dyn FileStore>,
+    /// The latest refusals of users.
+    pub refusals: Arc<Refusals>,
+    /// Webhooks.
+    pub webhooks: Arc<Webhooks>,
+    /// Push notifications.
+    pub push: Arc<Push>,
+    /// Invitations, OpenID Connect and devices.
+    pub sign_in: Arc<SignIn>,
+}
+
+impl Parts {
+    fn node_name(&self, id: NodeId) -> String {
+        if id == self.hub.node() {
+            return self.config.node.clone();
+        }
+        self.node.upgrade().map_or_else(|| id.to_string(), |node| node.name(id))
+    }
+}
+
+/// See the crate documentation.
+pub struct Console {
+    parts: Arc<Parts>,
+    /// The hub with the quota for administrators' reads.
+    hub: Hub,
+    logins: Logins,
+    history: Arc<History>,
+    /// The audit log.
+    pub audit: Arc<Audit>,
+    /// The explanations of `hongyan why`.
+    pub why: Arc<Why>,
+}
+
+impl Console {
+    /// Answers other nodes from now on.
+    #[must_use]
+    pub fn new(parts: Parts) -> Arc<Self> {
+        let parts = Arc::new(parts);
+        let history = History::new(&parts);
+        let this = Arc::new(Self {
+            hub: parts.hub.with_quota(Arc::new(ReadQuota::new(READS, 0))),
+            logins: Logins::new(&parts),
+            audit: Audit::new(&parts.config, &parts.hub),
+            why: Why::new(&parts, &history),
+            history,
+            parts,
+        });
+        operations::answer_peers(&this);
+        this
+    }
+
+    /// Starts the background work.
+    pub fn tasks(&self, tasks: &mut Supervisor) {
+        tasks.spawn("history", &self.history, History::run);
+        tasks.spawn("audit", &self.audit, Audit::expire);
+    }
+}

@@ -1,0 +1,205 @@
+//! Links and logins. Each is a record that is named after the hash of its secret, so every node accepts it, and no store reveals it.
+//!
+//! A record is written once and removed once, so no write can undo a revocation.
+
+use crate::{
+    Parts,
+    error::{Code, Result},
+};
+use hongyan_config::console::Role;
+use hongyan_core::{
+    log::Table,
+    model::{Timestamp, UserKey},
+};
+use hongyan_hub::{Hub, ReadQuota};
+use hongyan_signin::Callback;
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use sha2::{Digest as _, Sha256};
+use std::{sync::Arc, time::Duration};
+
+/// How long a change waits for the linked nodes.
+const SPREAD_TIME: Duration = Duration::from_secs(1);
+/// Logins and links with the same name that can be valid at a time.
+const MAX_LOGINS: usize = 100;
+/// The reads for secrets, which anybody can send: how many run at a time, and their milliseconds per second.
+const READS: (usize, u32) = (2, 100);
+
+/// What a secret is.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub(crate) enum Kind {
+    /// A link that has not been used.
+    Link,
+    /// The login of somebody who has used a link.
+    LinkLogin,
+    /// The login of somebody whom the provider has confirmed.
+    ProviderLogin,
+}
+
+/// The value of a record.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub(crate) struct Login {
+    pub kind: Kind,
+    /// The name in the audit log.
+    pub name: String,
+    pub role: Role,
+    /// Who has created the link.
+    pub by: Option<String>,
+    pub created: Timestamp,
+    pub expires: Timestamp,
+}
+
+impl Login {
+    /// As the page gets it. `id` is the name of its record.
+    pub fn json(&self, id: &str) -> Value {
+        let (role, app) = match &self.role {
+            Role::All => ("all", None),
+            Role::Read => ("read", None),
+            Role::App(key) => ("app", Some(key)),
+        };
+        json!({
+            "id": id,
+            "name": self.name,
+            "role": role,
+            "app": app,
+            "via": if self.kind == Kind::ProviderLogin { "provider" } else { "link" },
+            "isLink": self.kind == Kind::Link,
+            "by": self.by,
+            "created": self.created.millis(),
+            "expires": self.expires.millis(),
+        })
+    }
+}
+
+/// See the module documentation.
+pub(crate) struct Logins {
+    parts: Arc<Parts>,
+    /// The hub with the quota for secrets.
+    checking: Hub,
+}
+
+/// 256 random bits as text.
+fn random() -> Result<String> {
+    let mut bytes = [0; 32];
+    getrandom::fill(&mut bytes).map_err(|error| Code::Failed.because(error))?;
+    Ok(hex::encode(bytes))
+}
+
+fn hash(secret: &str) -> u128 {
+    let digest = Sha256::new().chain_update("hongyan-console\0").chain_update(secret).finalize();
+    u128::from_be_bytes(std::array::from_fn(|i| digest[i]))
+}
+
+/// The name of the record of a secret. It is no secret itself.
+pub(crate) fn id(secret: &str) -> String {
+    format!("{:032x}", hash(secret))
+}
+
+impl Logins {
+    pub fn new(parts: &Arc<Parts>) -> Self {
+        Self {
+            parts: parts.clone(),
+            checking: parts.hub.with_quota(Arc::new(ReadQuota::new(READS.0, READS.1))),
+        }
+    }
+
+    /// The link or login with this id, unless it has ended.
+    pub async fn get(&self, id: &str) -> Result<Option<Login>> {
+        let found = self.checking.record::<Login>(Table::CONSOLE_LOGINS, &UserKey::of_cluster(), id).await?;
+        Ok(found.filter(|login| login.expires > self.checking.now()))
+    }
+
+    /// The login with this token.
+    pub async fn of_token(&self, token: &str) -> Result<Login> {
+        let login = self.get(&id(token)).await?.filter(|login| login.kind != Kind::Link);
+        login.ok_or_else(|| Code::Unauthorized.because("the login has expired or was revoked. Sign in again"))
+    }
+
+    /// The valid links and logins with their ids, and the ids of those that have expired.
+    pub async fn all(&self) -> Result<(Vec<(Arc<str>, Login)>, Vec<Arc<str>>)> {
+        let hub = &self.parts.hub;
+        let all = hub.records::<Login>(Table::CONSOLE_LOGINS, &UserKey::of_cluster()).await?;
+        let (valid, expired): (Vec<_>, Vec<_>) =
+            all.into_iter().partition(|record| record.value.expires > hub.now());
+        Ok((
+            valid.into_iter().map(|record| (record.name, record.value)).collect(),
+            expired.into_iter().map(|record| record.name).collect(),
+        ))
+    }
+
+    /// Stores a link or a login, and removes those that have expired. Returns its secret.
+    pub async fn add(&self, login: &Login) -> Result<String> {
+        let (mut valid, mut ended) = self.all().await?;
+        // The oldest ones of the same person make room, so that nobody can lock others out.
+        valid.retain(|(_, other)| other.name == login.name);
+        valid.sort_by_key(|(_, other)| std::cmp::Reverse(other.created));
+        ended.extend(valid.into_iter().skip(MAX_LOGINS - 1).map(|(id, _)| id));
+        let secret = random()?;
+        let mut records = vec![(UserKey::of_cluster(), id(&secret).into(), Some(login))];
+        records.extend(ended.into_iter().map(|id| (UserKey::of_cluster(), id, None)));
+        self.write(records).await?;
+        Ok(secret)
+    }
+
+    /// Ends links or logins.
+    pub async fn revoke(&self, ids: Vec<Arc<str>>) -> Result<()> {
+        self.write(ids.into_iter().map(|id| (UserKey::of_cluster(), id, None)).collect()).await
+    }
+
+    async fn write(&self, records: Vec<(UserKey, Arc<str>, Option<&Login>)>) -> Result<()> {
+        let hub = &self.parts.hub;
+        hub.set_records(Table::CONSOLE_LOGINS, records).await?;
+        // The browser's next request can reach another node. One that is slower gets the change later.
+        let _ = tokio::time::timeout(SPREAD_TIME, hub.settle()).await;
+        Ok(())
+    }
+
+    /// Uses a link up. Returns the login that it grants, which is not stored yet.
+    pub async fn use_link(&self, secret: &str) -> Result<Login> {
+        let invalid =
+            || Code::LinkInvalid.because("the link was used or revoked, or has expired. Ask for a new one");
+        let link = self.get(&id(secret)).await?.filter(|link| link.kind == Kind::Link).ok_or_else(invalid)?;
+        if !self.parts.sign_in.use_once(hash(secret), &random()?).await? {
+            return Err(invalid());
+        }
+        self.revoke(vec![id(secret).into()]).await?;
+        Ok(self.login(Kind::LinkLogin, link.name, link.role, link.by))
+    }
+
+    /// The address at the provider, and the flow that the browser keeps.
+    pub async fn begin(&self, redirect_uri: String) -> Result<(String, String)> {
+        Ok(self.parts.sign_in.begin_administrator(&self.provider()?, redirect_uri).await?)
+    }
+
+    /// Asks the provider who has signed in. Returns the login that `console.oidc_allow` grants, which is not stored yet.
+    pub async fn finish(&self, callback: Callback) -> Result<Login> {
+        let claims = self.parts.sign_in.finish_administrator(&self.provider()?, callback).await?;
+        let Some((role, _)) = self.parts.config.console.grants().find(|(_, rule)| claims.matches(rule))
+        else {
+            tracing::info!(reason = claims.overview(), "no rule of console.oidc_allow admits a sign-in");
+            return Err(Code::NotAdmitted.because("no rule of console.oidc_allow matches this account"));
+        };
+        // People can choose their user name at some providers, so it never stands alone.
+        let subject = claims.text("sub").unwrap_or_default();
+        let name = claims
+            .text("email")
+            .or_else(|| Some(format!("{} ({subject})", claims.text("preferred_username")?)));
+        Ok(self.login(Kind::ProviderLogin, name.unwrap_or(subject), role, None))
+    }
+
+    fn provider(&self) -> Result<hongyan_config::sign_in::Oidc> {
+        let oidc = self.parts.config.console.oidc();
+        if oidc.is_on() {
+            Ok(oidc)
+        } else {
+            Err(Code::NotFound.because("console.oidc_issuer is not set on this node"))
+        }
+    }
+
+    fn login(&self, kind: Kind, name: String, role: Role, by: Option<String>) -> Login {
+        let created = self.parts.hub.now();
+        let expires = created.plus(self.parts.config.console.login_time.as_micros() as u64);
+        Login { kind, name, role, by, created, expires }
+    }
+}

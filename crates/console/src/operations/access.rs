@@ -1,0 +1,148 @@
+//! The administrators themselves: their logins, and the audit log.
+
+use super::{Call, Nothing, page_size, period, table::OPERATIONS};
+use crate::{
+    Action,
+    audit::Entry,
+    error::{Code, Error, Result},
+    logins::{self, Kind, Login},
+};
+use hongyan_config::{BaseUrl, console::Role};
+use hongyan_core::{read, text::fold};
+use hongyan_signin::invitations::check_name;
+use serde::Deserialize;
+use serde_json::json;
+
+/// The default and the longest validity of a link, in seconds.
+const LINK_TIME: u64 = 900;
+const MAX_LINK_TIME: u64 = 7 * 86_400;
+
+fn console_address(call: &Call) -> Option<String> {
+    call.parts.config.console.public.then(|| call.address().join("/console/"))
+}
+
+pub(super) async fn session(call: &Call, _: Nothing) -> Result {
+    let mut apps = call.parts.apps.all();
+    apps.retain(|(app, _)| !matches!(&call.by.role, Role::App(own) if *own != app.key));
+    let apps = call.hub.read(move |view| {
+        let mut listed = Vec::new();
+        for (app, _) in apps {
+            let has_users = !read::users(view, &app.key, "", 1)?.is_empty();
+            listed.push(
+                json!({ "key": app.key, "name": app.name, "disabled": app.disabled, "hasUsers": has_users }),
+            );
+        }
+        Ok(listed)
+    });
+    let operations: Vec<_> = OPERATIONS.iter().filter(|of| of.admits(&call.by)).map(|of| of.name).collect();
+    Ok(json!({
+        "login": call.by.login.as_ref().map(|(id, login)| login.json(id)),
+        "operations": operations,
+        "node": call.parts.config.node,
+        "version": env!("CARGO_PKG_VERSION"),
+        "address": call.address().as_str(),
+        "isAddressConfigured": BaseUrl::configured(&call.parts.config).is_some(),
+        "consoleAddress": console_address(call),
+        "apps": apps.await?,
+    }))
+}
+
+pub(super) async fn sign_out(call: &Call, _: Nothing) -> Result {
+    let (id, _) = call.by.login.as_ref().ok_or_else(|| Code::NotFound.because("a command has no login"))?;
+    call.logins.revoke(vec![id.as_str().into()]).await?;
+    Ok(json!({}))
+}
+
+pub(super) async fn logins(call: &Call, _: Nothing) -> Result {
+    let (mut valid, _) = call.logins.all().await?;
+    valid.sort_by_key(|(_, login)| std::cmp::Reverse(login.created));
+    Ok(json!({ "logins": valid.iter().map(|(id, login)| login.json(id)).collect::<Vec<_>>() }))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct NewLink {
+    name: String,
+    role: String,
+    expires: Option<u64>,
+}
+
+pub(super) async fn link(call: &Call, NewLink { name, role, expires }: NewLink) -> Result {
+    check_name(&name).map_err(|why| Error::field("name", why))?;
+    let role = match (role.as_str(), &call.app) {
+        ("all", None) => Role::All,
+        ("read", None) => Role::Read,
+        ("app", Some(_)) => Role::App(call.settings()?.0.key),
+        _ => return Err(Error::field("role", "must be all or read without an app, or app with one")),
+    };
+    let seconds = Some(expires.unwrap_or(LINK_TIME)).filter(|seconds| (1..=MAX_LINK_TIME).contains(seconds));
+    let seconds = seconds.ok_or_else(|| Error::field("expires", "must be between 1 second and 7 days"))?;
+    let (by, created) = (Some(call.by.actor.who.clone()), call.hub.now());
+    let link =
+        Login { kind: Kind::Link, name, role, by, created, expires: created.plus(seconds * 1_000_000) };
+    let secret = call.logins.add(&link).await?;
+    Ok(
+        json!({ "login": link.json(&logins::id(&secret)), "link": secret, "consoleAddress": console_address(call) }),
+    )
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Revocation {
+    id: String,
+}
+
+pub(super) async fn revoke(call: &Call, Revocation { id }: Revocation) -> Result {
+    let (valid, _) = call.logins.all().await?;
+    let ids: Vec<_> = valid.into_iter().map(|(id, _)| id).filter(|known| **known == id).collect();
+    if ids.is_empty() {
+        return Err(Code::NotFound.because("no valid login or link has this id"));
+    }
+    call.logins.revoke(ids).await?;
+    Ok(json!({}))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub(super) struct Search {
+    text: Option<String>,
+    changes_only: Option<bool>,
+    since: Option<u64>,
+    until: Option<u64>,
+    after: Option<String>,
+    limit: Option<usize>,
+}
+
+pub(super) async fn audit(call: &Call, search: Search) -> Result {
+    let (app, text) = (call.app.clone(), fold(search.text.unwrap_or_default().trim()));
+    let matches = move |Entry { actor, action, .. }: &Entry| {
+        (app.is_none() || action.app == app)
+            && (action.is_change || search.changes_only != Some(true))
+            && (text.is_empty()
+                || [&actor.who, &action.action, &action.target]
+                    .iter()
+                    .any(|field| fold(field).contains(&text)))
+    };
+    let (period, limit) = (period(search.since, search.until), page_size(search.limit)?);
+    let (found, next) = call.audit.search(&call.hub, period, search.after, limit, matches).await?;
+    let with_id = |(id, entry)| {
+        let mut entry = json!(entry);
+        entry["id"] = json!(id);
+        entry
+    };
+    Ok(json!({ "entries": found.into_iter().map(with_id).collect::<Vec<_>>(), "next": next }))
+}
+
+/// What a command does by itself.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields, rename_all = "camelCase")]
+pub(super) struct Note {
+    action: String,
+    target: String,
+    is_change: bool,
+}
+
+pub(super) async fn note(call: &Call, Note { action, target, is_change }: Note) -> Result {
+    let action = Action { action, app: call.app.clone(), target, is_change };
+    call.audit.record(&call.by.actor, action, async { Ok(json!({})) }).await
+}

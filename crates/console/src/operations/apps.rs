@@ -1,0 +1,204 @@
+//! Apps: their settings and secrets.
+
+use super::{Call, Nothing};
+use crate::error::{Code, Error, Result};
+use hongyan_config::{
+    App,
+    app_settings::{AppSetting, SETTINGS, Type},
+    apps_file,
+    console::Role,
+    webhooks::Hook,
+};
+use hongyan_core::replica::Refused;
+use hongyan_http::http::Uri;
+use hongyan_hub::apps::cluster::Change;
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::{collections::BTreeMap, time::Duration};
+
+/// Characters of a random key.
+const KEY_LENGTH: usize = 13;
+/// How long the address guard waits for the addresses of a host. Each request checks them again.
+const LOOKUP_TIME: Duration = Duration::from_secs(2);
+
+/// Whether a role may change a setting. The others would let an app's administrator undo an operator's decision, or reach the node's network.
+fn is_editable(role: &Role, setting: &AppSetting) -> bool {
+    match role {
+        Role::All => true,
+        Role::Read => false,
+        Role::App(_) => {
+            !matches!(setting.name, "disabled" | "webhooks.guarded") && !setting.name.starts_with("oidc.")
+        }
+    }
+}
+
+/// The scheme and the host of a URL. The rest can contain a secret.
+fn shortened(url: &str) -> Option<String> {
+    let url: Uri = url.parse().ok()?;
+    Some(format!("{}://{}/…", url.scheme_str()?, url.authority()?))
+}
+
+fn describe(app: &App, setting: &AppSetting, role: &Role, with_secrets: bool) -> Value {
+    let (value, default) = (json!(setting.get(app)), json!(setting.get(&App::default())));
+    let is_private = setting.is_secret() || setting.webhook().is_some();
+    let is_shown = is_editable(role, setting) && (with_secrets || !setting.is_secret());
+    let is_hidden = is_private && !is_shown && value != default;
+    let (kind, choices) = match setting.kind {
+        Type::Text => ("text", None),
+        Type::Flag => ("flag", None),
+        Type::Number => ("number", None),
+        Type::List => ("list", None),
+        Type::Table => ("table", None),
+        Type::Choice(words) => ("choice", Some(words)),
+    };
+    json!({
+        "name": setting.name,
+        "type": kind,
+        "value": if is_hidden { json!(setting.webhook().and(value.as_str()).and_then(shortened)) } else { value },
+        "default": default,
+        "choices": choices,
+        "isHidden": is_hidden,
+        "isEditable": is_editable(role, setting),
+    })
+}
+
+fn shown(call: &Call, with_secrets: bool) -> Result {
+    let (app, is_stored) = call.settings()?;
+    let settings: Vec<_> =
+        SETTINGS.iter().map(|setting| describe(&app, setting, &call.by.role, with_secrets)).collect();
+    let mut webhooks = call.parts.webhooks.status();
+    webhooks.retain(|status| status.app == app.key);
+    let mut shown =
+        json!({ "key": app.key, "isStored": is_stored, "settings": settings, "webhooks": webhooks });
+    if with_secrets {
+        shown["secret"] = app.secret.into();
+    }
+    Ok(shown)
+}
+
+pub(super) async fn show(call: &Call, _: Nothing) -> Result {
+    shown(call, false)
+}
+
+pub(super) async fn secrets(call: &Call, _: Nothing) -> Result {
+    shown(call, true)
+}
+
+/// The error of a change of an app.
+fn refusal(error: anyhow::Error) -> Error {
+    let error = error.downcast::<Error>().or_else(|error| error.downcast::<Refused>().map(Error::from));
+    error.unwrap_or_else(|error| Code::Conflict.because(format_args!("{error:#}")))
+}
+
+fn check(app: &App) -> Result<()> {
+    app.problems().into_iter().next().map_or(Ok(()), |(field, why)| Err(Error::field(field, why)))
+}
+
+fn random_secret() -> Result<String> {
+    apps_file::random_secret().map_err(|error| Code::Failed.because(error))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Create {
+    name: String,
+    key: Option<String>,
+}
+
+pub(super) async fn create(call: &Call, Create { name, key }: Create) -> Result {
+    let key = match key.filter(|key| !key.is_empty()) {
+        Some(key) => key,
+        None => random_secret()?[..KEY_LENGTH].to_owned(),
+    };
+    let app = App { key: key.clone(), secret: random_secret()?, name, ..App::default() };
+    check(&app)?;
+    if call.parts.differences.other_keys().contains(&key) {
+        return Err(Code::Conflict.because(format_args!("an app with the key {key} already exists")));
+    }
+    let created = json!({ "key": key, "secret": app.secret });
+    call.parts.apps.change(&key, Change::Create(Box::new(app))).await.map_err(refusal)?;
+    Ok(created)
+}
+
+/// Changes settings. The URLs that an app's administrator sets are guarded from now on, and those of an operator are not.
+fn apply(app: &mut App, values: &[(&AppSetting, Option<toml::Value>)], role: &Role) -> Result<()> {
+    let before = app.webhooks.clone();
+    for (setting, value) in values {
+        setting.set(app, value.clone()).map_err(|why| Code::Invalid.because(why))?;
+    }
+    let names_guarded = values.iter().any(|(setting, _)| setting.name == "webhooks.guarded");
+    for hook in Hook::ALL {
+        let url = app.webhooks.url(hook);
+        if url == before.url(hook) || names_guarded {
+            continue;
+        }
+        if url.is_some() && *role != Role::All {
+            app.webhooks.guarded.insert(hook);
+        } else {
+            app.webhooks.guarded.remove(&hook);
+        }
+    }
+    check(app)
+}
+
+/// Refuses a URL that the address guard would refuse in every request.
+async fn check_address(call: &Call, hook: Hook, url: &str) -> Result<()> {
+    let refused = |why| {
+        Code::AddressRefused.because(format_args!(
+            "webhooks.{}: {why}. An operator can add the host to console.allow_hosts",
+            hook.name()
+        ))
+    };
+    let url: Uri = url.parse().map_err(|why| Error::field("the URL", why))?;
+    let guard = hongyan_webhooks::guard(&call.parts.config);
+    hongyan_http::check_url(&url, &guard).map_err(refused)?;
+    let found =
+        tokio::time::timeout(LOOKUP_TIME, tokio::net::lookup_host((url.host().unwrap_or_default(), 0))).await;
+    let addresses: Vec<_> = found.into_iter().flatten().flatten().map(|address| address.ip()).collect();
+    hongyan_http::check_addresses(&url, &addresses, &guard).map_err(refused)
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Set {
+    /// `None` is the default.
+    settings: BTreeMap<String, Option<toml::Value>>,
+}
+
+pub(super) async fn set(call: &Call, Set { settings }: Set) -> Result {
+    let (mut values, role) = (Vec::new(), &call.by.role);
+    for (name, value) in settings {
+        let setting = AppSetting::find(&name).map_err(|why| Code::Invalid.because(why))?;
+        if !is_editable(role, setting) {
+            return Err(Code::Forbidden.because(format_args!("only an operator can change {name}")));
+        }
+        values.push((setting, value));
+    }
+    let (before, _) = call.settings()?;
+    let mut after = before.clone();
+    apply(&mut after, &values, role)?;
+    for hook in after.webhooks.guarded.iter().copied() {
+        if let Some(url) = after.webhooks.url(hook).filter(|url| Some(*url) != before.webhooks.url(hook)) {
+            check_address(call, hook, url).await?;
+        }
+    }
+    call.parts.apps.edit(call.key(), |app| Ok(apply(app, &values, role)?)).await.map_err(refusal)?;
+    shown(call, false)
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Rotation {
+    /// For how many seconds earlier secrets stay valid.
+    overlap: u64,
+}
+
+pub(super) async fn rotate(call: &Call, Rotation { overlap }: Rotation) -> Result {
+    let secret = random_secret()?;
+    call.parts
+        .apps
+        .change(call.key(), Change::Rotate { secret: secret.clone(), overlap })
+        .await
+        .map_err(refusal)?;
+    Ok(json!({ "secret": secret }))
+}

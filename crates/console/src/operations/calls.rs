@@ -1,0 +1,124 @@
+//! Calls of the server API on behalf of an app. They take the way of a back end's calls, so the same rules apply.
+
+use super::{Call, Nothing};
+use crate::error::{Code, Error, Result};
+use axum::{
+    body::Body,
+    http::{Request, StatusCode, header},
+};
+use hongyan_server::{api::auth, public::Caller};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+use std::net::Ipv4Addr;
+use tower::ServiceExt as _;
+
+const FORM: &str = "application/x-www-form-urlencoded";
+const JSON: &str = "application/json";
+/// Largest response in bytes.
+const MAX_RESPONSE: usize = 64 << 20;
+
+impl Call {
+    /// Signs and makes a call. Returns the status and the body of its response.
+    async fn request(&self, path: &str, media_type: &str, body: String) -> Result<(StatusCode, String)> {
+        let path = format!("/{}.json", path.trim_start_matches('/').trim_end_matches(".json"));
+        if self.parts.calls.find(&path).1.is_none() {
+            return Err(Error::field("path", "is no call of the server API"));
+        }
+        let (app, _) = self.settings()?;
+        let (nonce, timestamp) = ("console", self.hub.now().millis().to_string());
+        let address = self.by.actor.address.unwrap_or(Ipv4Addr::LOCALHOST.into());
+        let request = Request::post(path)
+            .header(header::CONTENT_TYPE, media_type)
+            .header("app-key", &app.key)
+            .header("nonce", nonce)
+            .header("signature", hex::encode(auth::signature(&app.secret, nonce, &timestamp)))
+            .header("timestamp", timestamp)
+            .extension(Caller { address, base: self.address() })
+            .body(Body::from(body));
+        let Ok(response) =
+            self.parts.api.clone().oneshot(request.map_err(|error| Code::Failed.because(error))?).await;
+        let status = response.status();
+        let bytes = axum::body::to_bytes(response.into_body(), MAX_RESPONSE).await;
+        let bytes = bytes
+            .map_err(|_| Code::Conflict.because("the call was made, but its response exceeds 64 MiB"))?;
+        Ok((status, String::from_utf8_lossy(&bytes).into_owned()))
+    }
+
+    /// Makes a call, and returns its fields.
+    pub(super) async fn server_api(&self, path: &str, parameters: &Value) -> Result {
+        let (status, body) = self.request(path, JSON, parameters.to_string()).await?;
+        let fields: Value = serde_json::from_str(&body).unwrap_or_default();
+        let code = match status {
+            StatusCode::OK if fields["code"] == 200 => return Ok(fields),
+            StatusCode::BAD_REQUEST => Code::Invalid,
+            StatusCode::TOO_MANY_REQUESTS | StatusCode::INTERNAL_SERVER_ERROR => Code::Busy,
+            _ => Code::Conflict,
+        };
+        Err(code.because(fields["errorMessage"].as_str().unwrap_or(&body)))
+    }
+}
+
+pub(super) async fn list(call: &Call, _: Nothing) -> Result {
+    let describe = |of: &hongyan_server::api::call::Call| {
+        let parameters = of
+            .describe()
+            .into_iter()
+            .map(|of| json!({ "name": of.name, "doc": of.doc.trim(), "required": of.required }));
+        json!({ "path": of.paths[0], "doc": of.doc.trim(), "parameters": parameters.collect::<Vec<_>>() })
+    };
+    let subjects = call.parts.calls.subjects().iter();
+    let subjects = subjects.map(
+        |(title, calls)| json!({ "title": title, "calls": calls.iter().map(describe).collect::<Vec<_>>() }),
+    );
+    Ok(json!({ "subjects": subjects.collect::<Vec<_>>() }))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Trial {
+    path: String,
+    #[serde(default)]
+    parameters: Vec<(String, String)>,
+    /// A body to send instead of `parameters`.
+    json: Option<String>,
+}
+
+pub(super) async fn call(call: &Call, Trial { path, parameters, json }: Trial) -> Result {
+    let form = || url::form_urlencoded::Serializer::new(String::new()).extend_pairs(parameters).finish();
+    let (media_type, body) = json.map_or_else(|| (FORM, form()), |json| (JSON, json));
+    let (status, body) = call.request(&path, media_type, body).await?;
+    Ok(json!({ "status": status.as_u16(), "body": body }))
+}
+
+pub(super) async fn words(call: &Call, _: Nothing) -> Result {
+    let listed = call.server_api("sensitiveword/list", &json!({ "type": 2 })).await?;
+    let words = listed["words"].as_array().into_iter().flatten().map(|of| {
+        let replacement = of["replaceWord"].as_str().filter(|text| !text.is_empty());
+        json!({ "word": of["word"], "replacement": replacement })
+    });
+    Ok(json!({ "words": words.collect::<Vec<_>>() }))
+}
+
+#[derive(Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Word {
+    word: String,
+    #[serde(rename(serialize = "replaceWord"), skip_serializing_if = "Option::is_none")]
+    replacement: Option<String>,
+}
+
+#[derive(Deserialize, Serialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Words<T> {
+    words: Vec<T>,
+}
+
+pub(super) async fn add_words(call: &Call, words: Words<Word>) -> Result {
+    call.server_api("sensitiveword/batch/add", &json!(words)).await?;
+    Ok(json!({}))
+}
+
+pub(super) async fn remove_words(call: &Call, words: Words<String>) -> Result {
+    call.server_api("sensitiveword/batch/delete", &json!(words)).await?;
+    Ok(json!({}))
+}

@@ -1,0 +1,228 @@
+//! Groups and discussions: lists, members and mutes.
+
+use super::{Call, check_length, end_millis, page_size};
+use crate::error::{Code, Error, Result};
+use hongyan_core::{
+    account::Account,
+    log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
+    model::{Conversation, Kind, UserKey},
+    read::{self, Named, View},
+    store::Result as StoreResult,
+    text::fold,
+};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+/// Users per change, as in the server API.
+const MAX_USERS: usize = 1_000;
+/// Groups that are read at a time, and that a search looks at for one page.
+const ROWS: usize = 500;
+const MAX_ROWS: usize = 10_000;
+
+pub(super) fn describe(group: &Conversation, name: &str) -> Value {
+    let kind = if group.kind == Kind::Discussion { "discussion" } else { "group" };
+    json!({ "id": group.target, "kind": kind, "name": name })
+}
+
+/// Up to `limit` groups of an app that have a name, after the group `after`: first the groups, then the discussions.
+fn of_app(
+    view: View<'_>,
+    app: &str,
+    after: Option<&Conversation>,
+    limit: usize,
+) -> StoreResult<(Vec<Named>, bool)> {
+    let mut found = Vec::new();
+    for kind in [Kind::Group, Kind::Discussion]
+        .into_iter()
+        .skip_while(|kind| after.is_some_and(|of| of.kind != *kind))
+    {
+        let from = after.filter(|of| of.kind == kind).map_or("", |of| &of.target);
+        let page = read::groups_with(view, app, kind, GroupSetting::Name, from, limit + 1 - found.len())?;
+        found.extend(
+            page.into_iter().map(|(group, name)| (group.named(), name.text().cloned().unwrap_or_default())),
+        );
+    }
+    let has_more = found.len() > limit;
+    found.truncate(limit);
+    Ok((found, has_more))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct List {
+    text: Option<String>,
+    user: Option<String>,
+    after: Option<String>,
+    limit: Option<usize>,
+}
+
+fn parse_position(text: &str) -> Result<Conversation> {
+    let parsed = text
+        .split_once(':')
+        .and_then(|(kind, id)| Conversation::new(Kind::from_number(kind.parse().ok()?)?, id).ok());
+    parsed.ok_or_else(|| Error::field("after", "is not the `next` of an earlier page"))
+}
+
+pub(super) async fn list(call: &Call, list: List) -> Result {
+    let (app, limit, text) =
+        (call.key().to_owned(), page_size(list.limit)?, fold(list.text.unwrap_or_default().trim()));
+    let mut after = list.after.as_deref().map(parse_position).transpose()?;
+    let user = match &list.user {
+        Some(id) => Some(call.known_user(id).await?),
+        None => None,
+    };
+    let read = call.hub.read(move |view| {
+        let mut groups = Vec::new();
+        'pages: for _ in 0..MAX_ROWS / ROWS {
+            let (page, has_more) = match &user {
+                Some(user) => read::groups_after(view, user, after.as_ref(), ROWS)?,
+                None => of_app(view, &app, after.as_ref(), ROWS)?,
+            };
+            for (group, name) in page {
+                if fold(&group.target).contains(&text) || fold(&name).contains(&text) {
+                    if groups.len() == limit {
+                        break 'pages;
+                    }
+                    groups.push(describe(&group, &name));
+                }
+                after = Some(group);
+            }
+            if !has_more {
+                return Ok((groups, None));
+            }
+        }
+        Ok((groups, after))
+    });
+    let (groups, next) = read.await?;
+    Ok(json!({ "groups": groups, "next": next.map(|of| format!("{}:{}", of.kind.number(), of.target)) }))
+}
+
+impl Call {
+    /// The group or discussion with this id, if it has a name or members.
+    async fn known_group(&self, id: &str) -> Result<GroupKey> {
+        let key = self.id("group", id)?;
+        let read = self.hub.read(move |view| {
+            let group = read::group_or_discussion(view, key)?;
+            let exists = read::group_name(view, &group)?.is_some()
+                || !read::members(view, &group, "", 1)?.0.is_empty();
+            Ok(exists.then_some(group))
+        });
+        read.await?.ok_or_else(|| {
+            Code::UnknownGroup.because(format_args!("unknown group {id:?} in the app {}", self.key()))
+        })
+    }
+
+    /// The member of a group with this id.
+    async fn member(&self, group: &GroupKey, id: &str) -> Result<UserKey> {
+        let (user, conversation) = (self.id("user", id)?, group.conversation());
+        let key = user.clone();
+        if self.hub.read(move |view| view.store.member(conversation, key.id())).await?.is_member() {
+            return Ok(user);
+        }
+        Err(Code::UnknownUser.because(format_args!("{id:?} is not a member of the group")))
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Show {
+    group: String,
+    after: Option<String>,
+    limit: Option<usize>,
+}
+
+pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Result {
+    let (group, limit, now) = (call.known_group(&group).await?, page_size(limit)?, call.hub.now());
+    let read = call.hub.read(move |view| {
+        let (page, has_more) = read::members(view, &group, &after.unwrap_or_default(), limit)?;
+        let mut members = Vec::new();
+        for (id, joined) in &page {
+            let Ok(user) = group.key.sibling(id) else { continue };
+            let mute =
+                read::member_setting(view, &group, MemberSetting::Muted, id)?.and_then(|fact| fact.time());
+            members.push(json!({
+                "id": id,
+                "name": read::profile(view, &user)?.name,
+                "joined": joined.millis(),
+                "mutedUntil": mute.filter(|until| *until > now).map(end_millis),
+                "isRemoved": Account::read(view, &user)?.is_removed,
+            }));
+        }
+        Ok(json!({
+            "group": describe(&group.named(), &read::group_name(view, &group)?.unwrap_or_default()),
+            "isMuted": read::group_setting(view, &group, GroupSetting::Muted)?.is_some(),
+            "members": members,
+            "next": page.last().filter(|_| has_more).map(|(id, _)| id),
+        }))
+    });
+    Ok(read.await?)
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Members {
+    group: String,
+    users: Vec<String>,
+    /// The name of a group that does not exist yet.
+    name: Option<String>,
+}
+
+pub(super) async fn add(call: &Call, Members { group, users, name }: Members) -> Result {
+    check_length("users", &users, MAX_USERS)?;
+    let name = name.filter(|name| !name.is_empty());
+    if name.is_none() {
+        call.known_group(&group).await?;
+    }
+    for user in &users {
+        call.known_user(user).await?;
+    }
+    call.server_api(
+        "group/join",
+        &json!({ "groupId": group, "userId": users, "groupName": name.unwrap_or_default() }),
+    )
+    .await?;
+    Ok(json!({}))
+}
+
+pub(super) async fn remove(call: &Call, Members { group, users, .. }: Members) -> Result {
+    check_length("users", &users, MAX_USERS)?;
+    let key = call.known_group(&group).await?;
+    for user in &users {
+        call.member(&key, user).await?;
+    }
+    call.server_api("group/quit", &json!({ "groupId": group, "userId": users })).await?;
+    Ok(json!({}))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Mute {
+    group: String,
+    /// Without a user, the whole group.
+    user: Option<String>,
+    seconds: Option<u64>,
+}
+
+pub(super) async fn mute(call: &Call, Mute { group, user, seconds }: Mute) -> Result {
+    let group = call.known_group(&group).await?;
+    let (key, time) = match (user, seconds) {
+        (Some(id), _) => {
+            let member = call.member(&group, &id).await?;
+            (FactKey::Member(MemberSetting::Muted, group, member.id().into()), call.end_after(seconds)?)
+        }
+        (None, None) => (FactKey::Group(GroupSetting::Muted, group), call.hub.now()),
+        (None, Some(_)) => return Err(Error::field("seconds", "is only for the mute of a member")),
+    };
+    call.hub.set(vec![(key, Some(FactValue::Time(time)))]).await?;
+    Ok(json!({}))
+}
+
+pub(super) async fn unmute(call: &Call, Mute { group, user, .. }: Mute) -> Result {
+    let group = call.known_group(&group).await?;
+    let key = match user {
+        Some(id) => FactKey::Member(MemberSetting::Muted, group, call.id("user", &id)?.id().into()),
+        None => FactKey::Group(GroupSetting::Muted, group),
+    };
+    call.hub.set(vec![(key, None)]).await?;
+    Ok(json!({}))
+}

@@ -1,0 +1,226 @@
+//! Messages: find one, explain it, show or recall it, and send some.
+
+use super::{Call, check_length, period};
+use crate::{
+    error::{Code, Error, Result},
+    why,
+};
+use hongyan_core::{
+    log::Item,
+    model::{ConversationId, Flags, Kind, Message, MessageId, UserId, UserKey},
+    read::{self, View},
+    store::Result as StoreResult,
+};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// Messages in a page.
+const PAGE: usize = 50;
+/// A search without a receiver looks at this many conversations at most.
+const MAX_CONVERSATIONS: usize = 2_000;
+/// Receivers of a system message.
+const MAX_RECEIVERS: usize = 100;
+
+const KINDS: [(Kind, &str); 6] = [
+    (Kind::Private, "private"),
+    (Kind::Discussion, "discussion"),
+    (Kind::Group, "group"),
+    (Kind::Chatroom, "chatroom"),
+    (Kind::CustomerService, "customer_service"),
+    (Kind::System, "system"),
+];
+
+/// A message without its content.
+fn describe(item: &Item) -> Option<Value> {
+    let message = item.message()?;
+    Some(json!({
+        "id": item.concerned().message.to_string(),
+        "kind": KINDS.iter().find(|(kind, _)| *kind == message.kind).map(|(_, name)| name),
+        "from": message.from.id(),
+        "to": message.to,
+        "class": message.class,
+        "at": message.at.millis(),
+        "isRecalled": message.flags.has(Flags::RECALLED),
+        "isImported": item.is_imported(),
+    }))
+}
+
+/// The conversations in which a sender can have written. Without a receiver, chatrooms are missing. `None` if there are too many.
+fn conversations(
+    view: View<'_>,
+    from: &UserKey,
+    to: Option<&UserKey>,
+) -> StoreResult<Option<Vec<ConversationId>>> {
+    if let Some(to) = to {
+        return Ok(Some(
+            KINDS.map(|(kind, _)| ConversationId::of(kind, from.app(), from.id(), to.id())).into(),
+        ));
+    }
+    let mut all: BTreeSet<_> = read::all_summaries(view, from)?.iter().map(|of| of.id(from)).collect();
+    for of in view.store.groups(from, MAX_CONVERSATIONS + 1)? {
+        all.insert(ConversationId::of(of.kind, from.app(), from.id(), &of.group));
+    }
+    Ok((all.len() <= MAX_CONVERSATIONS).then(|| all.into_iter().collect()))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Find {
+    id: Option<String>,
+    from: Option<String>,
+    to: Option<String>,
+    since: Option<u64>,
+    until: Option<u64>,
+    after: Option<String>,
+}
+
+pub(super) async fn find(call: &Call, find: Find) -> Result {
+    if let Some(id) = &find.id {
+        return find_by_id(call, id.trim()).await;
+    }
+    let from = call.id("from", find.from.as_deref().unwrap_or_default())?;
+    let to = find.to.as_deref().filter(|to| !to.is_empty()).map(|to| call.id("to", to)).transpose()?;
+    let after = find
+        .after
+        .as_deref()
+        .map(str::parse::<MessageId>)
+        .transpose()
+        .map_err(|why| Error::field("after", why))?;
+    let (since, until) = period(find.since, find.until);
+    let (last, sender) = (after.unwrap_or(MessageId::MAX), from.clone());
+    let read = call.hub.read(move |view| {
+        let Some(conversations) = conversations(view, &sender, to.as_ref())? else { return Ok(None) };
+        read::sent_by(view, UserId::of(&sender), &conversations, since..=until, last, PAGE).map(Some)
+    });
+    let too_many = format!("the sender has more than {MAX_CONVERSATIONS} conversations. Name the receiver");
+    let page = read.await?.ok_or_else(|| Code::Invalid.because(too_many))?;
+    let messages: Vec<_> = page.messages.iter().filter_map(|item| describe(item)).collect();
+    let presence = call.why.presence(&from).await;
+    // The senders of system messages and of chatrooms need not be known.
+    if messages.is_empty() && page.next.is_none() && after.is_none() && presence.refusals.is_empty() {
+        call.known_user(from.id()).await?;
+    }
+    let next = page.next.map(|id| id.to_string());
+    Ok(
+        json!({ "messages": messages, "next": next, "refusals": presence.refusals, "unreachable": presence.unreachable }),
+    )
+}
+
+async fn find_by_id(call: &Call, text: &str) -> Result {
+    let id = call.hub.message_id(call.key(), None, text).await?;
+    let id = id.ok_or_else(|| {
+        Code::UnknownMessage.because("this is neither the id of a message nor an imported one")
+    })?;
+    let found = call.hub.read(move |view| why::find(view, id)).await?;
+    let own =
+        found.messages.iter().filter(|item| item.message().is_some_and(|of| of.from.app() == call.key()));
+    let messages: Vec<_> = own.filter_map(|item| describe(item)).collect();
+    if messages.is_empty() && found.is_cut {
+        return Err(Code::UnknownMessage
+            .because("the search has stopped before the end of the log. Search by sender and time"));
+    }
+    Ok(json!({ "messages": messages, "next": null, "refusals": [], "unreachable": [] }))
+}
+
+/// Names a message. It can have the other fields of a listed one, too.
+#[derive(Deserialize)]
+pub(super) struct Key {
+    id: String,
+    kind: String,
+    from: String,
+    to: String,
+    /// The member of a group whom `why` looks at.
+    user: Option<String>,
+}
+
+impl Call {
+    async fn message(&self, key: &Key) -> Result<(Arc<Item>, Message)> {
+        let id: MessageId = key.id.parse().map_err(|why| Error::field("id", why))?;
+        let kind = KINDS
+            .iter()
+            .find(|(_, name)| *name == key.kind)
+            .ok_or_else(|| Error::field("kind", "is unknown"))?
+            .0;
+        let (from, to) = (self.id("from", &key.from)?, self.id("to", &key.to)?);
+        let conversation = ConversationId::of(kind, self.key(), from.id(), to.id());
+        let is_own = move |item: &Item| item.concerned().user == UserId::of(&from);
+        let item = self.hub.read(move |view| read::message(view, conversation, id, is_own)).await?;
+        let found = item.and_then(|item| Some((item.clone(), item.message()?.clone())));
+        found.ok_or_else(|| {
+            Code::UnknownMessage
+                .because("this node does not have the message. It may have expired or been erased")
+        })
+    }
+}
+
+pub(super) async fn why(call: &Call, key: Key) -> Result {
+    let (item, message) = call.message(&key).await?;
+    let receiver = key.user.as_deref().or(message.kind.is_between_two().then_some(&*message.to));
+    let receiver = receiver.map(|id| call.id("user", id)).transpose()?;
+    let mut report = call.why.timeline(&item, call.key(), receiver.clone()).await?;
+    report["message"] = json!(describe(&item));
+    if let Some(user) = receiver {
+        report["receiver"]["user"] = call.user_json(&user).await?;
+    }
+    Ok(report)
+}
+
+pub(super) async fn content(call: &Call, key: Key) -> Result {
+    let (_, message) = call.message(&key).await?;
+    Ok(json!({ "content": message.content.text() }))
+}
+
+pub(super) async fn recall(call: &Call, key: Key) -> Result {
+    let (_, message) = call.message(&key).await?;
+    let recall = json!({
+        "fromUserId": key.from,
+        "targetId": key.to,
+        "messageUID": key.id,
+        "sentTime": message.at.millis(),
+        "conversationType": message.kind.number(),
+        "isAdmin": 1,
+    });
+    call.server_api("message/recall", &recall).await?;
+    Ok(json!({}))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Text {
+    from: String,
+    #[serde(default)]
+    to: Vec<String>,
+    text: String,
+}
+
+impl Text {
+    /// The parameters of a call that sends it.
+    fn parameters(&self) -> Result {
+        if self.text.trim().is_empty() {
+            return Err(Error::field("text", "is empty"));
+        }
+        Ok(
+            json!({ "fromUserId": self.from, "objectName": "RC:TxtMsg", "content": json!({ "content": self.text }).to_string() }),
+        )
+    }
+}
+
+pub(super) async fn send(call: &Call, text: Text) -> Result {
+    check_length("to", &text.to, MAX_RECEIVERS)?;
+    for user in &text.to {
+        call.known_user(user).await?;
+    }
+    let mut parameters = text.parameters()?;
+    parameters["toUserId"] = json!(text.to);
+    call.server_api("message/system/publish", &parameters).await?;
+    Ok(json!({}))
+}
+
+pub(super) async fn broadcast(call: &Call, text: Text) -> Result {
+    if !text.to.is_empty() {
+        return Err(Error::field("to", "is not allowed, because a broadcast goes to all users"));
+    }
+    call.server_api("message/broadcast", &text.parameters()?).await?;
+    Ok(json!({}))
+}

@@ -1,0 +1,202 @@
+//! All operations. [`table`] says who may use each and whether it is audited. The other modules have their functions.
+
+mod access;
+mod apps;
+mod calls;
+mod cluster;
+mod groups;
+mod messages;
+mod table;
+mod target;
+mod users;
+mod webhooks;
+
+pub(crate) use cluster::answer_peers;
+
+use crate::{
+    Action, Actor, Console,
+    error::{Code, Error, Result},
+    logins::Login,
+};
+use hongyan_config::{self as config, BaseUrl, console::Role};
+use hongyan_core::model::{Timestamp, UserKey};
+use serde::{Deserialize, de::DeserializeOwned};
+use serde_json::Value;
+use std::{ops::Deref, sync::Arc};
+use table::{Audited, Scope};
+
+/// Rows in a page by default, and at most.
+const PAGE: usize = 50;
+const MAX_PAGE: usize = 1_000;
+
+/// Who runs an operation.
+pub(crate) struct Administrator {
+    pub actor: Actor,
+    pub role: Role,
+    /// The login and its id. A command has none.
+    pub login: Option<(String, Login)>,
+    /// The public address of the node, if the request has arrived there.
+    pub base: Option<BaseUrl>,
+}
+
+/// What the function of an operation can use.
+struct Call {
+    console: Arc<Console>,
+    by: Administrator,
+    /// The key of the app that the operation concerns. Always there in [`Scope::App`].
+    app: Option<String>,
+}
+
+/// The arguments of an operation that has none.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Nothing {}
+
+/// Decodes the arguments of an operation.
+pub(crate) fn arguments<T: DeserializeOwned>(value: Value) -> Result<T> {
+    serde_json::from_value(value).map_err(|error| Code::Invalid.because(error))
+}
+
+fn page_size(limit: Option<usize>) -> Result<usize> {
+    let size = Some(limit.unwrap_or(PAGE)).filter(|size| (1..=MAX_PAGE).contains(size));
+    size.ok_or_else(|| Error::field("limit", format_args!("must be 1 to {MAX_PAGE}")))
+}
+
+fn check_length<T>(name: &str, list: &[T], max: usize) -> Result<()> {
+    if (1..=max).contains(&list.len()) {
+        Ok(())
+    } else {
+        Err(Error::field(name, format_args!("must have 1 to {max} elements")))
+    }
+}
+
+/// A period from optional times in milliseconds. It includes both.
+fn period(since: Option<u64>, until: Option<u64>) -> (Timestamp, Timestamp) {
+    let time = |millis: u64| Timestamp::from_millis(millis.min(Timestamp::MAX.millis() - 1));
+    (since.map_or(Timestamp::ZERO, time), time(until.unwrap_or(u64::MAX)).plus(999))
+}
+
+/// The end of a ban or mute in milliseconds. One without an end has the last second of the year 9999.
+fn end_millis(until: Timestamp) -> u64 {
+    if until >= Timestamp::MAX { 253_402_300_799_000 } else { until.millis() }
+}
+
+impl Deref for Call {
+    type Target = Console;
+
+    fn deref(&self) -> &Console {
+        &self.console
+    }
+}
+
+impl Call {
+    fn key(&self) -> &str {
+        self.app.as_deref().unwrap_or_default()
+    }
+
+    /// The app, and whether the cluster stores it.
+    fn settings(&self) -> Result<(config::App, bool)> {
+        let found = self.parts.apps.all().into_iter().find(|(app, _)| app.key == self.key());
+        found.ok_or_else(|| Code::UnknownApp.because("unknown app. List all apps with: hongyan app list"))
+    }
+
+    /// The user or group whose id is in the argument `name`.
+    fn id(&self, name: &str, id: &str) -> Result<UserKey> {
+        UserKey::new(self.key(), id).map_err(|why| Error::field(name, why))
+    }
+
+    /// The end of a ban or mute that begins now.
+    fn end_after(&self, seconds: Option<u64>) -> Result<Timestamp> {
+        match seconds {
+            Some(0) => Err(Error::field("the duration", "must be at least 1 second")),
+            Some(seconds) => Ok(self
+                .hub
+                .now()
+                .plus(seconds.saturating_mul(1_000_000).min(Timestamp::MAX.0))
+                .min(Timestamp::MAX)),
+            None => Ok(Timestamp::MAX),
+        }
+    }
+
+    /// The address of the chat page, as far as this node knows it.
+    fn address(&self) -> BaseUrl {
+        let (config, listen) = (&self.parts.config, hongyan_http::local::connect_address(self.parts.listen));
+        let scheme = if config.tls_files().is_some() { "https" } else { "http" };
+        let known = BaseUrl::configured(config).or_else(|| self.by.base.clone());
+        known.or_else(|| BaseUrl::parse(&format!("{scheme}://{listen}"))).unwrap_or_else(BaseUrl::localhost)
+    }
+}
+
+impl Console {
+    /// Runs an operation for a command, which may do everything.
+    ///
+    /// # Errors
+    /// Why it has failed.
+    pub async fn command(self: &Arc<Self>, actor: Actor, name: &str, arguments: Value) -> Result {
+        self.run(Administrator { actor, role: Role::All, login: None, base: None }, name, arguments).await
+    }
+
+    /// Checks the role, writes the audit log, and runs an operation. It is completed even if the caller gives up.
+    pub(crate) async fn run(self: &Arc<Self>, by: Administrator, name: &str, mut arguments: Value) -> Result {
+        let operation =
+            table::find(name).ok_or_else(|| Code::NotFound.because("there is no such operation"))?;
+        let named = arguments.as_object_mut().and_then(|all| all.remove("app")).unwrap_or_default();
+        let named: Option<String> =
+            serde_json::from_value(named).map_err(|_| Error::field("app", "must be a text"))?;
+        let app = self.app_of(&by.role, operation.scope, named)?;
+        let is_foreign = matches!(&by.role, Role::App(own) if app.as_ref().is_some_and(|app| app != own));
+        let is_allowed = operation.admits(&by) && !is_foreign;
+        let action = Action {
+            action: name.into(),
+            app: app.clone().filter(|_| !is_foreign),
+            target: target::of(&arguments, is_allowed && operation.audited == Audited::Change),
+            is_change: operation.audited == Audited::Change,
+        };
+        let (this, actor) = (self.clone(), by.actor.clone());
+        let call = Call { console: self.clone(), by, app };
+        let work = async move {
+            if !is_allowed {
+                return Err(Code::Forbidden.because("the role of this login does not allow this"));
+            }
+            if operation.scope == Scope::App {
+                if let Some(why) = call.hub.why_not_ready() {
+                    return Err(Code::Busy.because(why));
+                }
+                call.settings()?;
+            }
+            (operation.run)(call, arguments).await
+        };
+        let done = tokio::spawn(async move {
+            if is_allowed && operation.audited == Audited::No {
+                work.await
+            } else {
+                this.audit.record(&actor, action, work).await
+            }
+        });
+        done.await.unwrap_or_else(|_| {
+            Err(Code::Failed.because("the operation has failed, see the log of the node"))
+        })
+    }
+
+    /// The app that an operation concerns. It need not be named if the role or the node has only one.
+    fn app_of(&self, role: &Role, scope: Scope, named: Option<String>) -> Result<Option<String>> {
+        if named.as_deref().is_some_and(|key| !config::is_name(key)) {
+            return Err(Code::UnknownApp.because("unknown app. List all apps with: hongyan app list"));
+        }
+        Ok(match (scope, named, role) {
+            (Scope::Node, ..) => None,
+            (_, Some(key), _) => Some(key),
+            (_, None, Role::App(own)) => Some(own.clone()),
+            (Scope::AnyApp, None, _) => None,
+            (Scope::App, None, _) => match &self.parts.apps.all()[..] {
+                [(only, _)] => Some(only.key.clone()),
+                [] => {
+                    return Err(
+                        Code::UnknownApp.because("no apps found. Create one with: hongyan app create")
+                    );
+                }
+                _ => return Err(Code::Invalid.because("there are several apps. Select one with --app KEY")),
+            },
+        })
+    }
+}

@@ -1,0 +1,129 @@
+//! The table of operations.
+
+use super::{
+    Administrator, Call, access, apps, arguments, calls, cluster, groups, messages, users, webhooks,
+};
+use crate::error::Result;
+use futures_util::{FutureExt as _, future::BoxFuture};
+use hongyan_config::console::Role;
+use serde_json::Value;
+
+/// Who may use an operation. Commands may use all.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Who {
+    /// Every role.
+    Anybody,
+    /// The roles `all` and `read`.
+    Observer,
+    /// The roles `all` and `app`.
+    Manager,
+    /// The role `all`.
+    Owner,
+    /// No login.
+    Command,
+}
+
+/// What an operation concerns. The role `app` can only name its own app.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Scope {
+    /// No app.
+    Node,
+    /// An app or none.
+    AnyApp,
+    /// One app, which has to exist.
+    App,
+}
+
+/// How the audit log records an operation. It records every refused attempt.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Audited {
+    /// It shows nothing about users or apps.
+    No,
+    Read,
+    Change,
+}
+
+pub(super) struct Operation {
+    pub name: &'static str,
+    who: Who,
+    pub scope: Scope,
+    pub audited: Audited,
+    pub run: fn(Call, Value) -> BoxFuture<'static, Result>,
+}
+
+impl Operation {
+    pub fn admits(&self, by: &Administrator) -> bool {
+        match self.who {
+            Who::Anybody => true,
+            Who::Observer => matches!(by.role, Role::All | Role::Read),
+            Who::Manager => matches!(by.role, Role::All | Role::App(_)),
+            Who::Owner => by.role == Role::All,
+            Who::Command => by.login.is_none(),
+        }
+    }
+}
+
+macro_rules! operations {
+    ($($name:literal: $who:ident, $scope:ident, $audited:ident, $function:path;)*) => {
+        pub(super) static OPERATIONS: &[Operation] = &[$(Operation {
+            name: $name,
+            who: Who::$who,
+            scope: Scope::$scope,
+            audited: Audited::$audited,
+            run: |call, given| async move { $function(&call, arguments(given)?).await }.boxed(),
+        }),*];
+    };
+}
+
+operations! {
+    "session": Anybody, Node, No, access::session;
+    "sign-out": Anybody, Node, Change, access::sign_out;
+    "logins.list": Owner, Node, Read, access::logins;
+    "logins.link": Owner, AnyApp, Change, access::link;
+    "logins.revoke": Owner, Node, Change, access::revoke;
+    "audit.list": Anybody, AnyApp, Read, access::audit;
+    "audit.note": Command, AnyApp, No, access::note;
+    "overview": Observer, Node, No, cluster::overview;
+    "history": Observer, Node, No, cluster::history;
+    "users.list": Anybody, App, Read, users::list;
+    "users.show": Anybody, App, Read, users::show;
+    "users.invite": Manager, App, Change, users::invite;
+    "users.ban": Manager, App, Change, users::ban;
+    "users.unban": Manager, App, Change, users::unban;
+    "users.sign-out": Manager, App, Change, users::sign_out;
+    "users.remove": Manager, App, Change, users::remove;
+    "users.restore": Manager, App, Change, users::restore;
+    "users.erase": Manager, App, Change, users::erase;
+    "users.export": Manager, App, Read, users::export;
+    "push.test": Manager, App, Change, users::test_push;
+    "groups.list": Anybody, App, Read, groups::list;
+    "groups.show": Anybody, App, Read, groups::show;
+    "groups.add": Manager, App, Change, groups::add;
+    "groups.remove": Manager, App, Change, groups::remove;
+    "groups.mute": Manager, App, Change, groups::mute;
+    "groups.unmute": Manager, App, Change, groups::unmute;
+    "messages.find": Anybody, App, Read, messages::find;
+    "messages.why": Anybody, App, Read, messages::why;
+    "messages.content": Manager, App, Read, messages::content;
+    "messages.recall": Manager, App, Change, messages::recall;
+    "messages.send": Manager, App, Change, messages::send;
+    "messages.broadcast": Manager, App, Change, messages::broadcast;
+    "apps.show": Anybody, App, Read, apps::show;
+    "apps.secrets": Manager, App, Read, apps::secrets;
+    "apps.create": Owner, Node, Change, apps::create;
+    "apps.set": Manager, App, Change, apps::set;
+    "apps.rotate": Manager, App, Change, apps::rotate;
+    "words.list": Anybody, App, Read, calls::words;
+    "words.add": Manager, App, Change, calls::add_words;
+    "words.remove": Manager, App, Change, calls::remove_words;
+    "webhooks.test": Manager, App, Change, webhooks::test;
+    "events.list": Anybody, App, Read, webhooks::events;
+    "events.retry": Manager, App, Change, webhooks::retry;
+    "events.discard": Manager, App, Change, webhooks::discard;
+    "api.list": Manager, Node, No, calls::list;
+    "api.call": Manager, App, Change, calls::call;
+}
+
+pub(super) fn find(name: &str) -> Option<&'static Operation> {
+    OPERATIONS.iter().find(|operation| operation.name == name)
+}

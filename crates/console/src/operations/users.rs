@@ -1,0 +1,350 @@
+//! Users: lists, invitations, and the ways to end their access.
+
+use super::{Call, check_length, end_millis, groups, page_size};
+use crate::error::{Code, Error, Result};
+use futures_util::future::join_all;
+use hongyan_api::users::export::{self, NotExported, Place};
+use hongyan_config::BaseUrl;
+use hongyan_core::{
+    account::Account,
+    log::{FactKey, FactValue, Table},
+    model::{Timestamp, UserId, UserKey},
+    read::{self, FindFrom, View},
+    store::Result as StoreResult,
+    text::fold,
+};
+use hongyan_signin::{Device, invitations};
+use serde::Deserialize;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+/// Invitations per operation, and their default validity in seconds.
+const MAX_INVITED: usize = 500;
+const INVITATION_TIME: u64 = 7 * 86_400;
+/// Groups that the page of a user lists.
+const GROUPS: usize = 200;
+/// Bans or removals that are looked at for one page.
+const ROWS: usize = 5_000;
+
+/// Whether the store has any trace of a user. Back ends need not register their users.
+fn is_known(view: View<'_>, user: &UserKey) -> StoreResult<bool> {
+    let (account, id) = (Account::read(view, user)?, UserId::of(user));
+    Ok(read::profile(view, user)?.registered.is_some()
+        || account.denies(Timestamp::ZERO).is_some()
+        || account.valid_from.is_some()
+        || !view.store.inbox(id, 0, view.end.seq, 1)?.is_empty()
+        || !view.store.current_groups(user, None, 1)?.is_empty()
+        || !view.store.former_groups(user, None, 1)?.is_empty())
+}
+
+pub(super) fn describe(view: View<'_>, user: &UserKey, now: Timestamp) -> StoreResult<Value> {
+    let (profile, account) = (read::profile(view, user)?, Account::read(view, user)?);
+    Ok(json!({
+        "id": user.id(),
+        "name": profile.name,
+        "portrait": profile.portrait,
+        "registered": profile.registered.map(Timestamp::millis),
+        "bannedUntil": account.banned_until.filter(|until| *until > now).map(end_millis),
+        "isRemoved": account.is_removed,
+        "isDeactivated": account.is_deactivated,
+    }))
+}
+
+impl Call {
+    /// The user with this id. For an unknown one, the error suggests a user who may have been meant.
+    pub(super) async fn known_user(&self, id: &str) -> Result<UserKey> {
+        let user = self.id("user", id)?;
+        let key = user.clone();
+        let read = self.hub.read(move |view| {
+            if is_known(view, &key)? {
+                return Ok(Ok(()));
+            }
+            let mut found =
+                read::find_users(view, key.app(), &key.id().trim().to_lowercase(), FindFrom::Start, 1)?;
+            Ok(Err(found.users.pop()))
+        });
+        read.await?.map(|()| user).map_err(|similar| {
+            let hint =
+                similar.map(|(other, _)| format!(". Did you mean {:?}?", other.id())).unwrap_or_default();
+            Code::UnknownUser.because(format_args!("unknown user {id:?} in the app {}{hint}", self.key()))
+        })
+    }
+
+    pub(super) async fn user_json(&self, user: &UserKey) -> Result {
+        let (user, now) = (user.clone(), self.hub.now());
+        Ok(self.hub.read(move |view| describe(view, &user, now)).await?)
+    }
+
+    /// The result of a change.
+    async fn changed(&self, user: &UserKey) -> Result {
+        Ok(json!({ "user": self.user_json(user).await? }))
+    }
+}
+
+#[derive(Clone, Copy, Deserialize)]
+#[serde(rename_all = "snake_case")]
+enum State {
+    Banned,
+    Removed,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct List {
+    text: Option<String>,
+    state: Option<State>,
+    after: Option<String>,
+    limit: Option<usize>,
+}
+
+/// Users, and where the next page begins.
+type Page = (Vec<UserKey>, Option<String>);
+
+/// The users with a state whose id or name contains `text`, in the order of their ids.
+fn with_state(
+    view: View<'_>,
+    app: &str,
+    state: State,
+    (text, after): (&str, &str),
+    limit: usize,
+    now: Timestamp,
+) -> StoreResult<Page> {
+    let first = match state {
+        State::Banned => {
+            FactKey::Banned(UserKey::new(app, after).unwrap_or_else(|_| UserKey::before_all(app)))
+        }
+        State::Removed => FactKey::Record(Table::REMOVED_USERS, UserKey::of_app(app), after.into()),
+    };
+    let (text, mut users, mut last) = (fold(text), Vec::new(), after.to_owned());
+    let facts = view.store.facts(&first, ROWS)?;
+    let has_more = facts.len() == ROWS;
+    for (key, fact) in facts {
+        let (id, applies) = match (&key, state) {
+            (FactKey::Banned(user), State::Banned) if user.app() == app => {
+                (user.id(), fact.time() > Some(now))
+            }
+            (FactKey::Record(Table::REMOVED_USERS, of, id), State::Removed) if of.app() == app => {
+                (&**id, fact.value.is_some())
+            }
+            _ => return Ok((users, None)),
+        };
+        if let Some(user) = UserKey::new(app, id).ok().filter(|_| applies)
+            && (fold(id).contains(&text) || fold(&read::profile(view, &user)?.name).contains(&text))
+        {
+            if users.len() == limit {
+                return Ok((users, Some(last)));
+            }
+            users.push(user);
+        }
+        last = id.to_owned();
+    }
+    Ok((users, has_more.then_some(last)))
+}
+
+pub(super) async fn list(call: &Call, list: List) -> Result {
+    let (app, limit, now) = (call.key().to_owned(), page_size(list.limit)?, call.hub.now());
+    let text = list.text.unwrap_or_default().trim().to_owned();
+    let is_search = list.state.is_none() && !text.is_empty();
+    let from = list.after.as_deref().filter(|_| is_search).map(str::parse::<FindFrom>).transpose();
+    let (from, after) = (from.map_err(|why| Error::field("after", why))?, list.after.unwrap_or_default());
+    let read = call.hub.read(move |view| {
+        let (users, next): Page = if let Some(state) = list.state {
+            with_state(view, &app, state, (&text, &after), limit, now)?
+        } else if is_search {
+            let page = read::find_users(view, &app, &text, from.unwrap_or_default(), limit)?;
+            (page.users.into_iter().map(|(user, _)| user).collect(), page.next.map(|next| next.to_string()))
+        } else {
+            let mut users = read::users(view, &app, &after, limit + 1)?;
+            let next = (users.len() > limit).then(|| users[limit - 1].id().to_owned());
+            users.truncate(limit);
+            (users, next)
+        };
+        let users: StoreResult<Vec<_>> = users.iter().map(|user| describe(view, user, now)).collect();
+        Ok(json!({ "users": users?, "next": next }))
+    });
+    Ok(read.await?)
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Which {
+    user: String,
+}
+
+pub(super) async fn show(call: &Call, Which { user }: Which) -> Result {
+    let user = call.known_user(&user).await?;
+    let key = user.clone();
+    let read = call
+        .hub
+        .read(move |view| Ok((Account::read(view, &key)?, read::groups_after(view, &key, None, GROUPS)?)));
+    let (account, (own, has_more)) = read.await?;
+    let device = |Device { id, login }| json!({ "id": id, "label": login.label, "via": login.via, "created": login.created.millis() });
+    let devices: Vec<_> = call.parts.sign_in.devices(&user).await?.into_iter().map(device).collect();
+    let push: Vec<_> =
+        call.parts.push.services_of(&user).await?.into_iter().map(hongyan_push::Service::word).collect();
+    let presence = call.why.presence(&user).await;
+    Ok(json!({
+        "user": call.user_json(&user).await?,
+        "tokensFrom": account.valid_from.map(Timestamp::millis),
+        "erased": call.hub.erasing().erased_at(UserId::of(&user)).map(Timestamp::millis),
+        "devices": devices,
+        "sessions": presence.sessions,
+        "push": push,
+        "refusals": presence.refusals,
+        "groups": own.iter().map(|(group, name)| groups::describe(group, name)).collect::<Vec<_>>(),
+        "moreGroups": has_more,
+        "unreachable": presence.unreachable,
+    }))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Invitations {
+    users: Vec<Invited>,
+    expires: Option<u64>,
+    url: Option<String>,
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+struct Invited {
+    id: String,
+    name: Option<String>,
+}
+
+pub(super) async fn invite(call: &Call, Invitations { users, expires, url }: Invitations) -> Result {
+    check_length("users", &users, MAX_INVITED)?;
+    let seconds = Some(expires.unwrap_or(INVITATION_TIME))
+        .filter(|seconds| (1..=invitations::MAX_VALIDITY).contains(seconds));
+    let seconds = seconds.ok_or_else(|| Error::field("expires", "must be between 1 second and 90 days"))?;
+    let base = url.map_or_else(|| Some(call.address()), |url| BaseUrl::parse(&url));
+    let base = base.ok_or_else(|| Error::field("url", "must be a URL such as https://example.com/chat"))?;
+    let (app, _) = call.settings()?;
+    if app.disabled {
+        return Err(Code::Conflict.because("the app is disabled, so nodes refuse its invitations"));
+    }
+    let expires = call.hub.now().plus(seconds * 1_000_000);
+    let invite = async |invited: &Invited| match register(call, invited).await {
+        Ok((user, name, is_new)) => {
+            let link = invitations::link(base.as_str(), &app.secret, user, call.hub.now(), expires);
+            json!({ "id": invited.id, "name": name, "link": link, "isNew": is_new })
+        }
+        Err(error) => {
+            json!({ "id": invited.id, "name": invited.name.as_deref().unwrap_or_default(), "isNew": false, "error": error })
+        }
+    };
+    Ok(json!({ "invitations": join_all(users.iter().map(invite)).await, "expires": expires.millis() }))
+}
+
+/// Registers an invited user. Returns the user, the name, and whether the user is new.
+async fn register(call: &Call, Invited { id, name }: &Invited) -> Result<(UserKey, Arc<str>, bool)> {
+    let user = call.id("the id", id)?;
+    let name = name.as_deref().filter(|name| !name.is_empty());
+    name.map_or(Ok(()), invitations::check_name).map_err(|why| Error::field("the name", why))?;
+    let key = user.clone();
+    let (profile, account) =
+        call.hub.read(move |view| Ok((read::profile(view, &key)?, Account::read(view, &key)?))).await?;
+    if let Some(why) = account.denies(call.hub.now()) {
+        return Err(Code::Conflict.because(why));
+    }
+    let is_new = profile.registered.is_none();
+    let name: Option<Arc<str>> = name.or((is_new && profile.name.is_empty()).then_some(id)).map(Arc::from);
+    call.hub.register(&user, name.clone(), None).await?;
+    Ok((user, name.unwrap_or(profile.name), is_new))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Ban {
+    user: String,
+    seconds: Option<u64>,
+}
+
+pub(super) async fn ban(call: &Call, Ban { user, seconds }: Ban) -> Result {
+    let (user, until) = (call.known_user(&user).await?, call.end_after(seconds)?);
+    call.hub.set(vec![(FactKey::Banned(user.clone()), Some(FactValue::Time(until)))]).await?;
+    call.changed(&user).await
+}
+
+pub(super) async fn unban(call: &Call, Which { user }: Which) -> Result {
+    let user = call.known_user(&user).await?;
+    call.hub.set(vec![(FactKey::Banned(user.clone()), None)]).await?;
+    call.changed(&user).await
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct SignOut {
+    user: String,
+    device: Option<String>,
+}
+
+pub(super) async fn sign_out(call: &Call, SignOut { user, device }: SignOut) -> Result {
+    let user = call.known_user(&user).await?;
+    match device {
+        None => call.hub.sign_out(&user).await?,
+        Some(device) if call.parts.sign_in.sign_out_device(&user, &device).await? => {}
+        Some(_) => return Err(Code::NotFound.because("the user has no device with this id")),
+    }
+    call.changed(&user).await
+}
+
+pub(super) async fn remove(call: &Call, Which { user }: Which) -> Result {
+    let user = call.known_user(&user).await?;
+    call.hub.remove_user(&user).await?;
+    call.changed(&user).await
+}
+
+pub(super) async fn restore(call: &Call, Which { user }: Which) -> Result {
+    let user = call.known_user(&user).await?;
+    // It revokes all tokens, which must not happen to a user who is at work.
+    if call.user_json(&user).await?["isRemoved"] != true {
+        return Err(Code::Conflict.because("the user is not removed"));
+    }
+    call.hub.restore_user(&user).await?;
+    call.changed(&user).await
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Erasure {
+    user: String,
+    /// Also if the user is unknown.
+    #[serde(default)]
+    force: bool,
+}
+
+pub(super) async fn erase(call: &Call, Erasure { user, force }: Erasure) -> Result {
+    let user = if force { call.id("user", &user)? } else { call.known_user(&user).await? };
+    call.parts.api_services.erasure.erase(&[user]).await?;
+    Ok(json!({}))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Export {
+    user: String,
+    after: Option<String>,
+    /// Also if the user is unknown.
+    #[serde(default)]
+    force: bool,
+}
+
+pub(super) async fn export(call: &Call, Export { user, after, force }: Export) -> Result {
+    let user = if force { call.id("user", &user)? } else { call.known_user(&user).await? };
+    let place = after.map_or(Some(Place::Account), |token| Place::parse(&token));
+    let place = place.ok_or_else(|| Error::field("after", "is not the `next` of an earlier page"))?;
+    // Without a known public address, links to files are paths.
+    let base = BaseUrl::configured(&call.parts.config).or_else(|| call.by.base.clone());
+    let base = base.as_ref().map_or("", BaseUrl::as_str);
+    match export::page(&call.hub, &*call.parts.files, &user, place, base).await {
+        Ok((items, next)) => Ok(json!({ "items": items, "next": next.map(Place::token) })),
+        Err(NotExported::Store(error)) => Err(error.into()),
+        Err(why @ NotExported::OtherNode) => Err(Error::field("the page", why)),
+    }
+}
+
+pub(super) async fn test_push(call: &Call, Which { user }: Which) -> Result {
+    let user = call.known_user(&user).await?;
+    Ok(json!({ "results": call.parts.push.test(user).await? }))
+}

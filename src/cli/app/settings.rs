@@ -1,0 +1,105 @@
+//! `hongyan app show` and `hongyan app set`: single settings of an app.
+
+use crate::cli::{
+    key_value, operator,
+    shown::{Form, rows, text},
+};
+use clap::Args;
+use hongyan_config::Config;
+use serde_json::{Map, Value, json};
+use std::path::PathBuf;
+
+/// Options of `hongyan app show`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Show {
+    /// App key. Optional if there is only one app
+    key: Option<String>,
+    /// Print the secrets
+    #[arg(long)]
+    show_secret: bool,
+    #[command(flatten)]
+    form: Form,
+}
+
+/// Options of `hongyan app set`.
+#[derive(Debug, Args)]
+pub(in crate::cli) struct Set {
+    /// App key
+    key: String,
+    /// Settings such as webhooks.messages=https://example.com/hook. `app show` lists their names
+    #[arg(value_name = "NAME=VALUE", value_parser = key_value, required_unless_present_any = ["reset", "from_file"])]
+    settings: Vec<(String, String)>,
+    /// Read a value from a file, which keeps a secret out of the shell's history. Can be repeated
+    #[arg(long, value_name = "NAME=FILE", value_parser = key_value)]
+    from_file: Vec<(String, String)>,
+    /// Give a setting its default. Can be repeated
+    #[arg(long, value_name = "NAME")]
+    reset: Vec<String>,
+    #[command(flatten)]
+    form: Form,
+}
+
+fn line(setting: &Value) -> String {
+    let value = if setting["isHidden"] == true {
+        "(hidden, see --show-secret)".into()
+    } else {
+        setting["value"].to_string()
+    };
+    format!("{} = {}", text(&setting["name"]), text(&value.into()))
+}
+
+/// An app for scripts, with its settings by name. Hidden values are `null`.
+fn summary(shown: &Value) -> Value {
+    let values =
+        rows(&shown["settings"]).iter().map(|setting| (text(&setting["name"]), setting["value"].clone()));
+    let mut summary = json!({ "key": shown["key"], "isStored": shown["isStored"], "settings": values.collect::<Map<_, _>>() });
+    if let Some(secret) = shown.get("secret") {
+        summary["secret"] = secret.clone();
+    }
+    summary
+}
+
+pub(super) fn show(Show { key, show_secret, form }: &Show, config: &Config) -> anyhow::Result<()> {
+    let shown = operator::run(
+        config,
+        if *show_secret { "apps.secrets" } else { "apps.show" },
+        &json!({ "app": key }),
+    )?;
+    form.one(&summary(&shown), || {
+        let source = if shown["isStored"] == true {
+            "Stored in the cluster"
+        } else {
+            "From the configuration of this node"
+        };
+        let mut lines = vec![format!("# {source}"), format!("key = {}", shown["key"])];
+        lines.extend(shown.get("secret").map(|secret| format!("secret = {secret}")));
+        lines.extend(rows(&shown["settings"]).iter().map(line));
+        lines.join("\n")
+    })
+}
+
+pub(super) fn set(
+    Set { key, settings, from_file, reset, form }: &Set,
+    config: &Config,
+) -> anyhow::Result<()> {
+    let mut values: Map<_, _> = reset.iter().map(|name| (name.clone(), Value::Null)).collect();
+    values.extend(settings.iter().map(|(name, value)| (name.clone(), json!(value))));
+    for (name, file) in from_file {
+        values.insert(name.clone(), super::read_secret(&PathBuf::from(file))?.into());
+    }
+    let shown = operator::run(config, "apps.set", &json!({ "app": key, "settings": values }))?;
+    if shown["isStored"] == true && config.all_apps().is_ok_and(|apps| apps.iter().any(|app| app.key == *key))
+    {
+        eprintln!("The cluster stores this app, so the configuration has no effect on it.");
+    }
+    let named =
+        rows(&shown["settings"]).iter().filter(|setting| values.contains_key(&text(&setting["name"])));
+    form.one(&summary(&shown), || named.map(line).collect::<Vec<_>>().join("\n"))
+}
+
+/// The names of an app's settings that do not have their defaults. Empty if the node cannot say.
+pub(super) fn non_default(config: &Config, key: &str) -> Vec<String> {
+    let shown = operator::run(config, "apps.show", &json!({ "app": key })).unwrap_or_default();
+    let changed = rows(&shown["settings"]).iter().filter(|setting| setting["value"] != setting["default"]);
+    changed.map(|setting| text(&setting["name"])).collect()
+}
