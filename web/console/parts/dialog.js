@@ -5,7 +5,7 @@
 import { h, setText } from '../../view/dom.js';
 import { t } from '../language.js';
 import { button, form } from './form.js';
-import { actions, phrase } from './layout.js';
+import { actions, errorNote, phrase } from './layout.js';
 
 /** @typedef {import('../types.js').Child} Child */
 /** @typedef {import('../types.js').Values} Values */
@@ -50,8 +50,13 @@ export function tell(title, ...children) {
 export function ask(title, text, options) {
   /** @param {Values} values */
   async function submit(values) {
-    await options.submit(values);
-    dialog.close();
+    try {
+      await options.submit(values);
+      dialog.close();
+    } catch (error) {
+      if (dialog.open) throw error;
+      tell(title, errorNote(error));
+    }
   }
   const cancel = button(t('cancel'), () => dialog.close());
   const dialog = open(title, h('p', {}, text), form({ ...options, submit, before: cancel }));

@@ -10,6 +10,9 @@ import { actions, errorNote } from './layout.js';
 /** @typedef {import('../types.js').Values} Values */
 /** @typedef {import('../../view/dom.js').Props} Props */
 
+const TYPING_PAUSE = 250;
+const LITERAL = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' };
+
 /** Runs the action unless the control is busy. `disabled` would take its focus away. @param {HTMLElement} control @param {() => unknown} action */
 async function whileBusy(control, action) {
   if (control.hasAttribute('aria-disabled')) return;
@@ -38,6 +41,16 @@ export function button(label, action, props = {}) {
   return element;
 }
 
+/** A listener for `input` that runs the action when the typing pauses. @param {(text: string) => unknown} action */
+export function afterTyping(action) {
+  /** @type {ReturnType<typeof setTimeout> | undefined} */
+  let timer;
+  return (/** @type {Event} */ event) => {
+    clearTimeout(timer);
+    timer = setTimeout(action, TYPING_PAUSE, /** @type {HTMLInputElement} */ (event.target).value);
+  };
+}
+
 /** @param {string} label @param {HTMLElement} control @param {string} [help] */
 export function labelled(label, control, help) {
   const id = `field-${Math.random().toString(36).slice(2)}`;
@@ -45,8 +58,6 @@ export function labelled(label, control, help) {
   if (help) control.setAttribute('aria-describedby', `${id}-help`);
   return h('div', { class: 'field' }, h('label', { for: id }, label), control, help && h('p', { class: 'hint', id: `${id}-help` }, help));
 }
-
-const LITERAL = { autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false' };
 
 /** @param {string} label @param {string} name @param {Props} [props] of the input, and `help` */
 export const field = (label, name, { help, ...props } = {}) => labelled(label, h('input', { name, ...LITERAL, ...props }), help);

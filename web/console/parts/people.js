@@ -5,12 +5,11 @@
 import { fill, h } from '../../view/dom.js';
 import { DAY, ending, HOUR, listOf, number, t, term } from '../language.js';
 import { isBanned } from '../model/verdict.js';
-import { choice, durations, field } from './form.js';
+import { afterTyping, choice, durations, field } from './form.js';
 import { badge, bdi, code, note, table, time } from './layout.js';
 
 /** @typedef {import('../types.js').View} View */
 
-const TYPING_PAUSE = 300;
 const SUGGESTIONS = 8;
 
 /** Names a user or group in a question. Names need not be unique. @param {{id: string, name: string}} one */
@@ -61,20 +60,13 @@ export const periodChoice = () => choice(t('period'), 'seconds', [...durations(H
  */
 export function userField(view, label, name, props) {
   const suggestions = h('datalist', { id: `users-${name}` });
-  /** @type {ReturnType<typeof setTimeout> | undefined} */
-  let timer;
-  /** @param {HTMLInputElement} input */
-  async function suggest(input) {
-    const text = input.value;
+  let latest = '';
+  const oninput = afterTyping(async (text) => {
+    latest = text;
     if (!text || view.signal.aborted) return;
     const found = await view.call('users.list', { text, limit: SUGGESTIONS }).catch(() => null);
-    if (found && input.value === text) fill(suggestions, found.users.map((user) => h('option', { value: user.id }, fullName(user))));
-  }
-  /** @param {Event} event */
-  function oninput(event) {
-    clearTimeout(timer);
-    timer = setTimeout(suggest, TYPING_PAUSE, event.target);
-  }
+    if (found && text === latest) fill(suggestions, found.users.map((user) => h('option', { value: user.id }, fullName(user))));
+  });
   const element = field(label, name, { list: suggestions.id, oninput, ...props });
   element.append(suggestions);
   return element;

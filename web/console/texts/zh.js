@@ -62,6 +62,7 @@ export const zh = {
   'column.app': '应用',
   'column.backlog': '积压',
   'column.by': '授权来源',
+  'column.channel': '操作途径',
   'column.class': '消息类型',
   'column.count': '次数',
   'column.created': '创建时间',
@@ -339,7 +340,7 @@ export const zh = {
   'groups.unmute-all.text': '解除后群成员可以发言，单独禁言的成员除外。',
 
   'messages.help': '排查消息未送达的原因：请填写发送人或消息 ID，其余条件用于缩小范围。',
-  'messages.to': '用户、群或聊天室 ID',
+  'messages.to': '用户或群 ID',
   'messages.id': '消息 ID',
   'messages.found': '查询结果',
   'messages.empty': '没有找到消息，可能未发送到服务器或已被拒绝。也请核对 ID 和时间。',

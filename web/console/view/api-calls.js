@@ -15,6 +15,9 @@ import { appFrame } from './app-frame.js';
 /** Not the name of any parameter. */
 const BODY = 'json body';
 
+/** The descriptions mark code with backticks. @param {string} doc */
+const plain = (doc) => doc.replaceAll('\x60', '');
+
 /** @param {View} view */
 export async function apiView(view) {
   const { subjects } = await call('api.list');
@@ -26,7 +29,7 @@ export async function apiView(view) {
   const select = h('select', { name: 'path', onchange: () => view.go('api', { path: select.value }) }, groups);
   const response = h('div', { class: 'slot', 'aria-live': 'polite' });
   return appFrame(view,
-    card('', hint(t('api.text')), labelled(t('api.path'), select), h('p', { lang: 'en' }, chosen.doc), callForm(view, chosen, response)),
+    card('', hint(t('api.text')), labelled(t('api.path'), select), h('p', { lang: 'en' }, plain(chosen.doc)), callForm(view, chosen, response)),
     response);
 }
 
@@ -38,7 +41,7 @@ function parametersOf(values) {
 
 /** @param {View} view @param {import('../types.js').ApiCall} chosen @param {HTMLElement} response */
 function callForm(view, { path, parameters }, response) {
-  const inputs = parameters.map(({ name, doc, required }) => textArea(required ? t('api.required', { name }) : name, name, { rows: 1, help: doc }));
+  const inputs = parameters.map(({ name, doc, required }) => textArea(required ? t('api.required', { name }) : name, name, { rows: 1, help: plain(doc) }));
   const fields = [
     h('div', { class: 'columns' }, inputs),
     inputs.length > 0 && hint(t('api.repeat')),

@@ -7,7 +7,7 @@ import { call } from '../api.js';
 import { t, term } from '../language.js';
 import { periodIn } from '../model/route.js';
 import { button, checkbox, choice, field, periodFields, searchForm } from '../parts/form.js';
-import { badge, bdi, card, code, heading, hint, time } from '../parts/layout.js';
+import { badge, bdi, card, heading, hint, time } from '../parts/layout.js';
 import { allRows, pagedTable } from '../parts/pages.js';
 import { downloadCsv } from '../parts/transfer.js';
 
@@ -34,7 +34,7 @@ export async function auditView(view) {
   }
   const save = async () => saveEntries(await allRows((after) => load(after, DOWNLOAD_PAGE), view.signal));
   const list = await pagedTable(load, {
-    columns: [t('column.time'), t('column.who'), t('column.action'), t('column.app'), t('column.target'), t('column.result')],
+    columns: [t('column.time'), t('column.who'), t('column.action'), t('column.target'), t('column.result')],
     cells,
     empty: t('audit.empty'),
   });
@@ -54,8 +54,7 @@ function cells(entry) {
   return [
     time(entry.at),
     h('div', {}, bdi(entry.who), hint(origin)),
-    code(entry.action),
-    entry.app,
+    h('div', {}, h('code', {}, entry.action), entry.app && hint(entry.app)),
     entry.target && bdi(entry.target),
     badge(entry.failed ? 'bad' : tone, outcome(entry)),
   ];
@@ -63,7 +62,7 @@ function cells(entry) {
 
 /** @param {Entry[]} entries */
 function saveEntries(entries) {
-  const titles = ['time', 'who', 'via', 'address', 'node', 'action', 'app', 'target', 'result'].map((name) => t(`column.${name}`));
+  const titles = ['time', 'who', 'channel', 'address', 'node', 'action', 'app', 'target', 'result'].map((name) => t(`column.${name}`));
   const rows = entries.map((entry) => {
     const { at, who, via, address, node, action, app, target } = entry;
     return [new Date(at).toISOString(), who, term('via', via), address ?? '', node, action, app ?? '', target, outcome(entry)];

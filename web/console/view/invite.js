@@ -7,7 +7,7 @@ import { asFailure, Failure } from '../api.js';
 import { dateTime, DAY, t } from '../language.js';
 import { inParts, parsePeople } from '../model/lists.js';
 import { ask, tell } from '../parts/dialog.js';
-import { button, choice, durations, field, form, textArea } from '../parts/form.js';
+import { afterTyping, button, choice, durations, field, form, textArea } from '../parts/form.js';
 import { actions, backLink, badge, bdi, card, code, errorText, heading, hint, note, phrase } from '../parts/layout.js';
 import { localTable } from '../parts/pages.js';
 import { fullName } from '../parts/people.js';
@@ -57,8 +57,7 @@ export function inviteButtons(view) {
 /** @param {View} view */
 export function inviteView(view) {
   const preview = h('div', { class: 'slot' });
-  /** @param {Event} event */
-  const oninput = (event) => fill(preview, previewOf(/** @type {HTMLTextAreaElement} */ (event.target).value));
+  const oninput = afterTyping((text) => fill(preview, previewOf(text)));
   const list = textArea(t('invite.people'), 'people', { rows: 8, required: true, placeholder: t('invite.example'), help: t('invite.people.help'), oninput });
 
   /** @param {Values} values */

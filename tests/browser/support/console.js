@@ -1,0 +1,132 @@
+/** `hongyan demo` with three regions, and an administrator in its console. */
+
+import assert from 'node:assert/strict';
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
+import { promisify } from 'node:util';
+import axe from 'axe-core';
+import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
+import { DESK, Person } from './person.js';
+import { binary, Server } from './server.js';
+import { until } from './wait.js';
+
+const env = { PATH: process.env.PATH };
+
+export class Demo {
+  /** The addresses of the chat pages: eu, us and ap. @type {string[]} */
+  origins = [];
+  /** Calls the server API of the first node. */
+  server = new Server();
+  #child;
+  #data = '';
+
+  /** @param {string[]} [flags] of `hongyan demo` */
+  static async start(flags = []) {
+    const demo = new Demo();
+    await demo.#start(flags).catch(async (error) => {
+      await demo.stop();
+      throw error;
+    });
+    return demo;
+  }
+
+  async #start(flags) {
+    this.#child = spawn(binary, ['demo', '--port', '0', ...flags], { env });
+    let output = '';
+    for (const stream of [this.#child.stdout, this.#child.stderr]) stream.on('data', (data) => (output += data));
+    await until('the demo starts', () => output.includes('Commands to type here') || this.#child.exitCode !== null, 60_000);
+    assert.equal(this.#child.exitCode, null, output);
+    this.origins = [...output.matchAll(/^ +\w+ +\w+-1 +(http:\S+)\//gm)].map(([, origin]) => origin);
+    this.#data = dirname(/App secret +in (.+)/.exec(output)[1]);
+    const apps = await readFile(join(this.#data, 'apps.toml'), 'utf8');
+    this.server.origin = this.origins[0];
+    this.server.key = /^key = "(.*)"$/m.exec(apps)[1];
+    this.server.secret = /^secret = "(.*)"$/m.exec(apps)[1];
+  }
+
+  /** A link to the console of the first node. @param {...string} flags of `hongyan console` */
+  async link(...flags) {
+    const { stdout } = await promisify(execFile)(binary, ['console', '--data', this.#data, ...flags], { env });
+    return stdout.trim();
+  }
+
+  /** @param {string} command such as `cut us` */
+  type(command) {
+    this.#child.stdin.write(`${command}\n`);
+  }
+
+  /** Ends the nodes and deletes their data. */
+  async stop() {
+    if (this.#child.kill()) await once(this.#child, 'exit');
+  }
+}
+
+export class Admin extends Person {
+  /** Opens a link without using it. @param {string} link @param {import('playwright-core').BrowserContextOptions} [device] */
+  static async arrive(link, device = DESK) {
+    const admin = new Admin();
+    admin.name = 'the administrator';
+    admin.page = await newPage(Person.browser, { locale: 'en-GB', timezoneId: 'Europe/Berlin', colorScheme: 'light', ...device });
+    admin.context = admin.page.context();
+    // The console explains refused operations itself.
+    admin.faults = collectErrors(admin.page, [...CONNECTION_ERRORS, /\b4\d\d\b.*\/console\/api\//]);
+    await admin.page.goto(link);
+    return admin;
+  }
+
+  /** @param {string} link @param {import('playwright-core').BrowserContextOptions} [device] */
+  static async login(link, device) {
+    const admin = await Admin.arrive(link, device);
+    await admin.page.locator('.entrance .primary').click();
+    await admin.page.locator('.view').waitFor();
+    return admin;
+  }
+
+  /** Opens a section of the navigation. @param {string} name */
+  async open(name) {
+    await this.page.getByRole('navigation', { name: 'Sections' }).getByRole('link', { name }).click();
+    await this.page.locator('.side [aria-current]', { hasText: name }).waitFor();
+  }
+
+  /** Presses a button or follows a link of the view. @param {string} name */
+  press(name) {
+    const view = this.page.locator('main:not([inert])');
+    return view.getByRole('button', { name, exact: true }).or(view.getByRole('link', { name, exact: true })).click();
+  }
+
+  /** Answers the dialog with this title. @param {string} title @param {string} name of the button */
+  async confirm(title, name) {
+    const dialog = this.page.getByRole('dialog', { name: title });
+    await dialog.getByRole('button', { name, exact: true }).click();
+    await dialog.waitFor({ state: 'detached' });
+  }
+
+  /** Waits for a text in the view. @param {string} text */
+  sees(text, timeout = 15_000) {
+    return this.page.locator('main:not([inert])').getByText(text).first().waitFor({ timeout });
+  }
+
+  /** Presses a button, and returns the text that the page offers as a file. Playwright gets no downloads from Firefox. @param {string} name */
+  async download(name) {
+    await this.page.evaluate(() => {
+      window.offered = new Promise((done) => {
+        HTMLAnchorElement.prototype.click = () => {};
+        URL.createObjectURL = (blob) => done(blob.arrayBuffer());
+      });
+    });
+    await this.press(name);
+    return this.page.evaluate(async () => new TextDecoder('utf-8', { ignoreBOM: true }).decode(await window.offered));
+  }
+
+  /** Calls `shot`, and checks that axe-core finds nothing and that the page is not wider than the window. @param {string} name */
+  async inspect(name) {
+    await this.shot(name);
+    if (!(await this.page.evaluate('Boolean(window.axe)'))) await this.page.evaluate(axe.source);
+    const { violations } = await this.page.evaluate("axe.run({ resultTypes: ['violations'], preload: false })");
+    assert.deepEqual(violations.flatMap(({ id, nodes }) => nodes.map((node) => `${id} ${node.target} ${node.failureSummary}`)), [], name);
+    const excess = await this.page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    assert.equal(excess, 0, `${name}: the page is wider than the window`);
+  }
+}
