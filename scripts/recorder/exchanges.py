@@ -209,6 +209,9 @@ def record(node, kept):
         level_2_reads(to, kept)
     if kept.level >= 3:
         level_3_reads(to)
+    for session in ("lee", "max", "max again"):
+        if session in kept.tokens:
+            to.connect(session, BEGINNING)
     reads = to.take()
     writes(to, kept)
     return {"headers": [f"{name}: {value}" for name, value in to.headers.items()], "reads": reads, "writes": to.take()}

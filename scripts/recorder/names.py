@@ -8,7 +8,7 @@ from .clients import fetch
 
 ROUTES = ["/", "/docs", "/docs/", "/docs/openapi.json", "/sdk/hongyan.js", "/sdk/RongIMLib.js", "/sdk/RongEmoji.js",
           "/v1/ws", "/v1/poll", "/v1/nodes", "/v1/ping", "/v1/mode", "/v1/dev/login"]
-ADMIN_ROUTES = ["/healthz", "/readyz", "/metrics", "/status", "/backup", "/drain", "/forget"]
+ADMIN_ROUTES = ["/healthz", "/readyz", "/metrics", "/status", "/backup", "/drain", "/forget", "/console/"]
 
 
 def commands(node, command=()):

@@ -281,6 +281,17 @@ class Story:
         self.api("message/expansion/set", msgUID="OLD-1", userId="jo", conversationType=PRIVATE, targetId="kim", extraKeyVal='{"state":"paid"}')
         self.api("message/private/publish", fromUserId="jo", toUserId="kim", **text("new"))
 
+    def console(self):
+        """A removed user, one who was restored, a login of the console, and the audit log."""
+        for user in ("lee", "max"):
+            self.kept.tokens[user] = self.api("user/getToken", userId=user, name=user.title())["token"]
+            self.east.run("user", "remove", "--app", KEY, "--user", user)
+        self.east.run("user", "restore", "--app", KEY, "--user", "max")
+        self.kept.tokens["max again"] = self.api("user/getToken", userId="max", name="Max")["token"]
+        link = self.east.run("console", "--app", KEY, "--name", "Ann").partition("#link=")[2]
+        status, answer = fetch(self.east.admin, "POST", "/console/api/sign-in.link", json.dumps({"link": link}), {})
+        assert status == 200, answer
+
     def end(self):
         for number in range(25):
             self.api("message/group/publish", fromUserId="bo", toGroupId="archive", **text(f"causes a gap {number}"))
@@ -330,6 +341,8 @@ def write(program, directory, clock, url):
             story.level_2()
         if level >= 3:
             story.level_3()
+        if "\n  console " in east.run("--help"):
+            story.console()
         story.end()
         west.stop()
         if level >= 1:

@@ -57,7 +57,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         },
         |base| base.to_string(),
     );
-    operator::note(config, "users.invite", Some(&app.key), &format!("users={id}"), true);
+    operator::note_access(config, "users.invite", &user)?;
     let now = hub::now();
     Ok(output::line(&invitations::link(&base, &app.secret, user, now, now.plus(expires * 1_000_000)))?)
 }

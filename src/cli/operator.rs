@@ -5,6 +5,7 @@ use crate::admin::access::{self, Access};
 use anyhow::{Context as _, bail};
 use hongyan_config::Config;
 use hongyan_console::{Code, Error};
+use hongyan_core::model::UserKey;
 use serde_json::{Value, json};
 use std::{io, net::SocketAddr, time::Duration};
 
@@ -118,4 +119,16 @@ pub(super) fn note(config: &Config, action: &str, app: Option<&str>, target: &st
     let note = json!({ "action": action, "app": app, "target": target, "isChange": is_change });
     // These commands also work without a node.
     let _ = run_within(config, Some(NOTE_TIME), "audit.note", &note);
+}
+
+/// Records that a command gives a user access. Fails only if a running node says that the user is removed.
+pub(super) fn note_access(config: &Config, action: &str, user: &UserKey) -> anyhow::Result<()> {
+    let target = format!("user={}", user.id());
+    let note = json!({ "action": action, "app": user.app(), "target": target, "isChange": true, "admits": user.id() });
+    match run_within(config, Some(NOTE_TIME), "audit.note", &note) {
+        Err(error) if error.downcast_ref::<Error>().is_some_and(|error| error.code == Code::Conflict) => {
+            Err(error)
+        }
+        _ => Ok(()),
+    }
 }

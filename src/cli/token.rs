@@ -49,7 +49,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
             "The token is valid, but others find its user only after a registration at a running node: {error:#}"
         );
     }
-    operator::note(config, "tokens.create", Some(&app.key), &format!("user={}", user.id()), true);
+    operator::note_access(config, "tokens.create", &user)?;
     let days = arguments.days.unwrap_or(config.tokens.lifetime);
     let expires = (days != 0).then(|| Timestamp(now.0.saturating_add(u64::from(days) * DAY_US)));
     let claims = Claims { user, issued: now, expires };

@@ -64,7 +64,13 @@ pub(super) enum Command {
         device: Option<String>,
     },
     /// End the user's access for good, and keep what the user has written. `user restore` undoes it
-    Remove(Which),
+    Remove {
+        #[command(flatten)]
+        which: Which,
+        /// Also if the node knows no such user, for example one who has never signed in
+        #[arg(long)]
+        force: bool,
+    },
     /// Let a removed user sign in again. Earlier tokens and invitations stay invalid
     Restore(Which),
     /// Print the user's account, links to uploaded files, and messages, as one JSON object per line
@@ -115,10 +121,10 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
                 if device.is_some() { " The device is signed out." } else { " All devices are signed out." };
             (which, "users.sign-out", json!({ "device": device }), Some(done))
         }
-        Command::Remove(which) => (
+        Command::Remove { which, force } => (
             which,
             "users.remove",
-            json!({}),
+            json!({ "force": force }),
             Some(" The messages are kept. To undo this, run: hongyan user restore"),
         ),
         Command::Restore(which) => {

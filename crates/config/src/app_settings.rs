@@ -255,6 +255,23 @@ mod tests {
     }
 
     #[test]
+    fn values_within_apps_can_be_in_quotes_and_a_list_of_one_needs_no_brackets() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("apps.toml");
+        let text = r#"[[apps]]
+            key = "shop"
+            disabled = "true"
+            webhooks = { before_send_timeout = "2", server_messages = "false" }
+            profile = { name = "true" }
+            oidc = { client_id = 123, allow = "groups=chat" }"#;
+        std::fs::write(&path, text).unwrap();
+        let app = crate::apps_file::settings(&path, "shop").unwrap();
+        assert_eq!([app.disabled, app.webhooks.server_messages, app.profile.name], [true, false, true]);
+        assert_eq!(app.webhooks.before_send_timeout, Duration::from_secs(2));
+        assert_eq!((app.oidc.client_id.as_str(), app.oidc.allow), ("123", vec!["groups=chat".to_owned()]));
+    }
+
+    #[test]
     fn an_error_changes_nothing_and_repeats_no_value() {
         for name in [
             "webhooks.headers",

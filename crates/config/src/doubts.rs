@@ -111,3 +111,24 @@ pub fn open_admin_routes(config: &Config) -> Option<String> {
         "everybody who reaches admin_listen = {address} can drain this node, forget others and write backups. Set admin_require_token = true"
     ))
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_port_is_reported_unless_kubernetes_has_set_it() {
+        for (name, value, count) in [
+            ("HONGYAN_PORT", "9000", 1),
+            ("HONGYAN_ADMIN_PORT", "9001", 1),
+            ("HONGYAN_PORT", "tcp://10.0.0.1:80", 0),
+            ("HONGYAN_SERVICE_PORT", "80", 0),
+            ("HONGYAN_PORT_80_TCP_PORT", "80", 0),
+            ("HONGYAN_PORT", "", 0),
+            ("PORT", "80", 0),
+        ] {
+            let sources = Sources { environment: vec![(name.into(), value.into())], ..Sources::default() };
+            assert_eq!(ignored_variables(&sources).len(), count, "{name}={value}");
+        }
+    }
+}

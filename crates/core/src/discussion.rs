@@ -354,6 +354,15 @@ mod tests {
     }
 
     #[test]
+    fn a_back_end_changes_only_what_differs_and_within_the_limit() {
+        let users = [user("di"), user("ann"), user("di")];
+        let manage = |joined, max| trip().manage(&users, joined, max, MessageId(7)).map(steps);
+        assert_eq!(manage(true, 4).unwrap(), ["di joins", "di: 1 di"]);
+        assert_eq!(manage(true, 3), Err(Refused::Full { what: "members", max: 3 }));
+        assert_eq!(manage(false, 0).unwrap(), ["ann: 2 ann", "ann leaves"]);
+    }
+
+    #[test]
     fn only_the_member_who_joined_first_is_admin() {
         assert_eq!(trip().admin().unwrap().as_ref(), "bo");
         let refused = |by, what| matches!(change(by, what), Err(Refused::NotAllowed(_)));

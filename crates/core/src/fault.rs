@@ -43,6 +43,8 @@ pub enum Fault {
     LostFacts,
     /// Keeps the cached permission to send after a mute.
     KeepPermission,
+    /// Does not end the sessions of a user whom an operator signs out.
+    KeepSessions,
     /// A reader advances its position before the consumer has finished.
     EagerPosition,
     /// No reader takes over the items of a lost node.

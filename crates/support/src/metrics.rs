@@ -328,6 +328,20 @@ mod tests {
     use super::*;
 
     #[test]
+    fn a_quantile_counts_only_the_values_after_its_snapshot() {
+        let histogram = Histogram::counts(&[100, 200]);
+        histogram.observe(5_000);
+        let snapshot = histogram.snapshot();
+        assert_eq!(histogram.quantile_since(&snapshot, 0.99), None);
+        [50, 150, 150, 150, 150].into_iter().for_each(|value| histogram.observe(value));
+        assert_eq!(
+            [0.2, 0.6, 1.0].map(|share| histogram.quantile_since(&snapshot, share)),
+            [100, 150, 200].map(Some)
+        );
+        assert_eq!(histogram.quantile_since(&[0, 0, 0], 0.99), Some(200));
+    }
+
+    #[test]
     fn bounds_are_inclusive() {
         let histogram = Histogram::counts(&[1, 10]);
         for value in [0, 1, 10, 11] {

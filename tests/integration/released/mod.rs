@@ -1,5 +1,6 @@
 //! What released versions have stored, answered and offered still works. `tests/fixtures/README.md` describes the recordings.
 
+mod console;
 mod contents;
 mod link;
 mod names;
@@ -87,11 +88,16 @@ async fn open_and_replay(recording: &Path, url: String, transport: Transport) {
     let (directory, exchanges) = (unpack(recording), exchanges(recording));
     let node = TestNode::with_config(|config| {
         (config.node, config.data, config.store.url) = ("east".into(), directory.path().join("data"), url);
+        config.admin_listen = Some("127.0.0.1:0".parse().unwrap());
+        config.retention.audit = std::time::Duration::ZERO;
     })
     .await;
     contents::check(&node, recording.parent().unwrap().ends_with(FIRST_RELEASE)).await;
     let replay = Replay { recording, exchanges: &exchanges };
     replay.run("reads", node.address, Transport::WebSocket).await;
+    if std::fs::read_to_string(recording.with_file_name("names.json")).unwrap().contains("\"/console/\"") {
+        console::check(&node, &directory.path().join("data")).await;
+    }
     let node = node.restart().await;
     replay.run("reads", node.address, transport).await;
     replay.run("writes", node.address, transport).await;

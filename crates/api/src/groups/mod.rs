@@ -82,7 +82,7 @@ call! {
 
 impl Create {
     pub(crate) async fn run(self, context: Context) -> Outcome {
-        let group = group_key(self.group);
+        let group = context.only_group(self.group).await?;
         let members = context.join(&group, &self.users.0, Some(self.name.0), self.max).await?;
         Ok(self.announcement.send(&context, &group).await?.with("memberCount", members))
     }
@@ -284,13 +284,22 @@ impl Context {
         Ok(self.hub.read(move |view| read::group_or_discussion(view, id)).await?)
     }
 
-    /// The group with this id. Fails for the id of a discussion, on which the call would have no effect.
+    /// The group with this id. Fails for the id of a discussion.
     async fn only_group(&self, id: UserKey) -> Result<GroupKey, ApiError> {
-        let group = self.group_or_discussion(id).await?;
-        if group.kind == Kind::Discussion {
-            return Err(ApiError::parameter("groupId", "is a discussion, and this call is only for groups"));
+        self.refuse_discussions("groupId", vec![id.clone()]).await?;
+        Ok(group_key(id))
+    }
+
+    /// Fails if one of the ids in the parameter `name` is that of a discussion.
+    async fn refuse_discussions(&self, name: &str, ids: Vec<UserKey>) -> Result<(), ApiError> {
+        let read = move |view: read::View<'_>| {
+            ids.into_iter().map(|id| read::group_or_discussion(view, id)).collect()
+        };
+        let groups: Vec<GroupKey> = self.hub.read(read).await?;
+        if groups.iter().any(|group| group.kind == Kind::Discussion) {
+            return Err(ApiError::parameter(name, "names a discussion, and this call is only for groups"));
         }
-        Ok(group)
+        Ok(())
     }
 
     /// Adds members to a group, which gets this name if it has none. Returns the number of its members.

@@ -37,6 +37,7 @@ impl Sync {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let (user, max) = (self.user.clone(), context.options.max_members);
         let wanted = self.groups.map_or_else(Vec::new, |groups| groups.0);
+        context.refuse_discussions("group", wanted.iter().map(|(id, _)| id.clone()).collect()).await?;
         let plan = context.hub.read(move |view| Plan::read(view, &user, wanted, max)).await?;
         let plan = plan.ok_or(Refused::Full { what: "members in a group (groups.max_members)", max })?;
         for groups in plan.nearly_full.chunks(PAGE) {

@@ -140,9 +140,22 @@ pub(super) struct Note {
     action: String,
     target: String,
     is_change: bool,
+    /// The user to whom the command gives access. The note fails if this user is removed.
+    admits: Option<String>,
 }
 
-pub(super) async fn note(call: &Call, Note { action, target, is_change }: Note) -> Result {
+pub(super) async fn note(call: &Call, Note { action, target, is_change, admits }: Note) -> Result {
+    let check = async {
+        let user = admits.map(|id| call.id("user", &id)).transpose()?;
+        if let Some(user) = user
+            && call.user_json(&user).await?["isRemoved"] == true
+        {
+            return Err(
+                Code::Conflict.because("the user is removed. To undo that, run: hongyan user restore")
+            );
+        }
+        Ok(json!({}))
+    };
     let action = Action { action, app: call.app.clone(), target, is_change };
-    call.audit.record(&call.by.actor, action, async { Ok(json!({})) }).await
+    call.audit.record(&call.by.actor, action, check).await
 }

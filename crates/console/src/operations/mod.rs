@@ -173,9 +173,19 @@ impl Console {
                 this.audit.record(&actor, action, work).await
             }
         });
-        done.await.unwrap_or_else(|_| {
-            Err(Code::Failed.because("the operation has failed, see the log of the node"))
-        })
+        match done.await {
+            Ok(Err(error)) if error.code == Code::Busy => Err(self.with_cause(error).await),
+            Ok(result) => result,
+            Err(_) => Err(Code::Failed.because("the operation has failed, see the log of the node")),
+        }
+    }
+
+    /// Adds why the store refuses writes, if it does.
+    async fn with_cause(&self, error: Error) -> Error {
+        match self.hub.status().await.and_then(|status| status.store) {
+            Some(cause) => error.code.because(format_args!("{error}. The store refuses writes: {cause}")),
+            None => error,
+        }
     }
 
     /// The app that an operation concerns. It need not be named if the role or the node has only one.

@@ -289,8 +289,24 @@ pub(super) async fn sign_out(call: &Call, SignOut { user, device }: SignOut) -> 
     call.changed(&user).await
 }
 
-pub(super) async fn remove(call: &Call, Which { user }: Which) -> Result {
-    let user = call.known_user(&user).await?;
+/// A user who need not be known.
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Forced {
+    user: String,
+    /// Also if the user is unknown.
+    #[serde(default)]
+    force: bool,
+}
+
+impl Forced {
+    async fn user(&self, call: &Call) -> Result<UserKey> {
+        if self.force { call.id("user", &self.user) } else { call.known_user(&self.user).await }
+    }
+}
+
+pub(super) async fn remove(call: &Call, which: Forced) -> Result {
+    let user = which.user(call).await?;
     call.hub.remove_user(&user).await?;
     call.changed(&user).await
 }
@@ -305,17 +321,8 @@ pub(super) async fn restore(call: &Call, Which { user }: Which) -> Result {
     call.changed(&user).await
 }
 
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Erasure {
-    user: String,
-    /// Also if the user is unknown.
-    #[serde(default)]
-    force: bool,
-}
-
-pub(super) async fn erase(call: &Call, Erasure { user, force }: Erasure) -> Result {
-    let user = if force { call.id("user", &user)? } else { call.known_user(&user).await? };
+pub(super) async fn erase(call: &Call, which: Forced) -> Result {
+    let user = which.user(call).await?;
     call.parts.api_services.erasure.erase(&[user]).await?;
     Ok(json!({}))
 }
@@ -331,7 +338,7 @@ pub(super) struct Export {
 }
 
 pub(super) async fn export(call: &Call, Export { user, after, force }: Export) -> Result {
-    let user = if force { call.id("user", &user)? } else { call.known_user(&user).await? };
+    let user = Forced { user, force }.user(call).await?;
     let place = after.map_or(Some(Place::Account), |token| Place::parse(&token));
     let place = place.ok_or_else(|| Error::field("after", "is not the `next` of an earlier page"))?;
     // Without a known public address, links to files are paths.

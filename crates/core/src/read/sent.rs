@@ -63,3 +63,49 @@ pub fn sent_by(
     }
     Ok(page)
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        model::Kind,
+        read::Position,
+        store::{
+            Batch, MemoryStore, Store as _,
+            conformance::{Author, user},
+        },
+    };
+    use proptest::prelude::*;
+
+    proptest! {
+        /// A message is a sender, a group and a time. Equal senders and times give equal ids, also in different groups.
+        #[test]
+        fn the_pages_have_each_message_of_the_period_once(
+            messages in prop::collection::vec((0..3_usize, 0..3_usize, 1..40_u64), 0..60),
+            since in 0..20_u64,
+            limit in 1..5_usize,
+        ) {
+            let (mut author, groups) = (Author::new(1), ["a", "b", "c"]);
+            let item = |(from, to, ms): (usize, usize, u64)| author.message(["ann", "ann", "bo"][from], Kind::Group, groups[to], ms, "hi");
+            let items: Vec<_> = messages.into_iter().map(item).collect();
+            let store = MemoryStore::default();
+            let state = store.append(&Batch { items: items.clone(), ..Batch::default() }).unwrap().state;
+            let end = Position { seq: state.seq, vector: state.vector.into() };
+            let (ann, period) = (UserId::of(&user("ann")), Timestamp::from_millis(since)..=Timestamp::from_millis(30));
+            let key = |item: &Arc<Item>| (item.concerned().message, item.concerned().conversation);
+            let own = items.iter().filter(|item| item.concerned().user == ann && period.contains(&item.at()));
+            let expected: Vec<_> = own.map(key).collect::<BTreeSet<_>>().into_iter().rev().collect();
+
+            let conversations = groups.map(|id| ConversationId::of(Kind::Group, user("ann").app(), "", id));
+            let (mut found, mut next) = (Vec::new(), Some(MessageId::MAX));
+            while let Some(last) = next {
+                let page = sent_by(View { store: &store, end: &end }, ann, &conversations, period.clone(), last, limit).unwrap();
+                prop_assert!(page.next < next);
+                prop_assert!(page.messages.len() < limit + groups.len());
+                found.extend(page.messages.iter().map(key));
+                next = page.next;
+            }
+            prop_assert_eq!(found, expected);
+        }
+    }
+}

@@ -68,7 +68,9 @@ impl Replica {
                     self.streams.erased(turn.steady, user, fact.at);
                 }
             }
-            FactKey::Record(Table::SESSION_ENDS, app, id) => {
+            FactKey::Record(Table::SESSION_ENDS, app, id)
+                if self.options.fault != Some(Fault::KeepSessions) =>
+            {
                 self.sessions.kick(turn, UserId::in_app(app.app(), id), Kick::Stale);
             }
             FactKey::Record(Table::APPS, owner, name) if author != self.options.node => {

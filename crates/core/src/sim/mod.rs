@@ -187,7 +187,13 @@ fn planted_faults_are_found() {
 
 #[test]
 fn planted_faults_of_moderation_are_found() {
-    let faults = [Fault::StatusToAll, Fault::LostFacts, Fault::KeepPermission, Fault::AmendmentToAll];
+    let faults = [
+        Fault::StatusToAll,
+        Fault::LostFacts,
+        Fault::KeepPermission,
+        Fault::AmendmentToAll,
+        Fault::KeepSessions,
+    ];
     let is_found = |fault| (0..10_000).any(|seed| run_moderated(seed, Some(fault)).is_err());
     let missed: Vec<_> = faults.into_iter().filter(|fault| !is_found(*fault)).collect();
     assert!(missed.is_empty(), "{missed:?}");

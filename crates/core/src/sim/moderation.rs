@@ -1,9 +1,10 @@
-//! What happens only in moderated runs: bans, mutes, dismissed groups, status messages, amendments, and a node that refills long afterwards.
+//! What happens only in moderated runs: bans, sign-outs, mutes, dismissed groups, status messages, amendments, and a node that refills long afterwards.
 //!
 //! Any node takes a change, so facts with the same key conflict across partitions.
 
 use super::world::{Failure, World};
 use crate::{
+    account,
     log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, RecallMarks},
     model::{Content, Flags, Kind, MessageId, NodeId, Timestamp, UserKey},
     replica::{Caller, Input, Outgoing, Request},
@@ -34,7 +35,7 @@ impl World {
         let id = self.any_group();
         let group = GroupKey::new(Kind::Group, user.sibling(&id).unwrap());
         let on = self.rng.chance(500);
-        match self.rng.below(20) {
+        match self.rng.below(21) {
             0..3 => {
                 let until = self.now.plus(self.rng.below(15_000_000) as u64);
                 self.set(node, FactKey::Banned(self.users[0].clone()), on.then_some(FactValue::Time(until)));
@@ -55,6 +56,11 @@ impl World {
                     marks,
                 };
                 self.mallory_requests(&recall);
+            }
+            20 => {
+                for (key, value) in account::sign_out(&user, self.now) {
+                    self.set(node, key, value);
+                }
             }
             _ => self.membership(),
         }

@@ -39,6 +39,8 @@ impl World {
             amendments: device.gets_amendments(),
         };
         self.nodes[node].sessions.insert(session, VecDeque::new());
+        self.opened
+            .insert(session, self.nodes[node].replica.as_ref().map_or(0, |replica| replica.position().seq));
         self.feed(node, [Input::Open(open)]);
     }
 

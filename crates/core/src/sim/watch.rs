@@ -4,6 +4,7 @@
 
 use super::world::{Joined, World};
 use crate::{
+    account,
     log::{Amendment, Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting},
     model::{Kind, Timestamp, UserKey},
     read::Entry,
@@ -111,6 +112,9 @@ impl World {
         let require = |holds: bool, why| if holds { Ok(()) } else { Err(why) };
         match effect {
             Effect::Entry(session, Entry::Item(item)) => {
+                let is_signed_out =
+                    user(session).is_some_and(|user| self.follows_sign_out(at, *session, user, item));
+                require(!is_signed_out, "a session gets an item that was stored after its user's sign-out")?;
                 let (Some(user), Some((from, group))) = (user(session), in_group(item)) else {
                     return Ok(());
                 };
@@ -160,6 +164,18 @@ impl World {
         };
         let joined = latest(&self.changes, true);
         joined.is_some() && joined >= latest(known, false)
+    }
+
+    /// Whether a node has stored a sign-out of the user between the beginning of the session and the item.
+    fn follows_sign_out(&self, at: usize, session: SessionId, user: &UserKey, item: &Item) -> bool {
+        let ([_, (end, _)], store) = (account::sign_out(user, self.now), &self.nodes[at].store);
+        if store.fact(&end).unwrap().is_none() {
+            return false;
+        }
+        let log = store.log(self.opened[&session], u64::MAX, usize::MAX, usize::MAX).unwrap();
+        let mut later =
+            log.iter().skip_while(|(_, stored)| !matches!(&stored.body, Body::Fact(key, _) if *key == end));
+        later.any(|(_, stored)| stored.id == item.id)
     }
 
     /// Whether the ban with this end was older than another fact with its key when the node stored it.

@@ -86,6 +86,8 @@ pub struct World {
     pub replaced_deletions: Vec<Stored>,
     /// Unanswered messages of muted users, by session and request.
     pub mutes: Map<(SessionId, u64), Mute>,
+    /// The position of its node when each session was opened.
+    pub opened: Map<SessionId, u64>,
 }
 
 pub type Failure = String;
@@ -135,6 +137,7 @@ impl World {
             amended: BTreeMap::new(),
             replaced_deletions: Vec::new(),
             mutes: map(),
+            opened: map(),
         };
         // Some nodes of a third of the clusters share a store.
         let mut rng = Rng::new(seed ^ 7);

@@ -1,6 +1,7 @@
 //! Facts and memberships that arrive from another node after later ones.
 
 use super::*;
+use crate::account;
 use crate::log::{Fact, FactKey, FactValue, GroupKey, GroupSetting, MemberSetting, Table};
 use std::sync::Arc;
 
@@ -263,4 +264,30 @@ fn only_current_groups_count_for_the_limit_of_a_client() {
         [change("a", true), change("b", true), change("c", true), change("a", false)],
         [true, true, false, true]
     );
+}
+
+#[test]
+fn a_removal_ends_sessions_and_refuses_new_ones_even_if_it_arrives_after_it_was_undone() {
+    for is_undone in [false, true] {
+        let (mut east, mut west) = (Node::with_ann(), Author::new(WEST.0));
+        let old_token = east.open(SessionId(2));
+        east.wait(10_000);
+        let (ann, now) = (user("ann"), east.now);
+        let mut facts = vec![(account::removal(&ann), Some(FactValue::Text("true".into())))];
+        facts.extend(account::sign_out(&ann, now));
+        let mut items: Vec<_> =
+            facts.into_iter().map(|(key, value)| west.fact(key, now.millis(), value)).collect();
+        items.extend(is_undone.then(|| west.fact(account::removal(&ann), now.millis() + 1, None)));
+        let effects = east.hear_all(items);
+        assert!(effects.iter().any(|effect| matches!(effect, Effect::Kick(SESSION, _))), "{effects:?}");
+
+        east.wait(10_000);
+        east.feed(old_token);
+        east.feed(east.open(SessionId(3)));
+        let welcomed = east.effects.iter().filter_map(|effect| match effect {
+            Effect::Welcome(session, _) => Some(session.0),
+            _ => None,
+        });
+        assert_eq!(welcomed.collect::<Vec<_>>(), if is_undone { vec![3] } else { vec![] });
+    }
 }
