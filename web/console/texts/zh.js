@@ -123,6 +123,7 @@ export const zh = {
   'error.sign_in_expired': '登录已超时，请重新登录。',
   'error.nobody': '名单中没有可邀请的人。',
   'error.mismatch': '输入的用户 ID 不一致。',
+  'error.refused_again': '事件仍未送达。',
   'error.group_exists': '该群 ID 已存在。',
 
   'sign-in': '登录',
@@ -339,7 +340,7 @@ export const zh = {
   'groups.unmute-all.title': '解除“{name}”的全员禁言？',
   'groups.unmute-all.text': '解除后群成员可以发言，单独禁言的成员除外。',
 
-  'messages.help': '排查消息未送达的原因：请填写发送人或消息 ID，其余条件用于缩小范围。',
+  'messages.help': '排查消息未送达的原因：请填写发送人或消息 ID。查询业务后端发送的消息时，请同时填写接收方。',
   'messages.to': '用户或群 ID',
   'messages.id': '消息 ID',
   'messages.found': '查询结果',
@@ -359,6 +360,7 @@ export const zh = {
   'message': '消息轨迹',
   'message.recalled': '已撤回',
   'message.imported': '历史导入',
+  'message.user': '用户详情：',
   'message.member': '查询某位成员是否收到',
   'message.content': '消息内容',
   'message.show': '查看内容',

@@ -46,7 +46,7 @@ function conclusion(view, why) {
   const { reason, tone, nodes = [] } = verdictOf(why, Date.now());
   const key = hasText(`verdict.${reason}`) ? `verdict.${reason}` : 'verdict.other';
   const user = why.receiver?.user;
-  const link = user && h('p', {}, userLink(view, user.id, fullName(user)));
+  const link = user && h('p', {}, t('message.user'), ' ', userLink(view, user.id, fullName(user)));
   return note(tone, h('strong', {}, t(key)), t(`${key}.text`, { nodes: listOf(nodes) }), link);
 }
 

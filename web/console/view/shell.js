@@ -71,7 +71,8 @@ function account(view) {
     location.replace(location.pathname);
   }
   return h('div', { class: 'account' },
-    h('p', {}, bdi(login.name), ' · ', term('role', login.role)),
+    h('p', {}, bdi(login.name)),
+    hint(term('role', login.role)),
     hint(t('account.node', { node, version })),
     actions(languageButton(view.refresh), button(t('sign-out'), signOut, { class: 'link' })));
 }

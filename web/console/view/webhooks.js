@@ -3,6 +3,7 @@
  */
 
 import { h } from '../../view/dom.js';
+import { Failure } from '../api.js';
 import { duration, millis, number, t, term } from '../language.js';
 import { operation, tell, toast } from '../parts/dialog.js';
 import { button } from '../parts/form.js';
@@ -45,7 +46,9 @@ function eventTable(view) {
   }
   /** @param {string} id */
   async function retry(id) {
-    await view.call('events.retry', { id });
+    await view.call('events.retry', { id }).catch((error) => {
+      throw error.code === 'conflict' ? new Failure('refused_again', error.message) : error;
+    });
     toast(t('events.delivered'));
     view.refresh();
   }
