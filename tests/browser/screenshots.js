@@ -1,13 +1,17 @@
 /**
  * Takes the screenshots of both READMEs. It needs fonts for Chinese and emoji.
  *
- *     node screenshots.js
+ *     node screenshots.js            all. The charts of the console take five minutes to fill
+ *     node screenshots.js chat       or: console
  */
 
 import { join } from 'node:path';
 import { client } from '../../sdk/js/test/support/clients.js';
 import { launch } from './support/browser.js';
+import { Admin, Demo } from './support/console.js';
+import { Person } from './support/person.js';
 import { Server } from './support/server.js';
+import { sleep } from './support/wait.js';
 
 const SCENES = [
   {
@@ -47,9 +51,41 @@ async function take(browser, server, scene) {
   await Promise.all([ann, bo, cy].map((user) => user.disconnect()));
 }
 
+/** For five minutes, users connect to all regions and write to each other. Returns their clients. */
+async function chatIn(demo) {
+  const users = [];
+  for (let second = 0; second < 300; second++) {
+    if (second % 5 === 0) {
+      const user = client({ url: demo.origins[[0, 1, 0, 2, 1, 0][users.length % 6]] });
+      await user.connect(await demo.server.token(`user-${users.length}`));
+      users.push(user);
+    }
+    const senders = users.filter(() => Math.random() < 0.15 + 0.08 * Math.sin(second / 20));
+    await Promise.all([sleep(1_000), ...senders.map((user) => user.send({ kind: 1, target: 'user-0', type: 'RC:TxtMsg', content: { content: 'Hello' } }))]);
+  }
+  return users;
+}
+
+async function takeConsole(demo) {
+  const users = await chatIn(demo);
+  for (const [file, locale, name] of [['docs/console.png', 'en-GB', 'Ann'], ['docs/zh-CN/console.png', 'zh-CN', '小安']]) {
+    const { page } = await Admin.login(await demo.link('--name', name), { locale, viewport: { width: 1240, height: 800 } });
+    await page.locator('.map').waitFor();
+    await page.locator('.legend').waitFor();
+    await page.screenshot({ path: join(import.meta.dirname, '../..', file) });
+  }
+  await Promise.all(users.map((user) => user.disconnect()));
+}
+
+const [only] = process.argv.slice(2);
 const browser = await launch();
+Person.browser = browser;
 try {
-  for (const scene of SCENES) {
+  if (only !== 'chat') {
+    const demo = await Demo.start(['--delay', '40']);
+    await takeConsole(demo).finally(() => demo.stop());
+  }
+  for (const scene of only === 'console' ? [] : SCENES) {
     const server = await Server.start(['--set', 'dev_login=false']);
     await take(browser, server, scene).finally(() => server.remove());
   }
