@@ -33,7 +33,7 @@ export class Outcome {
   }
 
   toString() {
-    const message = this.body?.msg ?? this.body?.errorMessage;
+    const message = this.body?.msg ?? this.body?.errorMessage ?? this.body?.message;
     return message ? `${this.code} (${message.slice(0, 120)})` : this.code;
   }
 }

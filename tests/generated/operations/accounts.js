@@ -1,7 +1,8 @@
-/** Tokens, sessions, push registrations, profiles and erasures. */
+/** Tokens, sessions, push registrations, profiles, removals and erasures. */
 
 import { setTimeout as sleep } from 'node:timers/promises';
 import { call, http, outcomeOf } from '../clients/http.js';
+import { operate } from '../clients/operator.js';
 import { Outcome } from '../clients/outcome.js';
 import { NO, YES, or } from '../model/logic.js';
 import { Account, KIND } from '../model/model.js';
@@ -10,15 +11,16 @@ import { anyWord } from './inputs.js';
 import { withDevice } from './messages.js';
 import { write } from './writing.js';
 
-/** The facts about a user that an erasure resets. Bans, mutes and the blocks of others stay. */
+/** The facts about a user that an erasure resets. Bans, removals, mutes and the blocks of others stay. */
 const PERSONAL = ['blocks', 'has a white list', 'lists', 'level', 'member', 'registered'];
 
 /** Tokens and revocations have times in milliseconds. This keeps them apart. */
 const nextMillisecond = () => sleep(2);
 
-/** Registers the account, and gives it one more token. */
+/** Registers the account, and gives it one more token, unless it may be removed. */
 export async function issueToken(step, account) {
   const { cluster, model, random } = step;
+  if (model.fact('removed', account).value !== NO) return;
   const node = random.pick(cluster.healthy);
   await nextMillisecond();
   const request = () => repeat(step.options.patience, () => call(node, 'user/getToken', { userId: account.id, name: account.id }), (last) => !last.isBusy);
@@ -29,6 +31,24 @@ export async function issueToken(step, account) {
 }
 
 const revoking = (tokens) => tokens.filter(({ revoked }) => revoked.value !== YES).map(({ revoked }) => [revoked, YES]);
+
+/** Calls an operation that revokes all tokens of an account, and ends its sessions. `changes` are its other effects. */
+async function endAccess(step, node, name, account, changes = []) {
+  const tokens = [...account.tokens];
+  const request = () => step.insist(`${node} calls ${name} for ${account}`, () => operate(node, name, { user: account.id }));
+  await nextMillisecond();
+  const outcome = await step.change(node, [...revoking(tokens), ...changes], request);
+  if (outcome.isOk) for (const token of tokens) token.isSignedOut ||= token.revoked.step === step;
+}
+
+async function restore(step, account) {
+  const removed = step.model.fact('removed', account);
+  // A node that lacks the removal refuses to undo it.
+  const node = removed.isShared ? step.random.pick(step.cluster.healthy) : removed.node;
+  if (node?.state !== 'healthy') return;
+  await endAccess(step, node, 'users.restore', account, [[removed, NO]]);
+  await issueToken(step, account);
+}
 
 function requestErasure(step, node, account) {
   const entry = step.random.pick(['user/erase', 'user/delusers', 'the command']);
@@ -113,6 +133,27 @@ export const ACCOUNTS = [
       const request = () => call(node, 'user/token/expire', { userId: subject.id, time: Date.now() });
       await step.change(node, revoking(subject.tokens), () => step.insist(`${node} revokes the tokens of ${subject}`, request));
       await issueToken(step, subject);
+    },
+  },
+  {
+    name: 'sign out all devices',
+    weight: 0.4,
+    inFailure: 2,
+    async run(step) {
+      await endAccess(step, step.node(), 'users.sign-out', step.subject);
+      await issueToken(step, step.subject);
+    },
+  },
+  {
+    name: 'remove or restore a user',
+    weight: 1,
+    inFailure: 3,
+    run(step) {
+      const { model, subject } = step;
+      const removed = model.accounts.find((account) => model.fact('removed', account).value !== NO);
+      if (removed) return restore(step, removed);
+      subject.user.wasBarred = true;
+      return endAccess(step, step.node(), 'users.remove', subject, [[model.fact('removed', subject), YES]]);
     },
   },
   withDevice({

@@ -1,6 +1,7 @@
 /** Members of groups and discussions, names of discussions, and attributes of chatrooms. */
 
 import { call } from '../clients/http.js';
+import { operate } from '../clients/operator.js';
 import { NO, YES, not, or } from '../model/logic.js';
 import { Conversation, KIND } from '../model/model.js';
 import { contactRules, strongest } from '../model/rules.js';
@@ -67,6 +68,20 @@ export const MEMBERS = [
       const group = model.group(KIND.group, step.random.pick(GROUPS));
       const request = () => call(node, 'group/quit', { groupId: group.target, userId: subject.id });
       return step.change(node, [[model.membership(subject, group), NO]], async () => step.did(`${node} removes ${subject} from ${group}`, await request()));
+    },
+  },
+  {
+    name: 'add or remove a member as an operator',
+    weight: 1.5,
+    run(step) {
+      const { model, random, subject } = step;
+      const node = step.node();
+      const group = random.pick(model.conversations.filter(({ hasMembers }) => hasMembers));
+      const membership = model.membership(subject, group);
+      const removes = membership.value !== NO && random.chance(0.5);
+      const name = removes ? 'groups.remove' : 'groups.add';
+      const request = async () => step.did(`${node} calls ${name} for ${subject} and ${group}`, await operate(node, name, { group: group.target, users: [subject.id] }));
+      return step.change(node, [removes ? [membership, NO] : joining(model, subject, group)], request);
     },
   },
   withDevice({

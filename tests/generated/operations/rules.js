@@ -101,7 +101,7 @@ export const RULES = [
       if (banned) return set(step, [[model.fact('banned', banned), NO]], 'user/unblock', { userId: banned.id });
       const node = step.node();
       const request = () => call(node, 'user/block', { userId: subject.id, minute: MINUTES });
-      subject.user.wasBanned = true;
+      subject.user.wasBarred = true;
       return step.change(node, [[model.fact('banned', subject), YES]], () => step.insist(`${node} bans ${subject}`, request));
     },
   },

@@ -1,8 +1,9 @@
-/** What the back end and the operator read: queries, hourly logs, exports, settings and `why`. */
+/** What the back end and the operator read: queries, hourly logs, exports, settings, `why` and the console's messages. */
 
 import { constants, inflateRawSync } from 'node:zlib';
 import { ulidTime } from '../../../sdk/js/ulid.js';
 import { call, http } from '../clients/http.js';
+import { operate } from '../clients/operator.js';
 import { MAYBE } from '../model/logic.js';
 import { marksIn } from '../model/markers.js';
 import { KIND } from '../model/model.js';
@@ -39,6 +40,20 @@ async function hourlyLog(check, date) {
   const { status, bytes } = await http(check.node, 'GET', new URL(url).pathname + new URL(url).search);
   if (status !== 200) throw new Unreadable(`the log of ${date} → ${status}`);
   return marksIn(unzip(bytes));
+}
+
+/** The marks in the contents of all messages that the console finds for a sender and a receiver. */
+async function consoleMarks(check, from, to) {
+  const pages = await check.pages(async (previous) => {
+    if (previous && !previous.next) return undefined;
+    const found = await operate(check.node, 'messages.find', { from, to, after: previous?.next });
+    return found.code === 'unknown_user' ? undefined : check.need(found, 'messages.find');
+  });
+  const contents = [];
+  for (const message of pages.flatMap((page) => page.messages)) {
+    contents.push(check.need(await operate(check.node, 'messages.content', message), 'messages.content').content);
+  }
+  return marksIn(JSON.stringify([pages, contents]));
 }
 
 export const BACK_END = [
@@ -80,6 +95,19 @@ export const BACK_END = [
       check.compare(undefined, marks.filter(isOwn), (text) => text.role === 'message' && text.author === account, `${account} at ${check.node}`);
       check.compare(account, marks.filter((mark) => !isOwn(mark)), (text) => text.role === 'message' && text.author !== account && isAddressed(text));
     }, check.model.accounts),
+  },
+  {
+    name: 'messages in the console',
+    obeys: OBEYS.log,
+    /** Each content takes a request and an entry of the audit log, so it reads those of one sender. */
+    async read(check) {
+      const { model } = check;
+      const sender = check.random.pick(model.accounts);
+      const groups = model.conversations.filter(({ hasMembers }) => hasMembers).map(({ target }) => target);
+      const marks = await Promise.all([...model.users.map(({ id }) => id), ...groups].map((to) => consoleMarks(check, sender.id, to)));
+      const isSent = ({ role, author, conversation }) => role === 'message' && author === sender && (conversation.hasMembers || conversation.kind === KIND.private);
+      check.compare(undefined, marks.flat(), isSent);
+    },
   },
   {
     name: 'notification levels',

@@ -42,7 +42,8 @@ export class Check {
 
   /** The accounts that can connect. */
   get admitted() {
-    return this.model.accounts.filter((account) => account.validTokens.length > 0 && this.known(this.model.fact('banned', account)) === NO);
+    const isFree = (account) => ['banned', 'removed'].every((name) => this.known(this.model.fact(name, account)) === NO);
+    return this.model.accounts.filter((account) => account.validTokens.length > 0 && isFree(account));
   }
 
   /** The body of an outcome that has to be `ok`. */

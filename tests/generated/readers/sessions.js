@@ -35,14 +35,15 @@ async function tryToken(check, token) {
   const { model, node } = check;
   const { account, revoked } = token;
   const banned = model.fact('banned', account);
-  const expected = and(not(check.known(revoked)), not(check.known(banned)));
+  const removed = model.fact('removed', account);
+  const expected = and(...[revoked, banned, removed].map((fact) => not(check.known(fact))));
   if (expected === MAYBE || (expected === YES && node.state === 'full')) return;
   // A refused hello must not harm the device whose name it uses.
   const rival = revoked.at() === YES && account.user.account.devices.find((device) => device.isOnline);
   for (const [door, enter] of Object.entries(DOORS)) {
     const isAdmitted = await enter(node, token, rival ? rival.name : `reader-${model.readings++}`);
-    const steps = [token.step, revoked.step, banned.step];
-    const kind = `${door} ${expected ? 'refuses a valid token' : 'admits a token that is revoked, or whose user is banned or erased'}`;
+    const steps = [token.step, revoked.step, banned.step, removed.step];
+    const kind = `${door} ${expected ? 'refuses a valid token' : 'admits a token that is revoked, or whose user is banned, removed or erased'}`;
     check.expect(isAdmitted === Boolean(expected), kind, () => ({ subject: `${account}, token of step ${token.step.number}`, detail: `at ${node}`, steps }));
   }
 }
@@ -52,7 +53,7 @@ function isJustified(device, code) {
   // The test closes a device's session before it opens the next one.
   if (code === 'replaced') return false;
   if (!['banned', 'bad_token', 'token_expired'].includes(code)) return true;
-  return device.account.user.wasBanned || device.token.revoked.value !== NO;
+  return device.account.user.wasBarred || device.token.revoked.value !== NO;
 }
 
 function checkEnds(check, device) {
@@ -61,7 +62,7 @@ function checkEnds(check, device) {
   const about = (detail) => () => ({ subject: device.name, detail, steps: [token.step, token.revoked.step, banned.step, account.erasure] });
   for (const { end, node } of device.sessions) check.expect(isJustified(device, end), `a session is ended with ${end} without a reason`, about(`at ${node.name}`));
   const mustEnd = account.erased === YES || check.known(banned) === YES || (token.isSignedOut && check.known(token.revoked) === YES);
-  if (mustEnd) check.expect(!device.isOnline, 'a session outlasts a ban, a sign-out or an erasure', about(`${device}`));
+  if (mustEnd) check.expect(!device.isOnline, 'a session outlasts a ban, a sign-out, a removal or an erasure', about(`${device}`));
 }
 
 /** The sender of a message learns that a word was replaced. */
