@@ -41,7 +41,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let explain = |message: Option<&str>| {
         let form =
             [("message", message), ("user", arguments.user.as_deref()), ("app", arguments.app.as_deref())];
-        anyhow::Ok(output::line(&operator::command(config, "why", &form)?)?)
+        let explanation = operator::command(config, "why", &form)?;
+        anyhow::Ok(explanation.lines().try_for_each(|line| output::line(&text(&line.into())))?)
     };
     if arguments.from.is_none() {
         return explain(arguments.message.as_deref());
@@ -58,6 +59,9 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         "Nodes that do not answer, and may have other messages",
         rows(&page["unreachable"]).iter().map(text),
     )?;
+    if page["isPartial"] == true {
+        eprintln!("Messages to chatrooms and those of back ends may be missing. To find them, add --to.");
+    }
     match (messages.is_empty(), arguments.at) {
         (false, _) => Ok(()),
         (true, Some(at)) => bail!("this node has no such message within 30 minutes of {}", time(&at.into())),

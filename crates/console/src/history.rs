@@ -159,8 +159,13 @@ impl History {
         // By then, the size of the store has been measured.
         let mut ticks = interval_at(Instant::now() + Duration::from_secs(2), Duration::from_millis(STEP));
         ticks.set_missed_tick_behavior(MissedTickBehavior::Delay);
-        let counts =
-            || (Instant::now(), metrics.messages_accepted.get(), metrics.store_write_duration.snapshot());
+        let counts = || {
+            (
+                Instant::now(),
+                metrics.messages_accepted.get() + metrics.api_messages.get(),
+                metrics.store_write_duration.snapshot(),
+            )
+        };
         let mut last = counts();
         loop {
             ticks.tick().await;

@@ -340,7 +340,8 @@ export const en = {
   'groups.unmute-all.title': 'Unmute {name}?',
   'groups.unmute-all.text': 'The members can write again. Mutes of single members stay.',
 
-  'messages.help': 'To find out why a message has not arrived, enter its sender or its ID. For a message of a back end, also enter the receiver.',
+  'messages.help': 'To find out why a message has not arrived, enter its sender or its ID.',
+  'messages.partial': 'Messages to chatrooms and those of back ends may be missing. To find them, enter the receiver.',
   'messages.to': 'User or group ID',
   'messages.id': 'Message ID',
   'messages.found': 'Stored messages',

@@ -340,7 +340,8 @@ export const zh = {
   'groups.unmute-all.title': '解除“{name}”的全员禁言？',
   'groups.unmute-all.text': '解除后群成员可以发言，单独禁言的成员除外。',
 
-  'messages.help': '排查消息未送达的原因：请填写发送人或消息 ID。查询业务后端发送的消息时，请同时填写接收方。',
+  'messages.help': '排查消息未送达的原因：请填写发送人或消息 ID。',
+  'messages.partial': '结果中可能缺少聊天室消息和业务后端发送的消息。如需查询，请填写接收方。',
   'messages.to': '用户或群 ID',
   'messages.id': '消息 ID',
   'messages.found': '查询结果',

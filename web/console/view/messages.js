@@ -35,9 +35,9 @@ async function results(view) {
   const remarks = h('div', { class: 'slot' });
   /** @param {unknown} after */
   async function load(after) {
-    const { messages, next, refusals, unreachable } = await view.call('messages.find', { ...query, after });
+    const { messages, next, isPartial, refusals, unreachable } = await view.call('messages.find', { ...query, after });
     const refused = refusals.length > 0 && card(t('refusals'), note('bad', t('refusals.text')), refusalTable(refusals));
-    if (after === undefined) fill(remarks, unreachableNote(unreachable), refused);
+    if (after === undefined) fill(remarks, unreachableNote(unreachable), isPartial && note('warn', t('messages.partial')), refused);
     return { rows: messages, next };
   }
   const list = await pagedTable(load, {

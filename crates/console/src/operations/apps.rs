@@ -1,7 +1,10 @@
 //! Apps: their settings and secrets.
 
 use super::{Call, Nothing};
-use crate::error::{Code, Error, Result};
+use crate::{
+    Action,
+    error::{Code, Error, Result},
+};
 use hongyan_config::{
     App,
     app_settings::{AppSetting, SETTINGS, Type},
@@ -112,11 +115,20 @@ pub(super) async fn create(call: &Call, Create { name, key }: Create) -> Result 
     };
     let app = App { key: key.clone(), secret: random_secret()?, name, ..App::default() };
     check(&app)?;
-    if call.parts.differences.other_keys().contains(&key) {
-        return Err(Code::Conflict.because(format_args!("an app with the key {key} already exists")));
-    }
     let created = json!({ "key": key, "secret": app.secret });
-    call.parts.apps.change(&key, Change::Create(Box::new(app))).await.map_err(refusal)?;
+    let action = Action {
+        action: "apps.create".into(),
+        app: Some(key.clone()),
+        target: String::new(),
+        is_change: true,
+    };
+    let work = async {
+        if call.parts.differences.other_keys().contains(&key) {
+            return Err(Code::Conflict.because(format_args!("an app with the key {key} already exists")));
+        }
+        call.parts.apps.change(&key, Change::Create(Box::new(app))).await.map_err(refusal)
+    };
+    call.audit.record(&call.by.actor, action, work).await?;
     Ok(created)
 }
 

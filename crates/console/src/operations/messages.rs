@@ -7,7 +7,7 @@ use crate::{
 };
 use hongyan_core::{
     log::Item,
-    model::{ConversationId, Flags, Kind, Message, MessageId, UserId, UserKey},
+    model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     read::{self, View},
     store::Result as StoreResult,
 };
@@ -19,6 +19,11 @@ use std::{collections::BTreeSet, sync::Arc};
 const PAGE: usize = 50;
 /// A search without a receiver looks at this many conversations at most.
 const MAX_CONVERSATIONS: usize = 2_000;
+/// It also looks for the sender in this many items and bytes of the log.
+const MAX_ITEMS: u64 = 20_000;
+const MAX_BYTES: usize = 32 << 20;
+/// It reads this many items after the period's last checkpoint: those up to the next one, and some that have arrived late.
+const AFTER_CHECKPOINT: u64 = 5_000;
 /// Receivers of a system message.
 const MAX_RECEIVERS: usize = 100;
 
@@ -46,22 +51,59 @@ fn describe(item: &Item) -> Option<Value> {
     }))
 }
 
-/// The conversations in which a sender can have written. Without a receiver, chatrooms are missing. `None` if there are too many.
-fn conversations(
-    view: View<'_>,
-    from: &UserKey,
-    to: Option<&UserKey>,
-) -> StoreResult<Option<Vec<ConversationId>>> {
-    if let Some(to) = to {
-        return Ok(Some(
-            KINDS.map(|(kind, _)| ConversationId::of(kind, from.app(), from.id(), to.id())).into(),
-        ));
+/// Where a search looks.
+struct Places {
+    conversations: BTreeSet<ConversationId>,
+    /// Whether conversations of chatrooms and back ends may be missing.
+    is_partial: bool,
+}
+
+impl Places {
+    /// The conversations in which a sender can have written in a period.
+    fn read(
+        view: View<'_>,
+        from: &UserKey,
+        to: Option<&UserKey>,
+        period: (Timestamp, Timestamp),
+    ) -> StoreResult<Self> {
+        let of = |kind, to: &str| ConversationId::of(kind, from.app(), from.id(), to);
+        if let Some(to) = to {
+            return Ok(Self {
+                conversations: KINDS.map(|(kind, _)| of(kind, to.id())).into(),
+                is_partial: false,
+            });
+        }
+        let mut places = Self::in_log(view, UserId::of(from), period)?;
+        places.conversations.extend(read::all_summaries(view, from)?.iter().map(|listed| listed.id(from)));
+        let groups = view.store.groups(from, MAX_CONVERSATIONS + 1)?;
+        places.conversations.extend(groups.iter().map(|group| of(group.kind, &group.group)));
+        Ok(places)
     }
-    let mut all: BTreeSet<_> = read::all_summaries(view, from)?.iter().map(|of| of.id(from)).collect();
-    for of in view.store.groups(from, MAX_CONVERSATIONS + 1)? {
-        all.insert(ConversationId::of(of.kind, from.app(), from.id(), &of.group));
+
+    /// Those of the sender's messages at the end of a period. No index has chatrooms, or messages of which the sender has no copy.
+    fn in_log(view: View<'_>, sender: UserId, (since, until): (Timestamp, Timestamp)) -> StoreResult<Self> {
+        let first =
+            view.last_checkpoint(|checkpoint| checkpoint.at < since)?.seq.max(view.store.state()?.trimmed);
+        let last = (view.last_checkpoint(|checkpoint| checkpoint.at <= until)?.seq + AFTER_CHECKPOINT)
+            .min(view.end.seq);
+        let mut after = first.max(last.saturating_sub(MAX_ITEMS));
+        let (mut places, mut bytes) = (Self { conversations: BTreeSet::new(), is_partial: after > first }, 0);
+        while bytes < MAX_BYTES {
+            let page = view.store.log(after, last, 2_000, 1 << 20)?;
+            let Some((seq, _)) = page.last() else { return Ok(places) };
+            after = *seq;
+            for (_, item) in page {
+                bytes += item.bytes().len();
+                if item.message().is_some()
+                    && item.concerned().user == sender
+                    && (since..=until).contains(&item.at())
+                {
+                    places.conversations.insert(item.concerned().conversation);
+                }
+            }
+        }
+        Ok(Self { is_partial: true, ..places })
     }
-    Ok((all.len() <= MAX_CONVERSATIONS).then(|| all.into_iter().collect()))
 }
 
 #[derive(Deserialize)]
@@ -90,20 +132,32 @@ pub(super) async fn find(call: &Call, find: Find) -> Result {
     let (since, until) = period(find.since, find.until);
     let (last, sender) = (after.unwrap_or(MessageId::MAX), from.clone());
     let read = call.hub.read(move |view| {
-        let Some(conversations) = conversations(view, &sender, to.as_ref())? else { return Ok(None) };
-        read::sent_by(view, UserId::of(&sender), &conversations, since..=until, last, PAGE).map(Some)
+        let Places { conversations, is_partial } = Places::read(view, &sender, to.as_ref(), (since, until))?;
+        if conversations.len() > MAX_CONVERSATIONS {
+            return Ok(None);
+        }
+        let conversations = Vec::from_iter(conversations);
+        Ok(Some((
+            read::sent_by(view, UserId::of(&sender), &conversations, since..=until, last, PAGE)?,
+            is_partial,
+        )))
     });
     let too_many = format!("the sender has more than {MAX_CONVERSATIONS} conversations. Name the receiver");
-    let page = read.await?.ok_or_else(|| Code::Invalid.because(too_many))?;
+    let (page, is_partial) = read.await?.ok_or_else(|| Code::Invalid.because(too_many))?;
     let messages: Vec<_> = page.messages.iter().filter_map(|item| describe(item)).collect();
     let presence = call.why.presence(&from).await;
     // The senders of system messages and of chatrooms need not be known.
-    if messages.is_empty() && page.next.is_none() && after.is_none() && presence.refusals.is_empty() {
+    if messages.is_empty()
+        && !is_partial
+        && page.next.is_none()
+        && after.is_none()
+        && presence.refusals.is_empty()
+    {
         call.known_user(from.id()).await?;
     }
     let next = page.next.map(|id| id.to_string());
     Ok(
-        json!({ "messages": messages, "next": next, "refusals": presence.refusals, "unreachable": presence.unreachable }),
+        json!({ "messages": messages, "next": next, "isPartial": is_partial, "refusals": presence.refusals, "unreachable": presence.unreachable }),
     )
 }
 
@@ -120,7 +174,7 @@ async fn find_by_id(call: &Call, text: &str) -> Result {
         return Err(Code::UnknownMessage
             .because("the search has stopped before the end of the log. Search by sender and time"));
     }
-    Ok(json!({ "messages": messages, "next": null, "refusals": [], "unreachable": [] }))
+    Ok(json!({ "messages": messages, "next": null, "isPartial": false, "refusals": [], "unreachable": [] }))
 }
 
 /// Names a message. It can have the other fields of a listed one, too.

@@ -150,7 +150,7 @@ impl Console {
             action: name.into(),
             app: app.clone().filter(|_| !is_foreign),
             target: target::of(&arguments, is_allowed && operation.audited == Audited::Change),
-            is_change: operation.audited == Audited::Change,
+            is_change: matches!(operation.audited, Audited::Change | Audited::Itself),
         };
         let (this, actor) = (self.clone(), by.actor.clone());
         let call = Call { console: self.clone(), by, app };
@@ -167,7 +167,7 @@ impl Console {
             (operation.run)(call, arguments).await
         };
         let done = tokio::spawn(async move {
-            if is_allowed && operation.audited == Audited::No {
+            if is_allowed && matches!(operation.audited, Audited::No | Audited::Itself) {
                 work.await
             } else {
                 this.audit.record(&actor, action, work).await

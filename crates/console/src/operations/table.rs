@@ -41,6 +41,8 @@ pub(super) enum Audited {
     No,
     Read,
     Change,
+    /// Its function writes the entry, because the arguments do not say what it concerns.
+    Itself,
 }
 
 pub(super) struct Operation {
@@ -82,7 +84,7 @@ operations! {
     "logins.link": Owner, AnyApp, Change, access::link;
     "logins.revoke": Owner, Node, Change, access::revoke;
     "audit.list": Anybody, AnyApp, Read, access::audit;
-    "audit.note": Command, AnyApp, No, access::note;
+    "audit.note": Command, AnyApp, Itself, access::note;
     "overview": Observer, Node, No, cluster::overview;
     "history": Observer, Node, No, cluster::history;
     "users.list": Anybody, App, Read, users::list;
@@ -110,7 +112,7 @@ operations! {
     "messages.broadcast": Manager, App, Change, messages::broadcast;
     "apps.show": Anybody, App, Read, apps::show;
     "apps.secrets": Manager, App, Read, apps::secrets;
-    "apps.create": Owner, Node, Change, apps::create;
+    "apps.create": Owner, Node, Itself, apps::create;
     "apps.set": Manager, App, Change, apps::set;
     "apps.rotate": Manager, App, Change, apps::rotate;
     "words.list": Anybody, App, Read, calls::words;

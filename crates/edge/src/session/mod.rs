@@ -625,7 +625,7 @@ impl Port for Session {
             Kick::Banned(_) => (Code::Banned, "the user is banned"),
             Kick::TokenRevoked => (Code::TokenExpired, "the token was revoked"),
             Kick::Failed => (Code::Internal, "the server cannot read its store"),
-            Kick::Stale => (Code::Busy, "the user's groups have changed; connect again"),
+            Kick::Stale => (Code::Busy, "the user's groups or tokens have changed; connect again"),
         };
         self.edge.hub.metrics().requests_refused.get(code.word()).inc();
         if why == Kick::TokenRevoked {

@@ -359,7 +359,12 @@ impl Driver {
             Effect::Send(to, frame) => self.peers.send(to, &frame),
             Effect::Disconnect(peer, why) => self.peers.close(peer, why),
             Effect::Report(problem) => self.report(problem),
-            Effect::Reply(Caller::Api(ticket), answer) => self.calls.answer(ticket, answer),
+            Effect::Reply(Caller::Api(ticket), answer) => {
+                if matches!(answer, Ok(Answer::Sent { duplicate: false, .. })) {
+                    self.metrics.api_messages.inc();
+                }
+                self.calls.answer(ticket, answer);
+            }
             Effect::Reply(Caller::Session(session, r), answer) => {
                 match &answer {
                     Ok(Answer::Sent { duplicate: false, .. }) => self.metrics.messages_accepted.inc(),

@@ -113,6 +113,8 @@ hongyan_support::metrics! {
         "hongyan_polls_waiting", "Long polls in progress.";
     api_requests: Family<Counter> = Family::new("method"),
         "hongyan_api_requests_total", "Requests to the server API, by method.";
+    api_messages: Counter = Counter::new(),
+        "hongyan_api_messages_total", "Messages of the server API and of the node itself that were accepted, one for each receiver or group.";
     api_errors: Family<Counter> = Family::new("code"),
         "hongyan_api_errors_total", "Requests to the server API that have failed, by error code.";
     reader_gaps: Counter = Counter::new(),
