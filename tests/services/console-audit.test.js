@@ -65,7 +65,7 @@ test('commands are recorded with the account that runs them', async () => {
     [['user', 'erase', '--user', 'Bo', '--yes'], 'change users.erase [test] user=Bo failed: unknown_user'],
     [['user', 'export', '--user', 'bo'], 'read users.export [test] user=bo'],
     [['group', 'add', '--group', 'club', '--name', 'Club', '--user', 'ann', '--user', 'bo'], 'change groups.add [test] users=ann,bo group=club'],
-    [['invite', '--user', 'cy'], 'change users.invite [test] users=cy'],
+    [['invite', '--user', 'cy'], 'change users.invite [test] user=cy'],
     [['token', '--user', 'ann'], 'change tokens.create [test] user=ann'],
     [['why', messageUID], `read messages.why id=${messageUID}`],
     [['push', 'test', '--app', 'test', '--user', 'ann'], 'change push.test [test] user=ann'],

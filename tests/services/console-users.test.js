@@ -171,7 +171,11 @@ describe('users', () => {
       assert.equal((await signIn(node)).code, 'deactivated');
       await node.backend.refused('user/getToken', { userId: 'gus', name: 'gus' }, /removed by an operator/);
     }
-    await expectAdmission(await commands.run('token', '--user', 'gus'), 'banned');
+    await commands.fails(/is removed/, 'token', '--user', 'gus');
+    // Without the data directory, the command signs a token without asking a node.
+    const signed = await commands.run('token', '--user', 'gus', '--data', join(east.data, 'elsewhere'));
+    await expectAdmission(signed, 'banned');
+    tokens.push(signed);
     assert.deepEqual(await found(), []);
     assert.deepEqual(ids(await commands.rows('user', 'list', '--state', 'removed')), ['gus']);
     for (const where of [to('gus'), to('office', GROUP)]) assert.deepEqual(await texts(ann, where), ['my report']);
@@ -197,6 +201,11 @@ describe('users', () => {
   test('a removed user cannot be invited', async () => {
     await user('remove', 'hal');
     await commands.fails(/removed/, 'invite', '--user', 'hal');
+  });
+
+  test('somebody who has never signed in can be removed with --force', async () => {
+    await commands.run('user', 'remove', '--user', 'newcomer', '--force');
+    await backend.refused('user/getToken', { userId: 'newcomer', name: 'New' }, /removed by an operator/);
   });
 
   test('an unknown user is an error, unless an erasure or export is forced', async () => {
@@ -290,8 +299,10 @@ describe('groups', () => {
     await soon(() => refused(cy, say(where, 'muted'), 'muted'));
     await backend.call('group/user/gag/rollback', { groupId, userId: 'cy' });
     await soon(() => cy.ok(say(where, 'allowed')));
-    await backend.refused('group/dismiss', { groupId, userId: 'ann' }, /is a discussion/);
-    await backend.refused('group/refresh', { groupId, groupName: 'Other' }, /is a discussion/);
+    await backend.refused('group/create', { groupId, userId: 'ann', groupName: 'Other' }, /names a discussion/);
+    await backend.refused('group/sync', { userId: 'ann', [`group[${groupId}]`]: 'Other' }, /names a discussion/);
+    await backend.refused('group/dismiss', { groupId, userId: 'ann' }, /names a discussion/);
+    await backend.refused('group/refresh', { groupId, groupName: 'Other' }, /names a discussion/);
     await ann.ok(say(where, 'still here'));
     assert.deepEqual((await commands.rows('group', 'list')).filter(({ id }) => id === groupId), [{ id: groupId, kind: 'discussion', name: 'Trip' }]);
   });
