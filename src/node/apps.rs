@@ -56,7 +56,7 @@ impl AppRoutes {
     async fn change(&self, actor: &Actor, key: String, change: Change) -> Result<(), hongyan_console::Error> {
         let (action, target) = match &change {
             Change::Create(_) => ("apps.create", ""),
-            Change::Update { settings: Some(_), .. } => ("apps.set", "settings=all"),
+            Change::Update { settings: Some(_), .. } | Change::Edit(_) => ("apps.set", "settings=all"),
             Change::Update { disabled: Some(_), .. } => ("apps.set", "settings=disabled"),
             Change::Update { name: Some(_), .. } => ("apps.set", "settings=name"),
             Change::Update { .. } => ("apps.share", ""),

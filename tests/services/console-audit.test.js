@@ -110,6 +110,20 @@ test('the log has no contents, values or secrets', async () => {
   assert.equal(lines.filter((text) => text === 'change api.call [test] path=message/private/publish fromUserId=ann toUserId=bo').length, 2);
 });
 
+test('no argument keeps an id out of an entry, and a refused call is marked', async () => {
+  const sly = await root.admit({ name: 'sly', role: 'all' });
+  const { messageUID: id } = await east.backend.send('ann', 'bo', 'hi');
+  await sly.refused('messages.content', { app, id, kind: 'private', from: 'ann', to: 'bo', users: Array(500).fill('cy') }, 'invalid');
+  await sly.call('api.call', { app, path: 'user/unblock', parameters: [['userId', 'decoy']], json: '{"userId":"bo"}' });
+  await sly.call('api.call', { app, path: 'user/unblock', parameters: [['userId[]', 'cy']] });
+  assert.equal((await sly.call('api.call', { app, path: 'user/block', parameters: [['userId', 'cy']] })).status, 400);
+  assert.deepEqual((await linesOf('sly')).filter((text) => text.includes('api.call')), [
+    'change api.call [test] path=user/unblock userId=bo',
+    'change api.call [test] path=user/unblock userId[]=cy',
+    'change api.call [test] path=user/block userId=cy failed: invalid',
+  ]);
+});
+
 test('the entry of a new app has its key', async () => {
   const { key } = await root.call('apps.create', { name: 'Blog' });
   const [newest] = await entries({ text: 'apps.create' });

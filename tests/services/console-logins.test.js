@@ -175,6 +175,7 @@ describe('in a cluster', () => {
 
     await root.call('apps.set', { settings: forbidden.settings('presence') });
     assert.equal((await manager.call('webhooks.test', { webhook: 'presence' })).error, null, 'the URL of an operator is not guarded');
+    await manager.refused('apps.set', { settings: { 'webhooks.headers': { 'X-Original-URL': '/admin' } } }, 'address_refused');
   });
 
   test('a login works on every node until it is revoked, ended or expired, also across a restart', async () => {

@@ -1,6 +1,8 @@
 /** What the operations of the console do, on two nodes. */
 
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
 import { after, before, test } from 'node:test';
 import { Backend } from './support/backend.js';
 import { Endpoint, Site, accept, administrator, admission, post, soon } from './support/console.js';
@@ -158,6 +160,9 @@ test('content is shown on request, until the message is recalled or erased', asy
     const key = { id: (await hal.ok(say(where, '<b>rude</b>'))).id, kind, from: 'hal', to: where.target };
     assert.deepEqual(JSON.parse((await soon(() => call('messages.content', key))).content), { content: '<b>rude</b>' });
     await fails('messages.content', { ...key, from: 'bo', to: (seen ?? where).target }, 'unknown_message');
+    await hal.ok({ t: 'edit', ...where, id: key.id, content: { content: 'ruder' } });
+    const { content, edited } = await call('messages.content', key);
+    assert.deepEqual([JSON.parse(content), typeof edited], [{ content: 'ruder' }, 'number']);
     await call('messages.recall', key);
     await soon(async () => assert.equal((await messages(bo, seen ?? where)).find(({ id }) => id === key.id).recalled, true));
     await soon(async () => assert.equal((await find({ id: key.id }))[0].isRecalled, true));
@@ -178,10 +183,26 @@ test('a system message reaches its receivers, and a broadcast everybody', async 
   await call('messages.broadcast', { from: 'hr', text: 'fire drill' });
   const expected = [['"发薪" day', 'fire drill'], ['"发薪" day', 'fire drill'], ['fire drill']];
   await soon(async () => assert.deepEqual(await Promise.all([ann, bo, cy].map((one) => texts(one, to('hr', SYSTEM)))), expected));
-  const [, notice] = await find({ from: 'hr', to: 'ann' });
+  const [drill, notice] = await find({ from: 'hr', to: 'ann' });
   assert.equal(notice.kind, 'system');
   await call('messages.recall', notice);
   await soon(async () => assert.equal((await messages(ann, to('hr', SYSTEM)))[0].recalled, true));
+  assert.deepEqual(await texts(bo, to('hr', SYSTEM)), expected[1]);
+  await call('messages.recall', drill);
+  await soon(async () => assert.equal((await messages(cy, to('hr', SYSTEM)))[0].recalled, true));
+});
+
+test('texts that are too long for a key of the store are refused', async () => {
+  const long = 'z'.repeat(70_000);
+  for (const [name, fields] of [
+    ['users.list', { text: long }],
+    ['users.list', { state: 'removed', after: long }],
+    ['groups.show', { group: 'board', after: long }],
+    ['audit.list', { after: long }],
+    ['events.list', { after: long }],
+    ['events.retry', { id: long }],
+    ['events.discard', { id: long }],
+  ]) await fails(name, fields, 'invalid');
 });
 
 test('mutes of a member and of a whole group or discussion', async (t) => {
@@ -336,4 +357,18 @@ test('the overview shows a node fail and return, and its charts outlast the rest
   await expectHealth();
   const [earlier, later] = [charts, await root.call('history', { hours: 1 })].map((history) => history.nodes[1].samples);
   assert.deepEqual(later[0], earlier[0]);
+});
+
+test('the role read does not see the reason of a back end, which can quote the message', async (t) => {
+  const judge = createServer((request, response) => response.end('{"pass":0,"extra":"contains HIDDEN"}')).listen(0, '127.0.0.1');
+  t.after(() => judge.close());
+  await once(judge, 'listening');
+  await call('apps.set', { settings: { 'webhooks.before_send': `http://127.0.0.1:${judge.address().port}/` } });
+  t.after(() => call('apps.set', { settings: { 'webhooks.before_send': null } }));
+  const cy = await device(t, east, 'cy');
+  assert.equal((await cy.ask(say(to('bo'), 'HIDDEN'))).code, 'not_allowed');
+  const reader = await root.admit({ name: 'reader', role: 'read' });
+  const reason = async (login) => (await login.call('users.show', { app, user: 'cy' })).refusals[0].reason;
+  assert.match(await reason(root), /^not_allowed: contains HIDDEN/);
+  assert.match(await reason(reader), /^not_allowed: a rule or the back end/);
 });

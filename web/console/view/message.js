@@ -91,6 +91,9 @@ function stepItem({ tone, text, at, detail }) {
 /** @param {View} view @param {object} key */
 function contentCard(view, key) {
   const content = h('div', { class: 'slot', 'aria-live': 'polite' });
-  const show = async () => fill(content, jsonBlock((await view.call('messages.content', key)).content));
+  async function show() {
+    const { content: json, edited } = await view.call('messages.content', key);
+    fill(content, jsonBlock(json), edited && h('p', {}, t('message.edited'), ' ', time(edited)));
+  }
   return card(t('message.content'), hint(t('audited')), actions(button(t('message.show'), show)), content);
 }

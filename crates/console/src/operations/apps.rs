@@ -133,6 +133,8 @@ pub(super) async fn create(call: &Call, Create { name, key }: Create) -> Result 
 }
 
 /// Changes settings. The URLs that an app's administrator sets are guarded from now on, and those of an operator are not.
+///
+/// Headers can redirect a request within a receiver, so a change of them counts like one of all URLs.
 fn apply(app: &mut App, values: &[(&AppSetting, Option<toml::Value>)], role: &Role) -> Result<()> {
     let before = app.webhooks.clone();
     for (setting, value) in values {
@@ -141,7 +143,8 @@ fn apply(app: &mut App, values: &[(&AppSetting, Option<toml::Value>)], role: &Ro
     let names_guarded = values.iter().any(|(setting, _)| setting.name == "webhooks.guarded");
     for hook in Hook::ALL {
         let url = app.webhooks.url(hook);
-        if url == before.url(hook) || names_guarded {
+        let has_new_headers = *role != Role::All && app.webhooks.headers != before.headers;
+        if (url == before.url(hook) && !has_new_headers) || names_guarded {
             continue;
         }
         if url.is_some() && *role != Role::All {
@@ -190,7 +193,9 @@ pub(super) async fn set(call: &Call, Set { settings }: Set) -> Result {
     let mut after = before.clone();
     apply(&mut after, &values, role)?;
     for hook in after.webhooks.guarded.iter().copied() {
-        if let Some(url) = after.webhooks.url(hook).filter(|url| Some(*url) != before.webhooks.url(hook)) {
+        let is_new =
+            after.webhooks.url(hook) != before.webhooks.url(hook) || !before.webhooks.guarded.contains(&hook);
+        if let Some(url) = after.webhooks.url(hook).filter(|_| is_new) {
             check_address(call, hook, url).await?;
         }
     }

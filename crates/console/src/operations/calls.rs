@@ -1,7 +1,10 @@
 //! Calls of the server API on behalf of an app. They take the way of a back end's calls, so the same rules apply.
 
-use super::{Call, Nothing};
-use crate::error::{Code, Error, Result};
+use super::{Call, Nothing, target::Target};
+use crate::{
+    Action,
+    error::{Code, Error, Result},
+};
 use axum::{
     body::Body,
     http::{Request, StatusCode, header},
@@ -9,7 +12,7 @@ use axum::{
 use hongyan_server::{api::auth, public::Caller};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-use std::net::Ipv4Addr;
+use std::{collections::BTreeMap, net::Ipv4Addr};
 use tower::ServiceExt as _;
 
 const FORM: &str = "application/x-www-form-urlencoded";
@@ -20,14 +23,10 @@ const MAX_RESPONSE: usize = 64 << 20;
 impl Call {
     /// Signs and makes a call. Returns the status and the body of its response.
     async fn request(&self, path: &str, media_type: &str, body: String) -> Result<(StatusCode, String)> {
-        let path = format!("/{}.json", path.trim_start_matches('/').trim_end_matches(".json"));
-        if self.parts.calls.find(&path).1.is_none() {
-            return Err(Error::field("path", "is no call of the server API"));
-        }
         let (app, _) = self.settings()?;
         let (nonce, timestamp) = ("console", self.hub.now().millis().to_string());
         let address = self.by.actor.address.unwrap_or(Ipv4Addr::LOCALHOST.into());
-        let request = Request::post(path)
+        let request = Request::post(format!("/{path}.json"))
             .header(header::CONTENT_TYPE, media_type)
             .header("app-key", &app.key)
             .header("nonce", nonce)
@@ -47,15 +46,20 @@ impl Call {
     /// Makes a call, and returns its fields.
     pub(super) async fn server_api(&self, path: &str, parameters: &Value) -> Result {
         let (status, body) = self.request(path, JSON, parameters.to_string()).await?;
-        let fields: Value = serde_json::from_str(&body).unwrap_or_default();
-        let code = match status {
-            StatusCode::OK if fields["code"] == 200 => return Ok(fields),
-            StatusCode::BAD_REQUEST => Code::Invalid,
-            StatusCode::TOO_MANY_REQUESTS | StatusCode::INTERNAL_SERVER_ERROR => Code::Busy,
-            _ => Code::Conflict,
-        };
-        Err(code.because(fields["errorMessage"].as_str().unwrap_or(&body)))
+        fields(status, &body)
     }
+}
+
+/// The fields of a response, or its error.
+fn fields(status: StatusCode, body: &str) -> Result {
+    let fields: Value = serde_json::from_str(body).unwrap_or_default();
+    let code = match status {
+        StatusCode::OK if fields["code"] == 200 => return Ok(fields),
+        StatusCode::BAD_REQUEST => Code::Invalid,
+        StatusCode::TOO_MANY_REQUESTS | StatusCode::INTERNAL_SERVER_ERROR => Code::Busy,
+        _ => Code::Conflict,
+    };
+    Err(code.because(fields["errorMessage"].as_str().unwrap_or(body)))
 }
 
 pub(super) async fn list(call: &Call, _: Nothing) -> Result {
@@ -83,11 +87,40 @@ pub(super) struct Trial {
     json: Option<String>,
 }
 
-pub(super) async fn call(call: &Call, Trial { path, parameters, json }: Trial) -> Result {
-    let form = || url::form_urlencoded::Serializer::new(String::new()).extend_pairs(parameters).finish();
-    let (media_type, body) = json.map_or_else(|| (FORM, form()), |json| (JSON, json));
-    let (status, body) = call.request(&path, media_type, body).await?;
-    Ok(json!({ "status": status.as_u16(), "body": body }))
+impl Trial {
+    /// The media type and the body of the request, and its parameters as a JSON object.
+    fn body(self) -> Result<(&'static str, String, Value)> {
+        let Some(json) = self.json else {
+            let mut all = BTreeMap::<_, Vec<_>>::new();
+            self.parameters.iter().for_each(|(name, value)| all.entry(name).or_default().push(value));
+            let form =
+                url::form_urlencoded::Serializer::new(String::new()).extend_pairs(&self.parameters).finish();
+            return Ok((FORM, form, json!(all)));
+        };
+        let object = serde_json::from_str(&json).ok().filter(Value::is_object);
+        let object = object.ok_or_else(|| Error::field("json", "must be a JSON object"))?;
+        // It is encoded again, so that a repeated name cannot mean something else to the call than to the audit log.
+        Ok((JSON, object.to_string(), object))
+    }
+}
+
+pub(super) async fn call(call: &Call, trial: Trial) -> Result {
+    let path = trial.path.trim_start_matches('/').trim_end_matches(".json").to_owned();
+    if call.parts.calls.find(&format!("/{path}.json")).1.is_none() {
+        return Err(Error::field("path", "is no call of the server API"));
+    }
+    let (media_type, body, parameters) = trial.body()?;
+    let target = Target::of_call(&path, &parameters).whole(true)?;
+    let action = Action { action: "api.call".into(), app: call.app.clone(), target, is_change: true };
+    let mut response = None;
+    let work = async {
+        let (status, body) = call.request(&path, media_type, body).await?;
+        response = Some(json!({ "status": status.as_u16(), "body": body }));
+        fields(status, &body)
+    };
+    // The administrator also gets the response to a call that has failed.
+    let recorded = call.audit.record(&call.by.actor, action, work).await;
+    response.map_or(recorded, Ok)
 }
 
 pub(super) async fn words(call: &Call, _: Nothing) -> Result {

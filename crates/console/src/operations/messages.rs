@@ -6,7 +6,7 @@ use crate::{
     why,
 };
 use hongyan_core::{
-    log::Item,
+    log::{Amended, Item},
     model::{ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     read::{self, View},
     store::Result as StoreResult,
@@ -145,7 +145,7 @@ pub(super) async fn find(call: &Call, find: Find) -> Result {
     let too_many = format!("the sender has more than {MAX_CONVERSATIONS} conversations. Name the receiver");
     let (page, is_partial) = read.await?.ok_or_else(|| Code::Invalid.because(too_many))?;
     let messages: Vec<_> = page.messages.iter().filter_map(|item| describe(item)).collect();
-    let presence = call.why.presence(&from).await;
+    let presence = call.presence(&from).await;
     // The senders of system messages and of chatrooms need not be known.
     if messages.is_empty()
         && !is_partial
@@ -220,9 +220,17 @@ pub(super) async fn why(call: &Call, key: Key) -> Result {
     Ok(report)
 }
 
+/// The content that users see, and the time of its edit.
 pub(super) async fn content(call: &Call, key: Key) -> Result {
-    let (_, message) = call.message(&key).await?;
-    Ok(json!({ "content": message.content.text() }))
+    let (item, message) = call.message(&key).await?;
+    let about = *item.concerned();
+    let mut amendments =
+        call.hub.read(move |view| read::amendments(view, about.conversation, about.message)).await?;
+    amendments.retain(|of| of.erased_by() == item.erased_by() && !message.flags.has(Flags::RECALLED));
+    let (content, edited) = Amended::of(&amendments, item.is_locked()).and_then(|of| of.edit).unzip();
+    Ok(
+        json!({ "content": content.unwrap_or(message.content).text(), "edited": edited.map(Timestamp::millis) }),
+    )
 }
 
 pub(super) async fn recall(call: &Call, key: Key) -> Result {
@@ -236,6 +244,10 @@ pub(super) async fn recall(call: &Call, key: Key) -> Result {
         "isAdmin": 1,
     });
     call.server_api("message/recall", &recall).await?;
+    if message.kind == Kind::System {
+        // This has no effect unless the message belongs to a broadcast.
+        call.server_api("message/broadcast/recall", &recall).await?;
+    }
     Ok(json!({}))
 }
 

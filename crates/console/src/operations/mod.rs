@@ -18,16 +18,20 @@ use crate::{
     error::{Code, Error, Result},
     logins::Login,
 };
+use futures_util::future::BoxFuture;
 use hongyan_config::{self as config, BaseUrl, console::Role};
 use hongyan_core::model::{Timestamp, UserKey};
 use serde::{Deserialize, de::DeserializeOwned};
 use serde_json::Value;
 use std::{ops::Deref, sync::Arc};
-use table::{Audited, Scope};
+use table::{Audited, Operation, Scope};
+use target::Target;
 
 /// Rows in a page by default, and at most.
 const PAGE: usize = 50;
 const MAX_PAGE: usize = 1_000;
+/// Longest text of a search, id or position, in bytes.
+const MAX_KEY: usize = 2_048;
 
 /// Who runs an operation.
 pub(crate) struct Administrator {
@@ -55,6 +59,13 @@ struct Nothing {}
 /// Decodes the arguments of an operation.
 pub(crate) fn arguments<T: DeserializeOwned>(value: Value) -> Result<T> {
     serde_json::from_value(value).map_err(|error| Code::Invalid.because(error))
+}
+
+/// Checks the length of the arguments that can become keys of the store. The `text` of a change is a message.
+fn check_keys(arguments: &Value, is_change: bool) -> Result<()> {
+    let names = ["after", "id", "device"].into_iter().chain((!is_change).then_some("text"));
+    let mut long = names.filter(|name| arguments[name].as_str().is_some_and(|text| text.len() > MAX_KEY));
+    long.next().map_or(Ok(()), |name| Err(Error::field(name, format_args!("exceeds {MAX_KEY} bytes"))))
 }
 
 fn page_size(limit: Option<usize>) -> Result<usize> {
@@ -127,6 +138,16 @@ impl Call {
     }
 }
 
+/// Checks the arguments and the app of an operation. The future carries it out.
+fn prepare(operation: &Operation, call: Call, arguments: Value) -> Result<BoxFuture<'static, Result>> {
+    check_keys(&arguments, operation.is_change())?;
+    if operation.scope == Scope::App {
+        call.hub.why_not_ready().map_or(Ok(()), |why| Err(Code::Busy.because(why)))?;
+        call.settings()?;
+    }
+    (operation.prepare)(call, arguments)
+}
+
 impl Console {
     /// Runs an operation for a command, which may do everything.
     ///
@@ -145,32 +166,29 @@ impl Console {
             serde_json::from_value(named).map_err(|_| Error::field("app", "must be a text"))?;
         let app = self.app_of(&by.role, operation.scope, named)?;
         let is_foreign = matches!(&by.role, Role::App(own) if app.as_ref().is_some_and(|app| app != own));
-        let is_allowed = operation.admits(&by) && !is_foreign;
-        let action = Action {
+        let is_change = operation.is_change();
+        let (target, actor) = (Target::of(&arguments), by.actor.clone());
+        let mut action = Action {
             action: name.into(),
             app: app.clone().filter(|_| !is_foreign),
-            target: target::of(&arguments, is_allowed && operation.audited == Audited::Change),
-            is_change: matches!(operation.audited, Audited::Change | Audited::Itself),
+            target: target.short(),
+            is_change,
         };
-        let (this, actor) = (self.clone(), by.actor.clone());
-        let call = Call { console: self.clone(), by, app };
-        let work = async move {
-            if !is_allowed {
-                return Err(Code::Forbidden.because("the role of this login does not allow this"));
-            }
-            if operation.scope == Scope::App {
-                if let Some(why) = call.hub.why_not_ready() {
-                    return Err(Code::Busy.because(why));
-                }
-                call.settings()?;
-            }
-            (operation.run)(call, arguments).await
+        let prepared = if is_foreign || !operation.admits(&by) {
+            Err(Code::Forbidden.because("the role of this login does not allow this"))
+        } else {
+            prepare(operation, Call { console: self.clone(), by, app }, arguments)
         };
+        let prepared = prepared.and_then(|work| {
+            action.target = target.whole(is_change)?;
+            Ok(work)
+        });
+        let audit = self.audit.clone();
         let done = tokio::spawn(async move {
-            if is_allowed && matches!(operation.audited, Audited::No | Audited::Itself) {
-                work.await
-            } else {
-                this.audit.record(&actor, action, work).await
+            match prepared {
+                Ok(work) if matches!(operation.audited, Audited::No | Audited::Itself) => work.await,
+                Ok(work) => audit.record(&actor, action, work).await,
+                Err(error) => audit.record(&actor, action, async { Err(error) }).await,
             }
         });
         match done.await {

@@ -50,10 +50,15 @@ pub(super) struct Operation {
     who: Who,
     pub scope: Scope,
     pub audited: Audited,
-    pub run: fn(Call, Value) -> BoxFuture<'static, Result>,
+    /// Decodes the arguments. The future carries the operation out.
+    pub prepare: fn(Call, Value) -> Result<BoxFuture<'static, Result>>,
 }
 
 impl Operation {
+    pub const fn is_change(&self) -> bool {
+        matches!(self.audited, Audited::Change | Audited::Itself)
+    }
+
     pub fn admits(&self, by: &Administrator) -> bool {
         match self.who {
             Who::Anybody => true,
@@ -72,7 +77,10 @@ macro_rules! operations {
             who: Who::$who,
             scope: Scope::$scope,
             audited: Audited::$audited,
-            run: |call, given| async move { $function(&call, arguments(given)?).await }.boxed(),
+            prepare: |call, given| {
+                let given = arguments(given)?;
+                Ok(async move { $function(&call, given).await }.boxed())
+            },
         }),*];
     };
 }
@@ -123,7 +131,7 @@ operations! {
     "events.retry": Manager, App, Change, webhooks::retry;
     "events.discard": Manager, App, Change, webhooks::discard;
     "api.list": Manager, Node, No, calls::list;
-    "api.call": Manager, App, Change, calls::call;
+    "api.call": Manager, App, Itself, calls::call;
 }
 
 pub(super) fn find(name: &str) -> Option<&'static Operation> {

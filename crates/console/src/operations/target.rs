@@ -1,50 +1,96 @@
 //! What the audit log says about the arguments of an operation: only those that are ids, and the names of settings.
+//!
+//! Invariant: the target of an operation that runs is never cut, so that no further argument can push an id out of it.
 
-use hongyan_core::model::MAX_ID;
+use crate::error::{Error, Result};
+use hongyan_config::app_settings::AppSetting;
 use hongyan_support::text::shorten;
 use serde_json::Value;
 
 /// The arguments of operations that are ids.
-const IDS: [&str; 13] = [
-    "user", "users", "device", "group", "from", "to", "id", "key", "webhook", "path", "role", "state",
-    "seconds",
-];
-/// The parameters of the server API that are ids.
-const PARAMETERS: [&str; 7] =
-    ["userId", "fromUserId", "toUserId", "groupId", "toGroupId", "chatroomId", "targetId"];
-/// Longest target in characters: of a change, which has at most 1,000 ids, and of anything else.
+const IDS: [&str; 12] =
+    ["user", "users", "device", "group", "from", "to", "id", "key", "webhook", "role", "state", "seconds"];
+/// Longest target in bytes: of a change, which has at most 1,000 ids, and of anything else.
 const MAX_CHANGE: usize = 70_000;
-const MAX_OTHER: usize = 300;
+const MAX_OTHER: usize = 1_000;
+/// Characters that are kept of the target of an operation that is refused.
+const MAX_REFUSED: usize = 300;
+/// Length of the secret of a link or login.
+const SECRET: usize = 64;
+
+/// The names and values of ids.
+pub(super) struct Target(Vec<(String, String)>);
 
 fn text(value: &Value) -> String {
     match value {
-        Value::String(id) => shorten(id, MAX_ID),
-        Value::Number(number) => number.to_string(),
+        Value::String(id) => id.clone(),
+        Value::Number(_) | Value::Bool(_) => value.to_string(),
         Value::Array(list) => list.iter().map(text).collect::<Vec<_>>().join(","),
         Value::Object(row) => row.get("id").map(text).unwrap_or_default(),
-        Value::Null | Value::Bool(_) => String::new(),
+        Value::Null => String::new(),
     }
 }
 
-/// A text such as `user=ann group=club`.
-pub(super) fn of(arguments: &Value, is_change: bool) -> String {
-    let mut fields: Vec<_> = IDS.iter().map(|name| (*name, text(&arguments[name]))).collect();
-    if arguments["role"].is_string() {
-        fields.push(("name", text(&arguments["name"])));
+impl Target {
+    /// The target of an operation.
+    pub fn of(arguments: &Value) -> Self {
+        let mut fields: Vec<_> =
+            IDS.iter().map(|name| ((*name).to_owned(), text(&arguments[name]))).collect();
+        // Somebody may revoke a link by its secret instead of its id.
+        fields.retain(|(name, id)| {
+            name != "id" || !id.as_bytes().windows(SECRET).any(|part| part.iter().all(u8::is_ascii_hexdigit))
+        });
+        if arguments["role"].is_string() {
+            fields.push(("name".into(), text(&arguments["name"])));
+        }
+        if let Some(settings) = arguments["settings"].as_object() {
+            let known = settings.keys().filter(|name| AppSetting::find(name).is_ok());
+            fields.push(("settings".into(), text(&known.cloned().collect())));
+        }
+        Self(fields)
     }
-    if let Some(settings) = arguments["settings"].as_object() {
-        fields.push(("settings", text(&settings.keys().cloned().collect())));
+
+    /// The target of a call of the server API. `parameters` is a JSON object.
+    pub fn of_call(path: &str, parameters: &Value) -> Self {
+        let mut target = Self(vec![("path".into(), path.into())]);
+        target.add_parameters(parameters);
+        target
     }
-    let body: Value =
-        arguments["json"].as_str().and_then(|json| serde_json::from_str(json).ok()).unwrap_or_default();
-    for name in PARAMETERS {
-        let given = arguments["parameters"].as_array().into_iter().flatten().filter(|pair| pair[0] == name);
-        fields
-            .push((name, text(&given.map(|pair| pair[1].clone()).chain(body.get(name).cloned()).collect())));
+
+    /// Adds the parameters whose names end in `id` or `ids`, in any case and at any depth. Contents are left out.
+    fn add_parameters(&mut self, parameters: &Value) {
+        parameters.as_array().into_iter().flatten().for_each(|element| self.add_parameters(element));
+        for (name, value) in parameters.as_object().into_iter().flatten() {
+            let plain = name.split('[').next().unwrap_or_default().to_lowercase();
+            if plain.ends_with("id") || plain.ends_with("ids") {
+                self.0.push((name.clone(), text(value)));
+            } else if plain == "group" {
+                // `group/sync` has the ids of groups as keys, and their names as values.
+                let keys = value.as_object().into_iter().flat_map(|groups| groups.keys().map(String::as_str));
+                let ids = name.split(['[', ']']).nth(1).into_iter().chain(keys);
+                self.0.push(("group".into(), text(&ids.collect())));
+            } else if !plain.contains("content") {
+                self.add_parameters(value);
+            }
+        }
     }
-    let fields: Vec<_> =
-        fields.iter().filter(|(_, ids)| !ids.is_empty()).map(|(name, ids)| format!("{name}={ids}")).collect();
-    shorten(&fields.join(" "), if is_change { MAX_CHANGE } else { MAX_OTHER })
+
+    fn joined(&self) -> String {
+        let fields = self.0.iter().filter(|(_, ids)| !ids.is_empty());
+        fields.map(|(name, ids)| format!("{name}={ids}")).collect::<Vec<_>>().join(" ")
+    }
+
+    /// A text such as `user=ann group=club`.
+    pub fn whole(&self, is_change: bool) -> Result<String> {
+        let max = if is_change { MAX_CHANGE } else { MAX_OTHER };
+        let text = Some(self.joined()).filter(|text| text.len() <= max);
+        text.ok_or_else(|| Error::field("the ids", format_args!("exceed {max} bytes together")))
+    }
+
+    /// Its beginning, for an operation that does not run.
+    pub fn short(&self) -> String {
+        shorten(&self.joined(), MAX_REFUSED)
+    }
 }
 
 #[cfg(test)]
@@ -53,21 +99,43 @@ mod tests {
     use serde_json::json;
 
     #[test]
-    fn a_target_has_ids_but_no_texts_or_values() {
+    fn a_target_has_ids_but_no_texts_values_or_secrets() {
         for (arguments, expected) in [
             (json!({ "from": "hr", "to": ["ann", "bo"], "text": "secret" }), "from=hr to=ann,bo"),
             (json!({ "users": [{ "id": "ann", "name": "secret" }] }), "users=ann"),
             (json!({ "group": "club", "name": "secret" }), "group=club"),
             (json!({ "role": "read", "name": "Ann" }), "role=read name=Ann"),
-            (json!({ "settings": { "webhooks.messages": "secret" } }), "settings=webhooks.messages"),
             (
-                json!({ "path": "a/b", "parameters": [["userId", "a"], ["content", "secret"], ["userId", "b"]] }),
-                "path=a/b userId=a,b",
+                json!({ "settings": { "webhooks.messages": "secret", "secret": "" } }),
+                "settings=webhooks.messages",
             ),
-            (json!({ "json": r#"{"groupId":"club","content":"secret"}"# }), "groupId=club"),
+            (json!({ "id": format!("https://example.com/console/#link={}", "5e".repeat(32)) }), ""),
             (json!({ "text": "secret", "words": ["secret"] }), ""),
         ] {
-            assert_eq!(of(&arguments, true), expected);
+            assert_eq!(Target::of(&arguments).whole(true).unwrap(), expected);
         }
+    }
+
+    #[test]
+    fn the_ids_of_a_call_are_found_in_every_spelling() {
+        for (parameters, expected) in [
+            (json!({ "userId[]": ["a", "b"], "content": "secret" }), "userId[]=a,b"),
+            (json!({ "fromuserid": 7, "audience": { "userid": ["a"] } }), "userid=a fromuserid=7"),
+            (json!({ "msgUID": "M", "content": { "orderId": "secret" } }), "msgUID=M"),
+            (json!({ "group[club]": ["secret"] }), "group=club"),
+            (json!({ "group": { "club": "secret" } }), "group=club"),
+        ] {
+            assert_eq!(
+                Target::of_call("a/b", &parameters).whole(true).unwrap(),
+                format!("path=a/b {expected}")
+            );
+        }
+    }
+
+    #[test]
+    fn further_arguments_cannot_hide_an_id() {
+        let target = Target::of(&json!({ "users": vec!["decoy"; 500], "id": "real" }));
+        assert!(target.whole(false).is_err());
+        assert!(target.whole(true).unwrap().ends_with("id=real"));
     }
 }

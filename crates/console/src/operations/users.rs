@@ -1,10 +1,13 @@
 //! Users: lists, invitations, and the ways to end their access.
 
 use super::{Call, check_length, end_millis, groups, page_size};
-use crate::error::{Code, Error, Result};
+use crate::{
+    error::{Code, Error, Result},
+    why::Presence,
+};
 use futures_util::future::join_all;
 use hongyan_api::users::export::{self, NotExported, Place};
-use hongyan_config::BaseUrl;
+use hongyan_config::{BaseUrl, console::Role};
 use hongyan_core::{
     account::Account,
     log::{FactKey, FactValue, Table},
@@ -73,6 +76,20 @@ impl Call {
     pub(super) async fn user_json(&self, user: &UserKey) -> Result {
         let (user, now) = (user.clone(), self.hub.now());
         Ok(self.hub.read(move |view| describe(view, &user, now)).await?)
+    }
+
+    /// What the nodes remember of a user.
+    pub(super) async fn presence(&self, user: &UserKey) -> Presence {
+        let mut presence = self.why.presence(user).await;
+        for refusal in presence.refusals.iter_mut().filter(|_| self.by.role == Role::Read) {
+            // The reason of a back end can quote the message.
+            if refusal["reason"].as_str().is_some_and(|reason| reason.starts_with("not_allowed:")) {
+                refusal["reason"] =
+                    "not_allowed: a rule or the back end has refused it. This role does not see the details"
+                        .into();
+            }
+        }
+        presence
     }
 
     /// The result of a change.
@@ -182,7 +199,7 @@ pub(super) async fn show(call: &Call, Which { user }: Which) -> Result {
     let devices: Vec<_> = call.parts.sign_in.devices(&user).await?.into_iter().map(device).collect();
     let push: Vec<_> =
         call.parts.push.services_of(&user).await?.into_iter().map(hongyan_push::Service::word).collect();
-    let presence = call.why.presence(&user).await;
+    let presence = call.presence(&user).await;
     Ok(json!({
         "user": call.user_json(&user).await?,
         "tokensFrom": account.valid_from.map(Timestamp::millis),

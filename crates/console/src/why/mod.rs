@@ -6,6 +6,7 @@ mod reads;
 mod report;
 
 pub(crate) use reads::find;
+pub(crate) use report::Presence;
 
 use crate::{Parts, history::History};
 use futures_util::future::join_all;

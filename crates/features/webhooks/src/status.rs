@@ -14,6 +14,7 @@ use axum::{
     routing::{get, post},
 };
 use hongyan_config::webhooks::Hook;
+use hongyan_core::log::MAX_RECORD_NAME;
 use serde::{Deserialize, Serialize};
 use std::{collections::BTreeMap, sync::Arc};
 
@@ -160,6 +161,10 @@ async fn list(
     State(webhooks): State<Arc<Webhooks>>,
     Query(after): Query<After>,
 ) -> Result<Json<Listing>, Refusal> {
+    let is_too_long = [&after.app, &after.id].into_iter().flatten().any(|text| text.len() > MAX_RECORD_NAME);
+    if is_too_long {
+        return Err((StatusCode::BAD_REQUEST, "app and id are not those of an event\n".into()));
+    }
     let set_aside = webhooks.list(after.app.zip(after.id), PAGE).await;
     let set_aside = set_aside.map_err(|error| (StatusCode::INTERNAL_SERVER_ERROR, format!("{error}\n")))?;
     Ok(Json(Listing { webhooks: webhooks.status(), more: set_aside.len() == PAGE, set_aside }))

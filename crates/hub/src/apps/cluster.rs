@@ -43,6 +43,9 @@ pub enum Change {
         /// All settings except the secret and `disabled`.
         settings: Option<Box<config::App>>,
     },
+    /// Stores the app with the settings in which this one differs. See [`ClusterApps::edit`].
+    #[serde(skip)]
+    Edit(Box<config::App>),
     /// Replaces the secret.
     Rotate {
         /// The new secret.
@@ -225,14 +228,7 @@ impl ClusterApps {
             let (old, _) = self.all().into_iter().find(|(app, _)| app.key == key).context(UNKNOWN)?;
             let mut new = old.clone();
             edit(&mut new)?;
-            let has_settings =
-                config::App { name: old.name.clone(), disabled: old.disabled, ..new.clone() } != old;
-            let update = Change::Update {
-                name: (new.name != old.name).then(|| new.name.clone()),
-                disabled: (new.disabled != old.disabled).then_some(new.disabled),
-                settings: has_settings.then(|| Box::new(new.clone())),
-            };
-            Ok((new != old).then_some(update))
+            Ok((new != old).then(|| Change::Edit(Box::new(new))))
         };
         self.store(key, change).await
     }
@@ -284,6 +280,11 @@ impl ClusterApps {
             Change::Update { name, disabled, settings } => {
                 let mut stored = current()?;
                 stored.update(name, disabled, settings.map(|settings| *settings), now);
+                stored
+            }
+            Change::Edit(app) => {
+                let mut stored = current()?;
+                stored.edit(*app, now);
                 stored
             }
             Change::Rotate { secret, overlap } => {

@@ -48,6 +48,7 @@ impl Stored {
             let config::App { key, secret, disabled, .. } = std::mem::take(&mut self.app);
             self.app = config::App { key, secret, disabled, ..settings };
             touch(&mut history.settings, now);
+            history.single.clear();
         }
         if let Some(name) = name {
             self.app.name = name;
@@ -57,6 +58,14 @@ impl Stored {
             self.app.disabled = disabled;
             touch(&mut history.disabled, now);
         }
+    }
+
+    /// Takes the values of `app` that differ. Unlike [`Self::update`], it does not replace what another node has changed meanwhile.
+    pub fn edit(&mut self, app: config::App, now: Timestamp) {
+        let name = (app.name != self.app.name).then(|| app.name.clone());
+        self.update(name, (app.disabled != self.app.disabled).then_some(app.disabled), None, now);
+        self.history.get_or_insert_default().touch_settings(&self.app, &app, now);
+        self.app = app;
     }
 
     /// Replaces the secret. The earlier ones stay valid for at most `overlap` seconds.

@@ -6,10 +6,14 @@
 
 use super::stored::Stored;
 use base64::{Engine as _, engine::general_purpose::STANDARD};
-use hongyan_config as config;
+use hongyan_config::{
+    self as config,
+    app_settings::{AppSetting, SETTINGS},
+};
 use hongyan_core::model::Timestamp;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
+use std::collections::BTreeMap;
 
 /// Ended secrets that an app remembers.
 const MAX_ENDED: usize = 32;
@@ -20,6 +24,9 @@ const MAX_ENDED: usize = 32;
 pub struct History {
     pub name: Timestamp,
     pub settings: Timestamp,
+    /// When each setting was last changed, if they differ. Earlier releases know only `settings`, the latest of these times.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub single: BTreeMap<String, Timestamp>,
     pub disabled: Timestamp,
     pub secret: Timestamp,
     /// Hashes of the latest secrets that have ended.
@@ -29,7 +36,33 @@ pub struct History {
 impl History {
     /// All parts were set at this time.
     pub const fn at(time: Timestamp) -> Self {
-        Self { name: time, settings: time, disabled: time, secret: time, ended: Vec::new() }
+        Self {
+            name: time,
+            settings: time,
+            single: BTreeMap::new(),
+            disabled: time,
+            secret: time,
+            ended: Vec::new(),
+        }
+    }
+
+    fn of_setting(&self, setting: &AppSetting) -> Timestamp {
+        self.single.get(setting.name).copied().unwrap_or(self.settings)
+    }
+
+    /// Records a change of the settings that differ between two states of an app.
+    pub fn touch_settings(&mut self, old: &config::App, new: &config::App, now: Timestamp) {
+        let times: Vec<_> = single_settings().map(|setting| (setting, self.of_setting(setting))).collect();
+        let is_changed = |setting: &AppSetting| {
+            setting.get(old) != setting.get(new) || is_guarded(old, setting) != is_guarded(new, setting)
+        };
+        if times.iter().any(|(setting, _)| is_changed(setting)) {
+            touch(&mut self.settings, now);
+            let time = |(setting, at): (&AppSetting, _)| {
+                (setting.name.to_owned(), if is_changed(setting) { self.settings } else { at })
+            };
+            self.single = times.into_iter().map(time).collect();
+        }
     }
 
     /// Records that a secret has ended.
@@ -42,6 +75,34 @@ impl History {
 /// Records a change of a part. It is later than the previous one, whatever the clock says.
 pub(super) fn touch(changed: &mut Timestamp, now: Timestamp) {
     *changed = now.max(changed.plus(1));
+}
+
+/// The settings that are merged one by one. Whether a webhook is guarded belongs to its URL.
+fn single_settings() -> impl Iterator<Item = &'static AppSetting> {
+    SETTINGS.iter().filter(|setting| !matches!(setting.name, "name" | "disabled" | "webhooks.guarded"))
+}
+
+fn is_guarded(app: &config::App, setting: &AppSetting) -> bool {
+    setting.webhook().is_some_and(|hook| app.webhooks.guarded.contains(&hook))
+}
+
+/// Gives `app` each setting from the version that has changed it last. Returns the times of these changes.
+fn merge_settings(
+    app: &mut config::App,
+    versions: &[(History, Stored)],
+) -> Option<BTreeMap<String, Timestamp>> {
+    let mut times = BTreeMap::new();
+    if versions.iter().all(|(history, _)| history.single.is_empty()) {
+        return Some(times);
+    }
+    for setting in single_settings() {
+        let (history, latest) = versions.iter().max_by_key(|(history, _)| history.of_setting(setting))?;
+        setting.set(app, setting.get(&latest.app)).ok()?;
+        app.webhooks.guarded.retain(|hook| setting.webhook() != Some(*hook));
+        app.webhooks.guarded.extend(setting.webhook().filter(|_| is_guarded(&latest.app, setting)));
+        times.insert(setting.name.to_owned(), history.of_setting(setting));
+    }
+    Some(times)
 }
 
 fn hash(secret: &str) -> String {
@@ -77,7 +138,7 @@ pub(super) fn merge(
             *until = if has_ended { Timestamp::ZERO } else { ends.fold(*until, Timestamp::min) };
         }
     }
-    let app = config::App {
+    let mut app = config::App {
         name: name.1.app.name.clone(),
         disabled: disabled.1.app.disabled,
         secret: secret.1.app.secret.clone(),
@@ -86,6 +147,7 @@ pub(super) fn merge(
     let history = History {
         name: name.0.name,
         settings: settings.0.settings,
+        single: merge_settings(&mut app, &versions)?,
         disabled: disabled.0.disabled,
         ..secret.0.clone()
     };
@@ -136,6 +198,33 @@ mod tests {
         let app = merged(first, &renamed(shop(), 20));
         assert_eq!(secrets(&app), ["second"]);
         assert!(app.app.disabled && app.app.name == "Store" && app.app.webhooks == settings.webhooks);
+    }
+
+    fn edited(mut stored: Stored, at: u64, edit: impl FnOnce(&mut config::App)) -> Stored {
+        let mut app = stored.app.clone();
+        edit(&mut app);
+        stored.edit(app, second(at));
+        stored
+    }
+
+    #[test]
+    fn changes_of_different_settings_are_all_kept_and_a_guard_stays_with_its_url() {
+        let first = edited(shop(), 10, |app| {
+            app.oidc.allow = vec!["groups=staff".into()];
+            app.webhooks.rooms = "https://example.com/".into();
+            app.webhooks.guarded.insert(config::webhooks::Hook::Rooms);
+        });
+        let later = edited(shop(), 20, |app| app.profile.name = true);
+        let both = merged(first.clone(), &later);
+        assert_eq!(both.app, config::App { profile: later.app.profile, ..first.app.clone() });
+        // The result has the times of both, so it also wins against a third change in between.
+        let third = edited(shop(), 15, |app| app.profile.portrait = true);
+        let all = merged(third, &both).app;
+        assert_eq!((all.profile.name, all.profile.portrait, all.oidc), (true, true, first.app.oidc.clone()));
+
+        let mut replaced = shop();
+        replaced.update(None, None, Some(config::App::default()), second(20));
+        assert_eq!(merged(first, &replaced).app, shop().app);
     }
 
     #[test]
