@@ -50,7 +50,7 @@ pub(super) enum Command {
         #[command(flatten)]
         which: Which,
         /// How long, such as 30m, 12h or 7d [default: until unban]
-        #[arg(long = "for", value_name = "TIME", value_parser = app::seconds)]
+        #[arg(long = "for", value_name = "TIME", value_parser = with_unit)]
         seconds: Option<u64>,
     },
     /// End the user's ban
@@ -94,6 +94,15 @@ pub(super) enum Command {
     },
 }
 
+/// Parses a duration. A bare number could mean days as well as seconds.
+fn with_unit(text: &str) -> Result<u64, &'static str> {
+    if text.ends_with(|c: char| c.is_ascii_digit()) {
+        Err("needs the unit s, m, h or d")
+    } else {
+        app::seconds(text)
+    }
+}
+
 fn state(user: &Value) -> String {
     let flag = |field: &str, word: &str| (user[field] == true).then(|| word.to_owned());
     let all = [
@@ -125,7 +134,7 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
             which,
             "users.remove",
             json!({ "force": force }),
-            Some(" The messages are kept. To undo this, run: hongyan user restore"),
+            Some(" The messages are kept. The command `user restore` undoes this."),
         ),
         Command::Restore(which) => {
             (which, "users.restore", json!({}), Some(" Earlier tokens and invitations stay invalid."))
@@ -133,6 +142,10 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     };
     (arguments["app"], arguments["user"]) = (json!(which.app), json!(which.user));
     let result = operator::run(config, name, &arguments)?;
+    let away: Vec<_> = rows(&result["unreachable"]).iter().map(text).collect();
+    if note.is_some() && !away.is_empty() {
+        eprintln!("Warning: these nodes get the change only when they are linked again: {}", away.join(", "));
+    }
     which.form.one(&result, || match note {
         Some(note) => {
             format!("The user {} is {}.{note}", text(&result["user"]["id"]), state(&result["user"]))

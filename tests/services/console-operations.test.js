@@ -49,10 +49,11 @@ test('a list of invitations has a link or an error for each row', async () => {
   await backend.token('gone');
   await call('users.remove', { user: 'gone' });
   const good = Array.from({ length: 30 }, (_, n) => ({ id: `new${n}`, name: `新人 ${n}` }));
-  const bad = [{ id: '' }, { id: 'x'.repeat(200) }, { id: 'long', name: '雁'.repeat(43) }, { id: 'broken', name: 'a\nb' }, { id: 'gone' }];
-  const { invitations, expires } = await call('users.invite', { users: [...bad, { id: 'known' }, { id: 'plain' }, ...good] });
-  assert.deepEqual(invitations.slice(0, 5).map(({ link, error }) => link ?? error.code), ['invalid', 'invalid', 'invalid', 'invalid', 'conflict']);
-  const expected = [['known', 'Old Name', false], ['plain', 'plain', true], ...good.map(({ id, name }) => [id, name, true])];
+  const bad = [{ id: '' }, { id: 'x'.repeat(200) }, { id: 'long', name: '雁'.repeat(43) }, { id: 'broken', name: 'a\nb' }, { id: 'gone' }, { id: 'known', name: 'Impostor' }];
+  const { invitations, expires } = await call('users.invite', { users: [...bad, { id: 'plain' }, { id: 'plain', name: 'Another' }, ...good] });
+  assert.deepEqual(invitations.filter(({ link }) => !link).map(({ error }) => error.code), [...Array(4).fill('invalid'), 'conflict', 'user_exists', 'invalid']);
+  assert.equal((await call('users.show', { user: 'known' })).user.name, 'Old Name');
+  const expected = [['known', 'Old Name', false], ['plain', 'plain', true], ['plain', 'Another', false], ...good.map(({ id, name }) => [id, name, true])];
   assert.deepEqual(invitations.slice(5).map(({ id, name, isNew }) => [id, name, isNew]), expected);
   assert.equal(Math.round((expires - Date.now()) / 86_400_000), 7);
   await fails('users.show', { user: 'long' }, 'unknown_user');
@@ -62,7 +63,7 @@ test('a list of invitations has a link or an error for each row', async () => {
   const { userId, token } = await accept(west, link);
   assert.deepEqual([userId, await admission(west, token)], ['new29', 'welcome']);
 
-  const elsewhere = await call('users.invite', { users: [{ id: 'known', name: 'New Name' }], url: 'https://example.com/im/' });
+  const elsewhere = await call('users.invite', { users: [{ id: 'known', name: 'New Name' }], existing: true, url: 'https://example.com/im/' });
   assert.match(elsewhere.invitations[0].link, /^https:\/\/example.com\/im\/#invite=/);
   assert.equal((await call('users.show', { user: 'known' })).user.name, 'New Name');
   for (const fields of [{ users: [] }, { users: Array(501).fill({ id: 'a' }) }, { users: good, expires: 91 * 86_400 }, { users: good, url: 'javascript:alert(1)' }]) {

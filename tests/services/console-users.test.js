@@ -159,14 +159,14 @@ describe('users', () => {
     await vendor.live;
 
     assert.equal((await user('remove', 'gus')).user.isRemoved, true);
-    for (const one of sessions) assert.equal(await one.ended(), 'banned');
+    for (const one of sessions) assert.equal(await one.ended(), 'token_expired');
     await soon(async () => assert.deepEqual((await user('show', 'gus')).sessions, []));
     await backend.call('user/unblock', { userId: 'gus' });
     await backend.call('user/reactivate', { userId: 'gus' });
     await user('unban', 'gus');
-    for (const token of tokens) await expectAdmission(token, 'banned');
+    for (const token of tokens) await expectAdmission(token, 'token_expired');
     for (const node of [east, west]) {
-      for (const token of tokens) assert.equal((await send(`${node.url}/v1/uploads/token`, { headers: { authorization: `Bearer ${token}` } })).status, 403);
+      for (const token of tokens) assert.equal((await send(`${node.url}/v1/uploads/token`, { headers: { authorization: `Bearer ${token}` } })).status, 401);
       assert.equal((await accept(node, unused)).code, 'deactivated');
       assert.equal((await signIn(node)).code, 'deactivated');
       await node.backend.refused('user/getToken', { userId: 'gus', name: 'gus' }, /removed by an operator/);
@@ -374,9 +374,9 @@ describe('a node that has missed a removal', () => {
     const token = await backend.token('kim');
     await expectAdmission(token, 'welcome');
     await west.kill();
-    await user('remove', 'kim');
+    await soon(async () => assert.deepEqual((await user('remove', 'kim')).unreachable, ['west']));
     await west.start();
-    assert.equal(await admission(west, token), 'banned');
+    assert.equal(await admission(west, token), 'token_expired');
     await site.settled();
   });
 
@@ -389,7 +389,7 @@ describe('a node that has missed a removal', () => {
     const meanwhile = await west.backend.token('lu');
     sessions.push(await session(t, west, meanwhile));
     site.isCut = false;
-    assert.deepEqual(await Promise.all(sessions.map((one) => one.ended())), ['banned', 'token_expired', 'token_expired', 'banned']);
+    assert.deepEqual(await Promise.all(sessions.map((one) => one.ended())), ['token_expired', 'token_expired', 'token_expired', 'banned']);
     await expectAdmission(meanwhile, 'banned');
     await user('restore', 'lu');
     for (const token of [meanwhile, ...Object.values(tokens)]) await expectAdmission(token, 'token_expired');

@@ -35,6 +35,8 @@ pub enum Code {
     NotFound,
     /// The current state does not allow it.
     Conflict,
+    /// The id of an invited person belongs to a user already.
+    UserExists,
     /// The address guard refuses the URL of a webhook.
     AddressRefused,
     /// The login makes too many requests.
@@ -71,7 +73,7 @@ impl Code {
             | Self::UnknownGroup
             | Self::UnknownMessage
             | Self::NotFound => StatusCode::NOT_FOUND,
-            Self::Conflict | Self::Outdated => StatusCode::CONFLICT,
+            Self::Conflict | Self::UserExists | Self::Outdated => StatusCode::CONFLICT,
             Self::TooMany => StatusCode::TOO_MANY_REQUESTS,
             Self::Busy => StatusCode::SERVICE_UNAVAILABLE,
             Self::Failed => StatusCode::INTERNAL_SERVER_ERROR,

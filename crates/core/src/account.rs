@@ -103,6 +103,8 @@ pub fn denies_token(
     let account = Account::read(view, user)?;
     match account.denies(now) {
         None => Ok(account.is_revoked(view, issued)?.then_some(Denied::Revoked)),
+        // After a ban, a client keeps its token and waits. This token never works again.
+        Some(Denied::Removed) if account.is_revoked(view, issued)? => Ok(Some(Denied::Revoked)),
         denied => Ok(denied),
     }
 }

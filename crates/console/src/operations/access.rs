@@ -42,6 +42,7 @@ pub(super) async fn session(call: &Call, _: Nothing) -> Result {
         "version": env!("CARGO_PKG_VERSION"),
         "address": call.address().as_str(),
         "isAddressConfigured": BaseUrl::configured(&call.parts.config).is_some(),
+        "canFindUsers": call.parts.config.user_search_on(),
         "consoleAddress": console_address(call),
         "apps": apps.await?,
     }))
@@ -150,9 +151,8 @@ pub(super) async fn note(call: &Call, Note { action, target, is_change, admits }
         if let Some(user) = user
             && call.user_json(&user).await?["isRemoved"] == true
         {
-            return Err(
-                Code::Conflict.because("the user is removed. To undo that, run: hongyan user restore")
-            );
+            return Err(Code::Conflict
+                .because("the user is removed. To undo that, run: hongyan user restore --user ID"));
         }
         Ok(json!({}))
     };

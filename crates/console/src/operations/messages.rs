@@ -210,6 +210,9 @@ impl Call {
 
 pub(super) async fn why(call: &Call, key: Key) -> Result {
     let (item, message) = call.message(&key).await?;
+    if let Some(member) = &key.user {
+        call.known_user(member).await?;
+    }
     let receiver = key.user.as_deref().or(message.kind.is_between_two().then_some(&*message.to));
     let receiver = receiver.map(|id| call.id("user", id)).transpose()?;
     let mut report = call.why.timeline(&item, call.key(), receiver.clone()).await?;

@@ -5,6 +5,7 @@ mod apps;
 mod calls;
 mod cluster;
 mod groups;
+mod invitations;
 mod messages;
 mod table;
 mod target;

@@ -1,7 +1,8 @@
 //! The table of operations.
 
 use super::{
-    Administrator, Call, access, apps, arguments, calls, cluster, groups, messages, users, webhooks,
+    Administrator, Call, access, apps, arguments, calls, cluster, groups, invitations, messages, users,
+    webhooks,
 };
 use crate::error::Result;
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -97,7 +98,7 @@ operations! {
     "history": Observer, Node, No, cluster::history;
     "users.list": Anybody, App, Read, users::list;
     "users.show": Anybody, App, Read, users::show;
-    "users.invite": Manager, App, Change, users::invite;
+    "users.invite": Manager, App, Change, invitations::invite;
     "users.ban": Manager, App, Change, users::ban;
     "users.unban": Manager, App, Change, users::unban;
     "users.sign-out": Manager, App, Change, users::sign_out;

@@ -1,11 +1,10 @@
-//! Users: lists, invitations, and the ways to end their access.
+//! Users: lists, and the ways to end their access.
 
-use super::{Call, check_length, end_millis, groups, page_size};
+use super::{Call, end_millis, groups, page_size};
 use crate::{
     error::{Code, Error, Result},
     why::Presence,
 };
-use futures_util::future::join_all;
 use hongyan_api::users::export::{self, NotExported, Place};
 use hongyan_config::{BaseUrl, console::Role};
 use hongyan_core::{
@@ -16,21 +15,17 @@ use hongyan_core::{
     store::Result as StoreResult,
     text::fold,
 };
-use hongyan_signin::{Device, invitations};
+use hongyan_signin::Device;
 use serde::Deserialize;
 use serde_json::{Value, json};
-use std::sync::Arc;
 
-/// Invitations per operation, and their default validity in seconds.
-const MAX_INVITED: usize = 500;
-const INVITATION_TIME: u64 = 7 * 86_400;
 /// Groups that the page of a user lists.
 const GROUPS: usize = 200;
 /// Bans or removals that are looked at for one page.
 const ROWS: usize = 5_000;
 
 /// Whether the store has any trace of a user. Back ends need not register their users.
-fn is_known(view: View<'_>, user: &UserKey) -> StoreResult<bool> {
+pub(super) fn is_known(view: View<'_>, user: &UserKey) -> StoreResult<bool> {
     let (account, id) = (Account::read(view, user)?, UserId::of(user));
     Ok(read::profile(view, user)?.registered.is_some()
         || account.denies(Timestamp::ZERO).is_some()
@@ -92,9 +87,15 @@ impl Call {
         presence
     }
 
-    /// The result of a change.
+    /// The result of a change. The nodes in `unreachable` get it only when they are linked again.
     async fn changed(&self, user: &UserKey) -> Result {
-        Ok(json!({ "user": self.user_json(user).await? }))
+        let (known, linked) = (
+            self.hub.status().await.unwrap_or_default().backlog,
+            self.hub.linked().await.unwrap_or_default(),
+        );
+        let away = known.into_iter().filter(|(node, _)| !linked.contains(node));
+        let unreachable: Vec<_> = away.map(|(node, _)| self.parts.node_name(node)).collect();
+        Ok(json!({ "user": self.user_json(user).await?, "unreachable": unreachable }))
     }
 }
 
@@ -212,62 +213,6 @@ pub(super) async fn show(call: &Call, Which { user }: Which) -> Result {
         "moreGroups": has_more,
         "unreachable": presence.unreachable,
     }))
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-pub(super) struct Invitations {
-    users: Vec<Invited>,
-    expires: Option<u64>,
-    url: Option<String>,
-}
-
-#[derive(Deserialize)]
-#[serde(deny_unknown_fields)]
-struct Invited {
-    id: String,
-    name: Option<String>,
-}
-
-pub(super) async fn invite(call: &Call, Invitations { users, expires, url }: Invitations) -> Result {
-    check_length("users", &users, MAX_INVITED)?;
-    let seconds = Some(expires.unwrap_or(INVITATION_TIME))
-        .filter(|seconds| (1..=invitations::MAX_VALIDITY).contains(seconds));
-    let seconds = seconds.ok_or_else(|| Error::field("expires", "must be between 1 second and 90 days"))?;
-    let base = url.map_or_else(|| Some(call.address()), |url| BaseUrl::parse(&url));
-    let base = base.ok_or_else(|| Error::field("url", "must be a URL such as https://example.com/chat"))?;
-    let (app, _) = call.settings()?;
-    if app.disabled {
-        return Err(Code::Conflict.because("the app is disabled, so nodes refuse its invitations"));
-    }
-    let expires = call.hub.now().plus(seconds * 1_000_000);
-    let invite = async |invited: &Invited| match register(call, invited).await {
-        Ok((user, name, is_new)) => {
-            let link = invitations::link(base.as_str(), &app.secret, user, call.hub.now(), expires);
-            json!({ "id": invited.id, "name": name, "link": link, "isNew": is_new })
-        }
-        Err(error) => {
-            json!({ "id": invited.id, "name": invited.name.as_deref().unwrap_or_default(), "isNew": false, "error": error })
-        }
-    };
-    Ok(json!({ "invitations": join_all(users.iter().map(invite)).await, "expires": expires.millis() }))
-}
-
-/// Registers an invited user. Returns the user, the name, and whether the user is new.
-async fn register(call: &Call, Invited { id, name }: &Invited) -> Result<(UserKey, Arc<str>, bool)> {
-    let user = call.id("the id", id)?;
-    let name = name.as_deref().filter(|name| !name.is_empty());
-    name.map_or(Ok(()), invitations::check_name).map_err(|why| Error::field("the name", why))?;
-    let key = user.clone();
-    let (profile, account) =
-        call.hub.read(move |view| Ok((read::profile(view, &key)?, Account::read(view, &key)?))).await?;
-    if let Some(why) = account.denies(call.hub.now()) {
-        return Err(Code::Conflict.because(why));
-    }
-    let is_new = profile.registered.is_none();
-    let name: Option<Arc<str>> = name.or((is_new && profile.name.is_empty()).then_some(id)).map(Arc::from);
-    call.hub.register(&user, name.clone(), None).await?;
-    Ok((user, name.unwrap_or(profile.name), is_new))
 }
 
 #[derive(Deserialize)]
