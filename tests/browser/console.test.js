@@ -8,6 +8,7 @@ import { launch, newPage } from './support/browser.js';
 import { Admin, Demo } from './support/console.js';
 import { it } from './support/it.js';
 import { DESK, Person, PHONE } from './support/person.js';
+import { Server } from './support/server.js';
 
 describe('the console', () => {
   let demo;
@@ -80,12 +81,56 @@ describe('the console', () => {
     await admin.sees('This person was removed');
   });
 
+  it('a taken id gets a link only after a confirmation, and keeps its name', async () => {
+    await admin.open('Users');
+    await admin.press('Invite a person');
+    await admin.page.getByLabel('User ID').fill('p20');
+    await admin.page.getByLabel('Name (optional)').fill('Newcomer');
+    await admin.confirm('Invite a person', 'Create the link');
+    assert.doesNotMatch(await admin.page.content(), /#invite=/);
+    await admin.confirm('This ID belongs to Person 20 (p20)', 'Same person: create a link');
+    await admin.confirm('Invitation for Person 20 (p20)', 'Close');
+
+    const csv = await invite(['p21, Newcomer', 'p39', 'n1', 'n2'], '4 to invite');
+    assert.match(csv, /^"p21","Person 21","This ID belongs to Person 21",""/m);
+    await admin.sees('restore them first');
+    await admin.press('New links for the existing users');
+    await admin.confirm('New links for 1 existing user?', 'Create new links');
+    await admin.sees('3 invitations created');
+    await admin.press('Users');
+    await admin.confirm('Leave without the links?', 'Cancel');
+    assert.match(await admin.download('Download CSV'), /^"p21","Person 21","Existing user","http/m);
+
+    await openUser('Person 22');
+    await admin.press('New invitation');
+    await admin.page.getByRole('button', { name: 'Create the link' }).click();
+    await admin.page.getByRole('button', { name: 'Close' }).click();
+  });
+
+  it('it says so if people cannot find each other by name', async (t) => {
+    const server = await Server.start();
+    t.after(() => server.remove());
+    await server.stop();
+    server.env.HONGYAN_GROUPS_USER_SEARCH = 'false';
+    await server.up();
+    const newcomer = await Admin.login(server.command('console'));
+    await newcomer.sees('set groups.user_search = true');
+    await newcomer.press('Invite a list');
+    await newcomer.sees('One person on each line');
+    await newcomer.sees('set groups.user_search = true');
+    await newcomer.leave();
+  });
+
   it('it says why a message has not arrived', async () => {
+    await demo.server.api('user/blacklist/add', { userId: 'p13', blackUserId: 'p10' });
+    const blocked = { fromUserId: 'p10', toUserId: 'p13', objectName: 'RC:TxtMsg', content: '{"content":"Hi"}', verifyBlacklist: '1' };
+    await demo.server.api('message/private/publish', blocked);
     await demo.server.api('message/private/publish', { fromUserId: 'p10', toUserId: 'p11', objectName: 'RC:TxtMsg', content: '{"content":"Lunch?"}' });
     await admin.open('Messages');
     await admin.page.getByLabel('Sender').fill('p10');
     await admin.page.getByLabel('Receiver').fill('p11');
     await admin.press('Search');
+    await admin.sees('The receiver has blocked the sender.');
     await admin.press('Trace');
     await admin.sees('It waits, because the receiver is offline.');
     await admin.sees('eu-1 has accepted it');
@@ -153,8 +198,18 @@ describe('the console', () => {
     demo.type('cut us');
     await admin.open('Overview');
     await admin.sees('Nodes that work: 2 of 3.', 40_000);
-    await admin.sees('A node cannot be reached');
+    await admin.sees('A node cannot be reached: us-1');
     assert.match(await admin.page.locator('.map-node.bad').textContent(), /us-1.*Unreachable/);
+
+    await openUser('Person 14');
+    await admin.sees('No answer from us-1.');
+    assert.doesNotMatch(await admin.page.locator('main').textContent(), /offline/);
+    await admin.press('Remove');
+    await admin.confirm('Remove Person 14 (p14)?', 'Remove');
+    await admin.page.getByRole('dialog').getByText('There is no link to us-1. Sessions there continue').waitFor();
+    await admin.confirm('The change has not reached all nodes', 'Close');
+    await admin.open('Overview');
+    await admin.sees('A node cannot be reached');
     demo.type('join us');
     await admin.inspect('console-overview');
     await admin.sees('All nodes work.', 40_000);

@@ -12,6 +12,7 @@ import { parseRoute, routeAddress } from './model/route.js';
 import { closeDialogs } from './parts/dialog.js';
 import { button } from './parts/form.js';
 import { errorNote, heading, note } from './parts/layout.js';
+import { confirmLeaving, hasUnsavedLinks } from './parts/leave.js';
 import { firstRoute, routes } from './routes.js';
 import { entrance, shell } from './view/shell.js';
 import { finishSignIn, signInView } from './view/sign-in.js';
@@ -111,7 +112,7 @@ function createView(session, signal) {
       show();
     },
     refresh() {
-      if (!signal.aborted) show();
+      if (!signal.aborted) confirmLeaving(show);
     },
   };
 }
@@ -141,9 +142,15 @@ function followTheme() {
 }
 
 followTheme();
-addEventListener('hashchange', () => {
+addEventListener('hashchange', ({ oldURL }) => {
   closeDialogs();
-  show();
+  if (!hasUnsavedLinks()) {
+    show();
+    return;
+  }
+  // The browser has already changed the address. The new one stays in the history, one step back.
+  history.pushState(null, '', oldURL);
+  confirmLeaving(() => history.back());
 });
 login.addEventListener('expired', () => {
   closeDialogs();

@@ -31,6 +31,7 @@
  * @property {string} version
  * @property {string} address of the chat page
  * @property {boolean} isAddressConfigured
+ * @property {boolean} canFindUsers whether people can find each other by name
  * @property {string} [consoleAddress]
  * @property {{key: string, name: string, disabled: boolean, hasUsers: boolean}[]} apps
  */
@@ -113,9 +114,9 @@
  *   'push.test': {results: {service: string, device: string, accepted: boolean, gone: boolean, answer: string}[]},
  *   'groups.list': {groups: Group[], next?: unknown},
  *   'groups.show': {group: Group, isMuted: boolean, members: Member[], next?: unknown},
- *   'messages.find': {messages: Message[], next?: unknown, refusals: Refusal[], unreachable: string[]},
+ *   'messages.find': {messages: Message[], next?: unknown, isPartial: boolean, refusals: Refusal[], unreachable: string[]},
  *   'messages.why': Why,
- *   'messages.content': {content: string},
+ *   'messages.content': {content: string, edited?: number},
  *   'apps.show': {key: string, isStored: boolean, settings: Setting[], webhooks: Webhook[]},
  *   'apps.secrets': {secret: string, settings: Setting[]},
  *   'apps.create': {key: string, secret: string},

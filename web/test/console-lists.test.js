@@ -36,6 +36,13 @@ test('a title row names the columns', () => {
   assert.deepEqual(people('user, Ulla\nid, name'), ['user|Ulla', 'id|name']);
 });
 
+test('the titles of a staff list are known, and first and last names are joined', () => {
+  assert.deepEqual(people('Employee ID\tFull name\n7\tAnn Lee'), ['title', '7|Ann Lee']);
+  assert.deepEqual(people('员工编号\t员工姓名\n7\t张三'), ['title', '7|张三']);
+  assert.deepEqual(people('ID\tFirst name\tLast name\n7\tAnn\tLee\n8\t三\t张\n9\tBo'), ['title', '7|Ann Lee', '8|张三', '9|Bo']);
+  assert.deepEqual(people('First name\tLast name\tEmail\nAnn\tLee\tann@x.org'), ['title', 'ann@x.org|Ann Lee']);
+});
+
 test('duplicates and invalid ids are marked', () => {
   assert.deepEqual(people(`ann\nAnn\nann, Again\n\tNameless\n${'张'.repeat(22)}\na\u0007b`), ['ann|', 'Ann|', 'duplicate', 'invalid', 'invalid', 'invalid']);
 });

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { periodOf, segmentsOf, timeTicks, valueTicks } from '../console/model/chart.js';
 import { linksOf, linkTone, nodesOf, problemsOf } from '../console/model/cluster.js';
+import { invitationError, refusalOf } from '../console/model/reasons.js';
 import { parseRoute, periodIn, routeAddress } from '../console/model/route.js';
 import { changedSettings, settingText } from '../console/model/settings.js';
 import { verdictOf } from '../console/model/verdict.js';
@@ -50,7 +51,32 @@ test('the reports of two nodes show that a third is cut off', () => {
   assert.deepEqual(linksOf(overview).map((link) => [link.from, link.to, linkTone(link), link.rtt, link.items]), [
     ['ap-1', 'eu-1', 'warn', 82, 0], ['ap-1', 'us-1', 'bad', undefined, 0], ['eu-1', 'us-1', 'bad', undefined, 7],
   ]);
-  assert.deepEqual(problemsOf(overview), [{ kind: 'no_link', details: [{ text: 'no link to us-1', nodes: ['eu-1', 'ap-1'] }] }]);
+  assert.deepEqual(problemsOf(overview), [{ kind: 'no_link', concerned: ['us-1'], details: [{ text: 'no link to us-1', nodes: ['eu-1', 'ap-1'] }] }]);
+});
+
+test('a node that has just died has a problem and no round trip', () => {
+  const status = { region: 'eu', state: 'ready', nodes: [{ node: 'us-1', link: 'up', rtt_ms: 80, loss: 0 }], backlog: [] };
+  const overview = { nodes: [{ name: 'eu-1', problems: [], status }] };
+  assert.deepEqual(problemsOf(overview), [{ kind: 'silent_peer', concerned: ['us-1'], details: [] }]);
+  assert.deepEqual(linksOf(overview).map(({ state, rtt }) => [state, rtt]), [['silent', undefined]]);
+});
+
+test('a problem names the node that it concerns', () => {
+  const status = { region: 'eu', state: 'ready', nodes: [], backlog: [] };
+  const concerned = (kind, text) => problemsOf({ nodes: [{ name: 'eu-1', status, problems: [{ kind, text }] }] })[0].concerned;
+  assert.deepEqual(concerned('no_link', 'no link to 10.0.0.2:7000: no answer'), ['10.0.0.2:7000']);
+  assert.deepEqual(concerned('behind', 'us-1 lacks 5 items and is 12 s behind'), ['us-1']);
+  assert.deepEqual(concerned('overloaded', 'it is overloaded'), ['eu-1']);
+  assert.deepEqual(concerned('clock', 'another node has sent a timestamp in the future'), []);
+});
+
+test('the reasons of a node are recognised', () => {
+  assert.deepEqual(refusalOf('muted: the user is muted in club'), { code: 'muted', isOfServerApi: false });
+  assert.deepEqual(refusalOf('server API: bo has blocked the sender'), { code: 'blocked', isOfServerApi: true });
+  assert.equal(refusalOf('server API: something new').code, '');
+  assert.equal(refusalOf('something new').code, '');
+  assert.equal(invitationError({ code: 'conflict', message: 'the user was removed. Restore the user first' }), 'user_removed');
+  assert.equal(invitationError({ code: 'conflict', message: 'the user is banned' }), 'conflict');
 });
 
 test('the verdict names the first thing that holds a message back', () => {

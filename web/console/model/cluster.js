@@ -16,7 +16,7 @@
  * @typedef {object} ClusterLink each figure is the worse one of both directions
  * @property {string} from
  * @property {string} to
- * @property {string} state `up`, `connecting` or `refused`
+ * @property {string} state `up`, `connecting` or `refused`; `silent` if it is up, but one end has not reported
  * @property {number} [rtt] in milliseconds
  * @property {number} [loss] from 0 to 1
  * @property {string} [via] the node that relays it
@@ -28,6 +28,12 @@
 /** From these values on, the alerts of Prometheus report a link. */
 const MAX_LOSS = 0.05;
 const MAX_BACKLOG_SECONDS = 10;
+
+/** Problems whose text names another node than the reporting one. See src/node/collector/problems.rs. @type {Record<string, RegExp>} */
+const OF_A_PEER = { no_link: /^no link to (\S+?)(?:: |$)/u, link_refused: /^link to (\S+) refused/u, silent_peer: /^(\S+) is linked/u, behind: /^(\S+) lacks/u };
+const OF_NO_NODE = ['clock', 'epochs', 'apps_differ'];
+/** The problem of a node in a state. @type {Record<string, string>} */
+const OF_A_STATE = { unreachable: 'no_link', silent: 'silent_peer', failed: 'store_failed' };
 
 /** @param {import('../types.js').Peer} peer */
 const nameOf = (peer) => peer.node || peer.address;
@@ -72,7 +78,12 @@ export function linksOf(overview) {
       links.set(`${from} ${to}`, link);
     }
   }
-  return [...links.keys()].sort().flatMap((key) => links.get(key) ?? []);
+  const reporters = new Set(overview.nodes.filter(({ status }) => status).map(({ name }) => name));
+  return [...links.keys()].sort().flatMap((key) => links.get(key) ?? []).map((link) => {
+    if (link.state === 'up' && reporters.has(link.from) && reporters.has(link.to)) return link;
+    // Its figures are from before the failure.
+    return { ...link, state: link.state === 'up' ? 'silent' : link.state, rtt: undefined, loss: undefined };
+  });
 }
 
 /** @param {ClusterNode} node @returns {import('../types.js').Tone} */
@@ -83,20 +94,44 @@ export function nodeTone({ state }) {
 
 /** @param {ClusterLink} link @returns {import('../types.js').Tone} */
 export function linkTone(link) {
+  if (link.state === 'silent') return 'warn';
   if (link.state !== 'up') return 'bad';
   return (link.loss ?? 0) > MAX_LOSS || link.seconds >= MAX_BACKLOG_SECONDS ? 'warn' : 'good';
 }
 
-/** The details of each kind of problem, and the nodes that report each detail. @param {Overview} overview */
+/** The node that a problem concerns, if it is a single one. @param {string} reporter @param {{kind: string, text: string}} problem */
+function subjectOf(reporter, { kind, text }) {
+  if (OF_NO_NODE.includes(kind)) return undefined;
+  return OF_A_PEER[kind] ? OF_A_PEER[kind].exec(text)?.[1] : reporter;
+}
+
+/**
+ * For each kind of problem: the nodes that it concerns, its details, and the nodes that report each detail.
+ * A node that is not ready always has a problem, even before any node reports one.
+ *
+ * @param {Overview} overview
+ */
 export function problemsOf(overview) {
-  /** @type {Map<string, Map<string, string[]>>} */
+  /** @type {Map<string, {concerned: Set<string>, details: Map<string, string[]>}>} */
   const kinds = new Map();
+  /** @param {string} kind @param {string | undefined} subject */
+  function add(kind, subject) {
+    const entry = kinds.get(kind) ?? { concerned: new Set(), details: new Map() };
+    if (subject) entry.concerned.add(subject);
+    kinds.set(kind, entry);
+    return entry;
+  }
   for (const { name, problems } of overview.nodes) {
-    for (const { kind, text } of problems) {
-      const details = kinds.get(kind) ?? new Map();
-      details.set(text, [...(details.get(text) ?? []), name]);
-      kinds.set(kind, details);
+    for (const problem of problems) {
+      const { details } = add(problem.kind, subjectOf(name, problem));
+      details.set(problem.text, [...(details.get(problem.text) ?? []), name]);
     }
   }
-  return [...kinds].map(([kind, details]) => ({ kind, details: [...details].map(([text, nodes]) => ({ text, nodes })) }));
+  for (const { name, state } of nodesOf(overview)) {
+    const isExplained = [...kinds.values()].some(({ concerned }) => concerned.has(name));
+    if (state !== 'ready' && !isExplained) add(OF_A_STATE[state] ?? 'not_ready', name);
+  }
+  return [...kinds].map(([kind, { concerned, details }]) => {
+    return { kind, concerned: [...concerned].sort(), details: [...details].map(([text, nodes]) => ({ text, nodes })) };
+  });
 }

@@ -11,9 +11,11 @@
  */
 
 const MAX_ID_BYTES = 64;
-const ID_TITLE = /^(?:id|user|user[ _]?(?:id|name)|login|account|账号|帐号|用户 ?id|用户名|工号)$/iu;
-const MAIL_TITLE = /^(?:(?:e-?)?mail(?: address)?|(?:电子|企业)?邮箱)$/iu;
-const NAME_TITLE = /^(?:(?:full |display )?name|姓名|名字|名称|昵称)$/iu;
+const ID_TITLE = /^(?:id|user|user[ _]?name|login|account|(?:user|login|account|employee|staff|member)[ _-]?(?:id|no\.?|number)|账号|帐号|用户名|工号|编号|(?:用户|员工|成员|人员) ?(?:id|编号|工号|账号))$/iu;
+const MAIL_TITLE = /^(?:(?:work )?(?:e-?)?mail(?:[ _]address)?|(?:电子|企业|员工|工作)?邮箱(?:地址)?)$/iu;
+const NAME_TITLE = /^(?:(?:(?:full|display|employee|staff|member)[ _]?)?name|(?:用户|员工|成员|人员)?姓名|名字|名称|昵称)$/iu;
+const FIRST_NAME_TITLE = /^(?:(?:first|given)[ _]?name|名)$/iu;
+const LAST_NAME_TITLE = /^(?:(?:last|family|sur)[ _]?name|姓|姓氏)$/iu;
 const MAIL = /^[^\s@<>]+@[^\s@<>]+$/u;
 /** Such as `Ann Lee <ann@example.com>`. */
 const NAMED_MAIL = /^([^<>]*)<([^\s@<>]+@[^\s@<>]+)>$/u;
@@ -47,9 +49,14 @@ function columnsOf(cells) {
   const find = (/** @type {RegExp} */ title) => cells.findIndex((cell) => title.test(cell));
   const id = find(ID_TITLE) >= 0 ? find(ID_TITLE) : find(MAIL_TITLE);
   const name = find(NAME_TITLE);
-  const isTitle = id >= 0 && (name >= 0 || find(MAIL_TITLE) >= 0 || cells.length === 1);
-  return isTitle ? { id, name } : undefined;
+  const first = find(FIRST_NAME_TITLE);
+  const last = find(LAST_NAME_TITLE);
+  const isTitle = id >= 0 && (Math.max(name, first, last, find(MAIL_TITLE)) >= 0 || cells.length === 1);
+  return isTitle ? { id, name, first, last } : undefined;
 }
+
+/** A Chinese name begins with the family name, and has no space. @param {string} [first] @param {string} [last] */
+const joinNames = (first = '', last = '') => (/^\p{Script=Han}+$/u.test(last + first) ? last + first : `${first} ${last}`.trim());
 
 /** @param {string} cell */
 function personIn(cell) {
@@ -79,7 +86,7 @@ export function parsePeople(text) {
   const rows = [];
   const seen = new Set();
   for (const { line, cells } of lines) {
-    const people = columns ? [{ id: cells[columns.id] ?? '', name: cells[columns.name] ?? '' }] : peopleIn(cells);
+    const people = columns ? [{ id: cells[columns.id] ?? '', name: cells[columns.name] || joinNames(cells[columns.first], cells[columns.last]) }] : peopleIn(cells);
     for (const person of people) {
       /** @type {Row} */
       const row = { line, ...person };

@@ -22,10 +22,11 @@ function copyByCommand(text, control) {
   return isCopied;
 }
 
-/** @param {string} text @param {string} [label] @param {import('../../view/dom.js').Props} [props] */
-export function copyButton(text, label = t('copy'), props = {}) {
+/** @param {string} text @param {string} [label] @param {import('../../view/dom.js').Props} [props] @param {() => void} [copied] */
+export function copyButton(text, label = t('copy'), props = {}, copied = () => {}) {
   async function copy() {
     const isCopied = (await navigator.clipboard?.writeText(text).then(() => true, () => false)) || copyByCommand(text, control);
+    if (isCopied) copied();
     setText(control, isCopied ? t('copy.done') : t('copy.failed'));
     setTimeout(() => setText(control, label), FEEDBACK_TIME);
   }

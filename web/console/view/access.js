@@ -20,7 +20,7 @@ export async function accessView(view) {
   const { logins } = await call('logins.list');
   /** @param {Login[]} rows @param {string} empty */
   const list = (rows, empty) => localTable(rows, {
-    columns: [t('column.name'), t('column.role'), t('column.by'), t('column.created'), t('column.expires'), ''],
+    columns: [t('column.person'), t('column.role'), t('column.by'), t('column.created'), t('column.expires'), ''],
     cells: (login) => cells(view, login),
     empty,
   });
@@ -64,7 +64,7 @@ function createLink(view) {
     view.refresh();
   }
   const fields = [
-    field(t('column.name'), 'name', { required: true, help: t('access.name.help') }),
+    field(t('column.person'), 'name', { required: true, help: t('access.name.help') }),
     choice(t('column.role'), 'role', ROLES.map((role) => [role, t(`role.${role}`)]), { help: t('access.role.help'), onchange }),
     appChoice,
     choice(t('valid'), 'expires', durations(HOUR / 4, HOUR, DAY, 7 * DAY)),

@@ -4,7 +4,7 @@
 
 import { h } from '../../view/dom.js';
 import { call } from '../api.js';
-import { t, term } from '../language.js';
+import { hasText, t, term } from '../language.js';
 import { periodIn } from '../model/route.js';
 import { button, checkbox, choice, field, periodFields, searchForm } from '../parts/form.js';
 import { badge, bdi, card, heading, hint, time } from '../parts/layout.js';
@@ -38,7 +38,7 @@ export async function auditView(view) {
     cells,
     empty: t('audit.empty'),
   });
-  return [heading(t('nav.audit'), button(t('csv'), save)), card('', search, list)];
+  return [heading(t('nav.audit'), button(t('csv'), save)), card('', search, hint(t('audit.help')), list)];
 }
 
 /** @param {Entry} entry */
@@ -54,7 +54,7 @@ function cells(entry) {
   return [
     time(entry.at),
     h('div', {}, bdi(entry.who), hint(origin)),
-    h('div', {}, h('code', {}, entry.action), entry.app && hint(entry.app)),
+    h('div', {}, hasText(`action.${entry.action}`) && t(`action.${entry.action}`), hint(h('code', {}, entry.action), entry.app && ` · ${entry.app}`)),
     entry.target && bdi(entry.target),
     badge(entry.failed ? 'bad' : tone, outcome(entry)),
   ];

@@ -22,7 +22,7 @@ export async function groupView(view) {
     return { rows: members, next };
   }
   const members = await pagedTable(load, {
-    columns: [t('column.name'), t('column.user'), t('column.state'), t('column.joined'), ''],
+    columns: [t('column.person'), t('column.user'), t('column.state'), t('column.joined'), ''],
     cells: (member) => memberCells(view, group.id, member),
     empty: t('members.empty'),
   });

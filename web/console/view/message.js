@@ -4,6 +4,7 @@
 
 import { fill, h } from '../../view/dom.js';
 import { hasText, listOf, t, term } from '../language.js';
+import { isNotLinked } from '../model/reasons.js';
 import { verdictOf } from '../model/verdict.js';
 import { operation } from '../parts/dialog.js';
 import { button, searchForm } from '../parts/form.js';
@@ -32,7 +33,7 @@ export async function messageView(view) {
     card('', facts([
       [t('column.sender'), userLink(view, message.from)],
       [t('column.receiver'), receiverLink(view, message)],
-      [t('column.kind'), kindOf(message)],
+      [t('column.conversation'), kindOf(message)],
       [t('column.class'), code(message.class)],
       [t('messages.id'), code(message.id)],
     ]), member),
@@ -46,7 +47,7 @@ function conclusion(view, why) {
   const { reason, tone, nodes = [] } = verdictOf(why, Date.now());
   const key = hasText(`verdict.${reason}`) ? `verdict.${reason}` : 'verdict.other';
   const user = why.receiver?.user;
-  const link = user && h('p', {}, t('message.user'), ' ', userLink(view, user.id, fullName(user)));
+  const link = user && h('p', {}, t('message.user'), t('space'), userLink(view, user.id, fullName(user)));
   return note(tone, h('strong', {}, t(key)), t(`${key}.text`, { nodes: listOf(nodes) }), link);
 }
 
@@ -58,6 +59,7 @@ function nodeSteps({ message, acceptedBy, nodes, webhook }) {
   const steps = [{ tone: 'good', text: t('step.accepted', { node: acceptedBy }), at: message.at }];
   for (const { name: node, has, storedBy, error } of others) {
     if (has) steps.push({ tone: 'good', text: storedBy ? t('step.stored.by', { node }) : t('step.stored', { node }), at: storedBy });
+    else if (error && isNotLinked(error)) steps.push({ tone: 'bad', text: t('step.unlinked', { node }) });
     else if (error) steps.push({ tone: 'bad', text: t('step.silent', { node }), detail: error });
     else steps.push({ tone: 'warn', text: t('step.lacks', { node }) });
   }
@@ -66,7 +68,7 @@ function nodeSteps({ message, acceptedBy, nodes, webhook }) {
 }
 
 /** @param {Why} why @returns {Step[]} */
-function receiverSteps({ message, receiver }) {
+function receiverSteps({ message, nodes, receiver }) {
   if (!receiver) return [];
   const name = fullName(receiver.user);
   /** @type {Step[]} */
@@ -77,7 +79,8 @@ function receiverSteps({ message, receiver }) {
   for (const { node, text } of receiver.sessions) steps.push({ tone: 'good', text: t('step.connected', { node }), detail: text });
   if (receiver.state === 'read') steps.push({ tone: 'good', text: phrase('step.read', name) });
   if (receiver.state !== 'unread') return steps;
-  if (receiver.sessions.length === 0) steps.push({ tone: 'warn', text: phrase('step.offline', name) });
+  const absence = nodes.some(({ error }) => error) ? phrase('step.unseen', name) : phrase('step.offline', name);
+  if (receiver.sessions.length === 0) steps.push({ tone: 'warn', text: absence });
   steps.push({ tone: 'warn', text: phrase('step.unread', name) });
   return steps;
 }
@@ -93,7 +96,7 @@ function contentCard(view, key) {
   const content = h('div', { class: 'slot', 'aria-live': 'polite' });
   async function show() {
     const { content: json, edited } = await view.call('messages.content', key);
-    fill(content, jsonBlock(json), edited && h('p', {}, t('message.edited'), ' ', time(edited)));
+    fill(content, jsonBlock(json), edited ? h('p', {}, t('message.edited'), t('space'), time(edited)) : null);
   }
   return card(t('message.content'), hint(t('audited')), actions(button(t('message.show'), show)), content);
 }

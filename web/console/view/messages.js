@@ -25,7 +25,8 @@ export async function messagesView(view) {
     field(t('messages.id'), 'id', { value: id }),
   ]);
   const top = [heading(t('nav.messages'), sendButtons(view)), card('', search, hint(t('messages.help')))];
-  return from || id ? [...top, ...(await results(view))] : top;
+  if (from || id) return [...top, ...(await results(view))];
+  return [...top, to && note('plain', t('messages.sender'))];
 }
 
 /** @param {View} view */
@@ -41,7 +42,7 @@ async function results(view) {
     return { rows: messages, next };
   }
   const list = await pagedTable(load, {
-    columns: [t('column.time'), t('column.sender'), t('column.receiver'), t('column.kind'), t('column.class'), ''],
+    columns: [t('column.time'), t('column.sender'), t('column.receiver'), t('column.conversation'), t('column.class'), ''],
     cells: (message) => [
       time(message.at),
       userLink(view, message.from),

@@ -35,6 +35,7 @@ export function overviewView(view) {
   });
   const trends = card('', h('div', { class: 'heading' }, h('h2', {}, t('charts')), h('div', { class: 'segments' }, periods)), history);
   const body = h('div', { class: 'stack' }, problems, h('div', { class: 'overview' }, card(t('map'), map), trends), tables);
+  let hasHistoryFailed = false;
 
   async function loadOverview() {
     try {
@@ -48,13 +49,20 @@ export function overviewView(view) {
       update(map, clusterMap(nodes, links, overview.node));
       update(tables, nodeTable(nodes), links.length > 0 && linkTable(links));
       body.classList.remove('is-stale');
+      if (hasHistoryFailed) await loadHistory();
     } catch (error) {
       update(summary, note('bad', h('strong', {}, t('overview.silent', { node: view.session.node })), t('overview.stale'), errorDetail(error)));
       body.classList.add('is-stale');
     }
   }
   async function loadHistory() {
-    fill(history, await call('history', { hours }, TIMEOUT).then(charts).catch(errorNote));
+    try {
+      fill(history, charts(await call('history', { hours }, TIMEOUT)));
+      hasHistoryFailed = false;
+    } catch (error) {
+      fill(history, errorNote(error));
+      hasHistoryFailed = true;
+    }
   }
   poll(loadOverview, OVERVIEW_INTERVAL, view.signal);
   poll(loadHistory, HISTORY_INTERVAL, view.signal);
@@ -72,10 +80,12 @@ function summaryNote(nodes, problems) {
 }
 
 /** @param {ReturnType<typeof problemsOf>[number]} problem */
-function problem({ kind, details }) {
+function problem({ kind, concerned, details }) {
   const key = hasText(`problem.${kind}`) ? `problem.${kind}` : 'problem.other';
   const items = details.map(({ text, nodes }) => h('li', { class: 'detail' }, h('span', { lang: 'en' }, bdi(text)), ' ', t('problem.by', { nodes: listOf(nodes) })));
-  return h('div', { class: 'problem' }, h('h3', {}, t(key)), h('ul', {}, items), h('p', {}, h('strong', {}, t('problem.advice')), ' ', t(`${key}.advice`)));
+  const title = concerned.length > 0 ? t('problems.at', { title: t(key), nodes: listOf(concerned) }) : t(key);
+  const advice = h('p', {}, h('strong', {}, t('problem.advice')), t('space'), t(`${key}.advice`));
+  return h('div', { class: 'problem' }, h('h3', {}, title), items.length > 0 && h('ul', {}, items), advice);
 }
 
 /** @param {ClusterNode[]} nodes */

@@ -6,11 +6,11 @@ import { h } from '../../view/dom.js';
 import { Failure } from '../api.js';
 import { listOf, t, term } from '../language.js';
 import { isBanned } from '../model/verdict.js';
-import { operation, tell } from '../parts/dialog.js';
+import { operation, tell, toast } from '../parts/dialog.js';
 import { button, field } from '../parts/form.js';
 import { actions, backLink, badge, bdi, card, code, facts, heading, hint, note, phrase, table, time } from '../parts/layout.js';
 import { allRows, localTable } from '../parts/pages.js';
-import { fullName, groupColumns, periodChoice, refusalTable, unreachableNote, userState } from '../parts/people.js';
+import { fullName, groupColumns, periodChoice, refusalTable, userState } from '../parts/people.js';
 import { download } from '../parts/transfer.js';
 import { inviteOne } from './invite.js';
 
@@ -21,18 +21,19 @@ import { inviteOne } from './invite.js';
 /** @param {View} view */
 export async function userView(view) {
   const details = await view.call('users.show', { user: view.params.id });
-  const { user, sessions, refusals, groups } = details;
+  const { user, sessions, refusals, groups, unreachable } = details;
+  const noSessions = hint(unreachable.length > 0 ? t('user.sessions.unknown') : t('user.sessions.empty'));
   const connections = sessions.map(({ node, text }) => [node, bdi(text)]);
   return [
     backLink(view.href('users'), t('nav.users')),
     heading(bdi(user.name || user.id),
       view.may('messages.find') && h('a', { class: 'button', href: view.href('messages', { from: user.id }) }, t('user.messages')),
       view.may('users.invite') && !user.isRemoved && button(t('invite.again'), () => inviteOne(view, user))),
-    unreachableNote(details.unreachable),
+    unreachable.length > 0 && note('bad', t('user.unreachable', { nodes: listOf(unreachable) })),
     user.isRemoved && note('plain', t('user.removed.text')),
     card('', summary(details), accessButtons(view, user)),
     refusals.length > 0 && card(t('refusals'), refusalTable(refusals)),
-    card(t('user.sessions'), sessions.length > 0 ? table([t('column.node'), t('column.detail')], connections) : hint(t('user.sessions.empty'))),
+    card(t('user.sessions'), sessions.length > 0 ? table([t('column.node'), t('column.detail')], connections) : noSessions),
     card(t('user.devices'), deviceTable(view, details)),
     card(t('nav.groups'),
       localTable(groups, groupColumns(view)),
@@ -53,18 +54,28 @@ function summary({ user, tokensFrom, erased, push }) {
   ]);
 }
 
+/** Says whether a change has reached all nodes. @param {string} warning the key of the text if it has not */
+function report(warning) {
+  return (/** @type {{unreachable: string[]}} */ { unreachable }) => {
+    if (unreachable.length > 0) tell(t('user.pending'), note('bad', t(warning, { nodes: listOf(unreachable) })));
+    else toast(t('done'));
+  };
+}
+
 /** @param {View} view @param {User} user */
 function accessButtons(view, user) {
   const common = { target: fullName(user), request: () => ({ user: user.id }) };
-  if (user.isRemoved) return actions(operation(view, 'users.restore', common));
+  const admit = { ...common, done: report('user.pending.admit') };
+  const exclude = { ...common, done: report('user.pending.exclude'), isDanger: true };
+  if (user.isRemoved) return actions(operation(view, 'users.restore', admit));
   const banRequest = (/** @type {import('../types.js').Values} */ { seconds }) => ({ user: user.id, seconds: Number(seconds) || undefined });
   return actions(
     view.may('push.test') && button(t('push.test'), () => testPush(view, user)),
-    operation(view, 'users.sign-out', { ...common, isDanger: true }),
+    operation(view, 'users.sign-out', exclude),
     isBanned(user, Date.now())
-      ? operation(view, 'users.unban', common)
-      : operation(view, 'users.ban', { ...common, isDanger: true, fields: periodChoice, request: banRequest }),
-    operation(view, 'users.remove', { ...common, isDanger: true }));
+      ? operation(view, 'users.unban', admit)
+      : operation(view, 'users.ban', { ...exclude, fields: periodChoice, request: banRequest }),
+    operation(view, 'users.remove', exclude));
 }
 
 /** @param {View} view @param {UserDetails} details */
@@ -73,7 +84,8 @@ function deviceTable(view, { user, devices }) {
   function cells({ id, label, via, created }) {
     const target = label || id;
     const request = () => ({ user: user.id, device: id });
-    const signOut = operation(view, 'users.sign-out', { key: 'device.sign-out', target, request, isDanger: true, isInRow: true });
+    const done = report('user.pending.exclude');
+    const signOut = operation(view, 'users.sign-out', { key: 'device.sign-out', target, request, done, isDanger: true, isInRow: true });
     return [bdi(target), term('via', via), time(created), signOut];
   }
   return localTable(devices, { columns: [t('column.device'), t('column.via'), t('column.time'), ''], cells, empty: t('user.devices.empty') });

@@ -23,7 +23,7 @@ export async function usersView(view) {
     return { rows: users, next };
   }
   const list = await pagedTable(load, {
-    columns: [t('column.name'), t('column.user'), t('column.state'), t('column.registered')],
+    columns: [t('column.person'), t('column.user'), t('column.state'), t('column.registered')],
     cells: (user) => [userLink(view, user.id, user.name), code(user.id), userState(user), time(user.registered)],
     empty: t('users.empty'),
   });

@@ -27,7 +27,7 @@ export async function webhooksView(view) {
   ]);
   return appFrame(view,
     card(t('tab.webhooks'), rows.length > 0 ? table(columns, rows) : hint(t('webhooks.empty'))),
-    view.may('events.list') && card(t('events'), hint(t('events.text')), await eventTable(view)));
+    view.may('events.list') && card(t('events'), await eventTable(view)));
 }
 
 /** @param {View} view @param {string} webhook */
@@ -38,10 +38,12 @@ async function test(view, webhook) {
 }
 
 /** @param {View} view */
-function eventTable(view) {
+async function eventTable(view) {
+  let hasEvents = false;
   /** @param {unknown} after */
   async function load(after) {
     const { events, next } = await view.call('events.list', { after });
+    hasEvents ||= events.length > 0;
     return { rows: events, next };
   }
   /** @param {string} id */
@@ -56,9 +58,10 @@ function eventTable(view) {
   const buttons = (id) => actions(
     view.may('events.retry') && button(t('retry'), () => retry(id), { class: 'link' }),
     operation(view, 'events.discard', { target: id, request: () => ({ id }), isDanger: true, isInRow: true }));
-  return pagedTable(load, {
+  const list = await pagedTable(load, {
     columns: [t('column.event'), t('column.webhook'), t('column.age'), t('column.reason'), ''],
     cells: ({ id, webhook, age, reason }) => [code(id), term('webhook', webhook), duration(age), bdi(reason), buttons(id)],
     empty: t('events.empty'),
   });
+  return [hasEvents ? hint(t('events.text')) : null, list];
 }
