@@ -11,6 +11,7 @@ import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createWriteStream, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import { PassThrough } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { createGzip } from 'node:zlib';
@@ -48,9 +49,10 @@ function* lines(count, row) {
 
 /** @param {{data: string}} node @param {string} kind @param {number} count @param {(n: number) => object} row */
 async function migrate(node, kind, count, row) {
-  const path = join(node.data, '..', `${kind}.gz`);
-  await pipeline(lines(count, row), createGzip({ level: 1 }), createWriteStream(path));
-  const [code] = await once(spawn(BINARY, ['--data', node.data, 'migrate', kind, '--app', KEY, path], { stdio: 'ignore' }), 'exit');
+  const path = join(node.data, '..', kind);
+  // Only logs of messages can be compressed.
+  await pipeline(lines(count, row), kind === 'messages' ? createGzip({ level: 1 }) : new PassThrough(), createWriteStream(path));
+  const [code] = await once(spawn(BINARY, ['--data', node.data, 'migrate', kind, '--app', KEY, path], { stdio: ['ignore', 'ignore', 'inherit'] }), 'exit');
   if (code !== 0) throw new Error(`the import of ${kind} has ended with ${code}`);
   rmSync(path);
 }

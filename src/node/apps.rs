@@ -57,7 +57,8 @@ impl AppRoutes {
         let (action, target) = match &change {
             Change::Create(_) => ("apps.create", ""),
             Change::Update { settings: Some(_), .. } | Change::Edit(_) => ("apps.set", "settings=all"),
-            Change::Update { disabled: Some(_), .. } => ("apps.set", "settings=disabled"),
+            Change::Update { disabled: Some(true), .. } => ("apps.set", "settings=disabled disabled=true"),
+            Change::Update { disabled: Some(false), .. } => ("apps.set", "settings=disabled disabled=false"),
             Change::Update { name: Some(_), .. } => ("apps.set", "settings=name"),
             Change::Update { .. } => ("apps.share", ""),
             Change::Rotate { .. } => ("apps.rotate", ""),

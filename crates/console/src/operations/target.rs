@@ -46,6 +46,8 @@ impl Target {
         if let Some(settings) = arguments["settings"].as_object() {
             let known = settings.keys().filter(|name| AppSetting::find(name).is_ok());
             fields.push(("settings".into(), text(&known.cloned().collect())));
+            let disabled = text(&arguments["settings"]["disabled"]).to_lowercase();
+            fields.extend(disabled.parse::<bool>().map(|_| ("disabled".into(), disabled.clone())));
         }
         Self(fields)
     }
@@ -57,20 +59,23 @@ impl Target {
         target
     }
 
-    /// Adds the parameters whose names end in `id` or `ids`, in any case and at any depth. Contents are left out.
+    /// Adds the parameters that are ids. It does not look into other objects, whose keys can be texts of users.
     fn add_parameters(&mut self, parameters: &Value) {
-        parameters.as_array().into_iter().flatten().for_each(|element| self.add_parameters(element));
         for (name, value) in parameters.as_object().into_iter().flatten() {
             let plain = name.split('[').next().unwrap_or_default().to_lowercase();
-            if plain.ends_with("id") || plain.ends_with("ids") {
-                self.0.push((name.clone(), text(value)));
-            } else if plain == "group" {
-                // `group/sync` has the ids of groups as keys, and their names as values.
-                let keys = value.as_object().into_iter().flat_map(|groups| groups.keys().map(String::as_str));
-                let ids = name.split(['[', ']']).nth(1).into_iter().chain(keys);
-                self.0.push(("group".into(), text(&ids.collect())));
-            } else if !plain.contains("content") {
-                self.add_parameters(value);
+            match plain.as_str() {
+                // These have ids as keys, and names as values.
+                "group" | "chatroom" => {
+                    let keys = value.as_object().into_iter().flat_map(|all| all.keys().map(String::as_str));
+                    let ids = name.split(['[', ']']).nth(1).into_iter().chain(keys);
+                    self.0.push((plain.clone(), text(&ids.collect())));
+                }
+                "audience" => self.add_parameters(value),
+                "date" | "tag" | "tag_or" => self.0.push((name.clone(), text(value))),
+                _ if plain.ends_with("id") || plain.ends_with("ids") => {
+                    self.0.push((name.clone(), text(value)))
+                }
+                _ => {}
             }
         }
     }
@@ -110,6 +115,7 @@ mod tests {
                 "settings=webhooks.messages",
             ),
             (json!({ "id": format!("https://example.com/console/#link={}", "5e".repeat(32)) }), ""),
+            (json!({ "settings": { "disabled": true } }), "settings=disabled disabled=true"),
             (json!({ "text": "secret", "words": ["secret"] }), ""),
         ] {
             assert_eq!(Target::of(&arguments).whole(true).unwrap(), expected);
@@ -122,6 +128,8 @@ mod tests {
             (json!({ "userId[]": ["a", "b"], "content": "secret" }), "userId[]=a,b"),
             (json!({ "fromuserid": 7, "audience": { "userid": ["a"] } }), "userid=a fromuserid=7"),
             (json!({ "msgUID": "M", "content": { "orderId": "secret" } }), "msgUID=M"),
+            (json!({ "userId": "a", "extraKeyVal": { "paid": "secret" } }), "userId=a"),
+            (json!({ "chatroom": { "madrid": "secret" } }), "chatroom=madrid"),
             (json!({ "group[club]": ["secret"] }), "group=club"),
             (json!({ "group": { "club": "secret" } }), "group=club"),
         ] {

@@ -53,9 +53,12 @@ impl History {
     /// Records a change of the settings that differ between two states of an app.
     pub fn touch_settings(&mut self, old: &config::App, new: &config::App, now: Timestamp) {
         let times: Vec<_> = single_settings().map(|setting| (setting, self.of_setting(setting))).collect();
-        let is_changed = |setting: &AppSetting| {
+        let differs = |setting: &AppSetting| {
             setting.get(old) != setting.get(new) || is_guarded(old, setting) != is_guarded(new, setting)
         };
+        let has_new_requests = single_settings().any(|setting| shapes_requests(setting) && differs(setting));
+        let is_changed =
+            |setting: &AppSetting| if shapes_requests(setting) { has_new_requests } else { differs(setting) };
         if times.iter().any(|(setting, _)| is_changed(setting)) {
             touch(&mut self.settings, now);
             let time = |(setting, at): (&AppSetting, _)| {
@@ -82,6 +85,11 @@ fn single_settings() -> impl Iterator<Item = &'static AppSetting> {
     SETTINGS.iter().filter(|setting| !matches!(setting.name, "name" | "disabled" | "webhooks.guarded"))
 }
 
+/// URLs and headers change together. Otherwise, the headers of an app's administrator could reach a URL that is not guarded.
+fn shapes_requests(setting: &AppSetting) -> bool {
+    setting.webhook().is_some() || setting.name == "webhooks.headers"
+}
+
 fn is_guarded(app: &config::App, setting: &AppSetting) -> bool {
     setting.webhook().is_some_and(|hook| app.webhooks.guarded.contains(&hook))
 }
@@ -101,6 +109,10 @@ fn merge_settings(
         app.webhooks.guarded.retain(|hook| setting.webhook() != Some(*hook));
         app.webhooks.guarded.extend(setting.webhook().filter(|_| is_guarded(&latest.app, setting)));
         times.insert(setting.name.to_owned(), history.of_setting(setting));
+    }
+    if !app.oidc.problems().is_empty() {
+        // One side has removed the provider, and the other has changed a part of it.
+        app.oidc = config::sign_in::Oidc::default();
     }
     Some(times)
 }
@@ -225,6 +237,25 @@ mod tests {
         let mut replaced = shop();
         replaced.update(None, None, Some(config::App::default()), second(20));
         assert_eq!(merged(first, &replaced).app, shop().app);
+    }
+
+    #[test]
+    fn a_merged_app_is_valid_and_has_the_headers_that_belong_to_its_urls() {
+        let base = edited(shop(), 1, |app| {
+            (app.oidc.issuer, app.oidc.client_id) = ("https://id.example.com".into(), "chat".into());
+            app.oidc.allow = vec!["*".into()];
+        });
+        let first = edited(base.clone(), 10, |app| {
+            app.oidc = config::sign_in::Oidc::default();
+            app.webhooks.rooms = "http://10.0.0.5/".into();
+        });
+        let later = edited(base, 20, |app| {
+            app.oidc.allow = vec!["groups=staff".into()];
+            app.webhooks.headers.insert("X-Original-Url".into(), "/admin".into());
+        });
+        let both = merged(first, &later).app;
+        assert_eq!(both.oidc, config::sign_in::Oidc::default());
+        assert_eq!(both.webhooks, later.app.webhooks);
     }
 
     #[test]
