@@ -73,7 +73,7 @@ impl Target {
                 "audience" => self.add_parameters(value),
                 "date" | "tag" | "tag_or" => self.0.push((name.clone(), text(value))),
                 _ if plain.ends_with("id") || plain.ends_with("ids") => {
-                    self.0.push((name.clone(), text(value)))
+                    self.0.push((name.clone(), text(value)));
                 }
                 _ => {}
             }
