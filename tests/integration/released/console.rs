@@ -23,6 +23,13 @@ pub async fn check(node: &TestNode, data: &Path) {
     };
     let found = tokio::task::block_in_place(|| run("audit.list", json!({ "text": "user=lee" })));
     assert_eq!(found["entries"][0]["action"], "users.remove", "{found}");
+    let app = &found["entries"][0]["app"];
+    let removed =
+        tokio::task::block_in_place(|| run("users.list", json!({ "app": app, "state": "removed" })));
+    assert_eq!(
+        removed["users"].as_array().unwrap().iter().map(|user| &user["id"]).collect::<Vec<_>>(),
+        ["lee"]
+    );
     // A new link removes the logins that the node can read and that have expired.
     tokio::task::block_in_place(|| run("logins.link", json!({ "name": "Bo", "role": "read" })));
     let left = logins().await;
