@@ -222,6 +222,7 @@ mod tests {
     #[test]
     fn changes_of_different_settings_are_all_kept_and_a_guard_stays_with_its_url() {
         let first = edited(shop(), 10, |app| {
+            (app.oidc.issuer, app.oidc.client_id) = ("https://id.example.com".into(), "chat".into());
             app.oidc.allow = vec!["groups=staff".into()];
             app.webhooks.rooms = "https://example.com/".into();
             app.webhooks.guarded.insert(config::webhooks::Hook::Rooms);
