@@ -9,7 +9,7 @@
 //! | `why` | what the nodes know about a message or a user |
 //! | `http` | the routes below `/console/api/` |
 //!
-//! Invariant: every operation passes [`Console::run`], which checks the role and writes the audit log before it begins.
+//! Invariant: every operation passes `Console::run`, which checks the role and writes the audit log before it begins.
 
 mod audit;
 mod error;

@@ -4,7 +4,7 @@ use super::{
     postgres_server::Server,
     program::{run, status},
 };
-use crate::common::{TestNode, until};
+use crate::common::{TestNode, text_message, until};
 use hongyan_core::{model::UserId, store::Seq};
 use std::time::Duration;
 
@@ -49,10 +49,13 @@ async fn the_size_limit_applies_without_an_admin_address() {
     until("the size is known", async || node.hub.metrics().store_size.get() > 0).await;
     let mut ann = node.connect("ann").await;
     let refusal = async || node.hub.status().await.unwrap().store;
+    let is_refusing = || until("the store refuses the message", async || refusal().await.is_some());
+    // The message is refused if the state machine knows already that the store is full. Otherwise, it waits for space.
     tokio::select! {
-        _ = ann.say("bo", "hi") => panic!("the message was stored"),
-        () = until("the store refuses the message", async || refusal().await.is_some()) => {}
+        code = ann.error_code(text_message("bo", "hi")) => assert_eq!(code, "busy"),
+        () = is_refusing() => {}
     }
+    is_refusing().await;
     assert!(refusal().await.unwrap().contains("larger than store.max_size"));
 }
 
