@@ -166,7 +166,7 @@ test('check names the wrong settings of a provider, and never the secret', async
     [{ client_secrte: '"73519846"' }, /did you mean client_secret/],
     [{ allow: '[]' }, /apps.oidc.allow.*who may sign in/],
     [{ allow: '["email=*example.com"]' }, /apps.oidc.allow/],
-    [{ scopes: '"profile email"' }, /scopes must be a list/],
+    [{ scopes: '"profile email"' }, /apps.oidc.scopes.*must be a list of single words/],
     [{}, /sign-in of the app test: .*cannot connect/],
   ]) {
     const lines = Object.entries({ ...valid, ...change }).map(([key, value]) => `${key} = ${value}`).join('\n');
