@@ -5,7 +5,7 @@ use clap::Args;
 use hongyan_support::calendar;
 use serde_json::Value;
 
-/// The last time that is shown as one, in milliseconds: the beginning of the year 9999.
+/// A ban or mute that ends at this time or later is shown as permanent: the start of the year 9999, in milliseconds.
 const NO_END: u64 = 253_370_764_800_000;
 
 /// The form of the output.
@@ -69,7 +69,7 @@ pub(super) fn rows(list: &Value) -> &[Value] {
     list.as_array().map_or(&[], Vec::as_slice)
 }
 
-/// A text of users for a terminal. Characters that would control it, or turn the line around, are escaped.
+/// Formats a user's text for a terminal. Escapes control characters and bidirectional overrides.
 pub(super) fn text(value: &Value) -> String {
     let is_unsafe =
         |c: char| c.is_control() || matches!(c, '\u{2028}'..='\u{202e}' | '\u{2066}'..='\u{2069}');
@@ -85,7 +85,7 @@ pub(super) fn time(value: &Value) -> String {
         .unwrap_or_default()
 }
 
-/// A ban or mute with this end, such as `banned until …`. `None` if there is none.
+/// Describes a ban or mute, such as `banned until …`. Returns `None` if `end` is null.
 pub(super) fn until(state: &str, end: &Value) -> Option<String> {
     Some(if end.as_u64()? >= NO_END { state.to_owned() } else { format!("{state} until {}", time(end)) })
 }

@@ -67,7 +67,7 @@ pub(super) enum Command {
     Remove {
         #[command(flatten)]
         which: Which,
-        /// Also if the node knows no such user, for example one who has never signed in
+        /// Accept an unknown user, for example one who has never signed in
         #[arg(long)]
         force: bool,
     },
@@ -77,7 +77,7 @@ pub(super) enum Command {
     Export {
         #[command(flatten)]
         which: Which,
-        /// Also if the node knows no such user
+        /// Accept an unknown user
         #[arg(long)]
         force: bool,
     },
@@ -88,7 +88,7 @@ pub(super) enum Command {
         /// Confirm that this cannot be undone
         #[arg(long)]
         yes: bool,
-        /// Also if the node knows no such user
+        /// Accept an unknown user
         #[arg(long)]
         force: bool,
     },

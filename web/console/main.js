@@ -148,7 +148,7 @@ addEventListener('hashchange', ({ oldURL }) => {
     show();
     return;
   }
-  // The browser has already changed the address. The new one stays in the history, one step back.
+  // This event cannot be cancelled. Restore the old URL, and go back to the new one if the administrator confirms.
   history.pushState(null, '', oldURL);
   confirmLeaving(() => history.back());
 });

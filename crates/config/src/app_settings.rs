@@ -188,7 +188,7 @@ fn table(app: &App) -> Table {
 /// The field `name` of `[[apps]]`, with its values in their types where their meaning is clear.
 pub(super) fn normalised(name: &str, value: Value) -> Value {
     match (AppSetting::find(name), value) {
-        // TOML drops the `+` and `_` of a number, which would change a secret unnoticed.
+        // A secret must be quoted: the parser reads `+1_000` as 1000, which is another secret.
         (Ok(setting), value @ Value::Integer(_)) if setting.is_secret() => value,
         (Ok(setting), value) => setting.kind.normalised(value),
         (Err(_), Value::Table(table)) => {

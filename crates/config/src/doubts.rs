@@ -78,7 +78,7 @@ pub fn overridden(sources: &Sources) -> Vec<String> {
     found
 }
 
-/// One sentence for each variable that looks like those of Kubernetes, and is therefore ignored, but has a value that a person has set.
+/// One warning for each variable such as `HONGYAN_PORT=9000`. These names are ignored, because Kubernetes sets them, too.
 #[must_use]
 pub fn ignored_variables(sources: &Sources) -> Vec<String> {
     let variables = sources.environment.iter().filter_map(|(name, value)| name.to_str().zip(value.to_str()));

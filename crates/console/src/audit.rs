@@ -19,7 +19,7 @@ use std::{net::IpAddr, sync::Arc, time::Duration};
 
 /// How long an action waits for its entry.
 const WRITE_TIME: Duration = Duration::from_secs(3);
-/// Entries that are read at a time, and that a search looks at for one page.
+/// Entries per read of the store, and the maximum number that a search examines for one page.
 const ROWS: usize = 500;
 const MAX_ROWS: usize = 20_000;
 /// The shortest and the longest pause between two deletions of expired entries.
@@ -86,7 +86,7 @@ pub struct Audit {
     retention: Duration,
 }
 
-/// Sorts after the names of all later entries, and before those of this time.
+/// The prefix of the record names for this time. It is inverted, so that the newest entries sort first.
 fn position(at: Timestamp) -> String {
     format!("{:016x}", u64::MAX - at.0)
 }
@@ -110,7 +110,7 @@ impl Audit {
     /// Records an action, then runs `work`.
     ///
     /// # Errors
-    /// That of `work`. For the console, also if the entry cannot be stored.
+    /// If `work` fails. For an action of the console, also if the entry cannot be stored.
     pub async fn record<T>(
         &self,
         actor: &Actor,

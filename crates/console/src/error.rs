@@ -93,7 +93,7 @@ pub struct Error {
 }
 
 impl Error {
-    /// An invalid argument. `why` completes a sentence that begins with its name.
+    /// The error for an invalid argument. Its message is `name` followed by `why`, such as "limit must be 1 to 1000".
     pub(crate) fn field(name: &str, why: impl Display) -> Self {
         Code::Invalid.because(format_args!("{name} {why}"))
     }

@@ -123,7 +123,7 @@ impl History {
         merged(&samples, step(period))
     }
 
-    /// When this node had stored the item at this position, at most a second late. `None` if that was before its start, or too long ago.
+    /// When this node stored the item at `seq`, rounded up to the next sample. `None` if that was before its start, or too long ago.
     pub fn stored_by(&self, seq: Seq) -> Option<Timestamp> {
         let ends = self.ends.lock();
         match ends.partition_point(|(_, end)| *end < seq) {

@@ -90,7 +90,7 @@ impl Console {
         if !is_same_origin(&request.headers, public.map(|caller| &caller.base)) {
             return Err(Code::Forbidden.because("requests from other sites are refused"));
         }
-        // Such a node may lack the revocation of a login.
+        // A node that is starting or suspended may lack the revocation of a login.
         if let Some(why) = self.hub.why_not_ready() {
             return Err(Code::Busy.because(format_args!("{why}. Try again in a moment, or use another node")));
         }

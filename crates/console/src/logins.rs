@@ -22,7 +22,7 @@ use std::{sync::Arc, time::Duration};
 const SPREAD_TIME: Duration = Duration::from_secs(1);
 /// Logins and links with the same name that can be valid at a time.
 const MAX_LOGINS: usize = 100;
-/// The reads for secrets, which anybody can send: how many run at a time, and their milliseconds per second.
+/// The quota for checking links and tokens, which needs no login: concurrent reads, and milliseconds per second.
 const READS: (usize, u32) = (2, 100);
 
 /// What a secret is.
@@ -51,7 +51,7 @@ pub(crate) struct Login {
 }
 
 impl Login {
-    /// As the page gets it. `id` is the name of its record.
+    /// The login as JSON for the page. `id` is the name of its record.
     pub fn json(&self, id: &str) -> Value {
         let (role, app) = match &self.role {
             Role::All => ("all", None),
@@ -131,7 +131,7 @@ impl Logins {
     /// Stores a link or a login, and removes those that have expired. Returns its secret.
     pub async fn add(&self, login: &Login) -> Result<String> {
         let (mut valid, mut ended) = self.all().await?;
-        // The oldest ones of the same person make room, so that nobody can lock others out.
+        // The limit applies per name and ends the oldest logins, so that nobody can lock others out.
         valid.retain(|(_, other)| other.name == login.name);
         valid.sort_by_key(|(_, other)| std::cmp::Reverse(other.created));
         ended.extend(valid.into_iter().skip(MAX_LOGINS - 1).map(|(id, _)| id));
@@ -150,7 +150,7 @@ impl Logins {
     async fn write(&self, records: Vec<(UserKey, Arc<str>, Option<&Login>)>) -> Result<()> {
         let hub = &self.parts.hub;
         hub.set_records(Table::CONSOLE_LOGINS, records).await?;
-        // The browser's next request can reach another node. One that is slower gets the change later.
+        // Wait for the linked nodes, because the browser's next request can reach one of them.
         let _ = tokio::time::timeout(SPREAD_TIME, hub.settle()).await;
         Ok(())
     }
@@ -180,7 +180,7 @@ impl Logins {
             tracing::info!(reason = claims.overview(), "no rule of console.oidc_allow admits a sign-in");
             return Err(Code::NotAdmitted.because("no rule of console.oidc_allow matches this account"));
         };
-        // People can choose their user name at some providers, so it never stands alone.
+        // People can choose their user name at some providers, so the subject is added to it.
         let subject = claims.text("sub").unwrap_or_default();
         let name = claims
             .text("email")

@@ -7,7 +7,7 @@
  * @property {number} line from 1
  * @property {string} id
  * @property {string} name may be empty
- * @property {'title' | 'duplicate' | 'invalid'} [skip] why nobody is invited for it
+ * @property {'title' | 'duplicate' | 'invalid'} [skip] the reason why this line is skipped
  */
 
 const MAX_ID_BYTES = 64;

@@ -1,4 +1,4 @@
-//! Calls of the server API on behalf of an app. They take the way of a back end's calls, so the same rules apply.
+//! Calls of the server API on behalf of an app. They pass the same router as a back end's calls, so the same rules apply.
 
 use super::{Call, Nothing, target::Target};
 use crate::{
@@ -99,7 +99,7 @@ impl Trial {
         };
         let object = serde_json::from_str(&json).ok().filter(Value::is_object);
         let object = object.ok_or_else(|| Error::field("json", "must be a JSON object"))?;
-        // It is encoded again, so that a repeated name cannot mean something else to the call than to the audit log.
+        // Encoding the object again removes duplicate keys, so that the call and the audit log see the same values.
         Ok((JSON, object.to_string(), object))
     }
 }

@@ -15,7 +15,7 @@ use serde_json::{Value, json};
 
 /// Users per change, as in the server API.
 const MAX_USERS: usize = 1_000;
-/// Groups that are read at a time, and that a search looks at for one page.
+/// Groups per read of the store, and the maximum number that a search examines for one page.
 const ROWS: usize = 500;
 const MAX_ROWS: usize = 10_000;
 

@@ -17,12 +17,12 @@ use std::{collections::BTreeSet, sync::Arc};
 
 /// Messages in a page.
 const PAGE: usize = 50;
-/// A search without a receiver looks at this many conversations at most.
+/// Maximum number of conversations that a search without a receiver reads.
 const MAX_CONVERSATIONS: usize = 2_000;
-/// It also looks for the sender in this many items and bytes of the log.
+/// Maximum number of items and bytes of the log that such a search scans for further conversations.
 const MAX_ITEMS: u64 = 20_000;
 const MAX_BYTES: usize = 32 << 20;
-/// It reads this many items after the period's last checkpoint: those up to the next one, and some that have arrived late.
+/// Items that the scan reads beyond the period's last checkpoint. This covers the next checkpoint, and some late items.
 const AFTER_CHECKPOINT: u64 = 5_000;
 /// Receivers of a system message.
 const MAX_RECEIVERS: usize = 100;
@@ -80,7 +80,7 @@ impl Places {
         Ok(places)
     }
 
-    /// Those of the sender's messages at the end of a period. No index has chatrooms, or messages of which the sender has no copy.
+    /// Scans the end of a period for the sender's conversations. The sender's indexes lack chatrooms and most messages of back ends.
     fn in_log(view: View<'_>, sender: UserId, (since, until): (Timestamp, Timestamp)) -> StoreResult<Self> {
         let first =
             view.last_checkpoint(|checkpoint| checkpoint.at < since)?.seq.max(view.store.state()?.trimmed);

@@ -92,7 +92,7 @@ impl Target {
         text.ok_or_else(|| Error::field("the ids", format_args!("exceed {max} bytes together")))
     }
 
-    /// Its beginning, for an operation that does not run.
+    /// The beginning of the target, for an operation that is refused.
     pub fn short(&self) -> String {
         shorten(&self.joined(), MAX_REFUSED)
     }

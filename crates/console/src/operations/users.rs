@@ -256,7 +256,7 @@ pub(super) async fn sign_out(call: &Call, SignOut { user, device }: SignOut) -> 
 #[serde(deny_unknown_fields)]
 pub(super) struct Forced {
     user: String,
-    /// Also if the user is unknown.
+    /// Whether an unknown user is accepted.
     #[serde(default)]
     force: bool,
 }
@@ -275,7 +275,7 @@ pub(super) async fn remove(call: &Call, which: Forced) -> Result {
 
 pub(super) async fn restore(call: &Call, Which { user }: Which) -> Result {
     let user = call.known_user(&user).await?;
-    // It revokes all tokens, which must not happen to a user who is at work.
+    // Restoring revokes all tokens, so it must not be applied to an active user.
     if call.user_json(&user).await?["isRemoved"] != true {
         return Err(Code::Conflict.because("the user is not removed"));
     }
@@ -294,7 +294,7 @@ pub(super) async fn erase(call: &Call, which: Forced) -> Result {
 pub(super) struct Export {
     user: String,
     after: Option<String>,
-    /// Also if the user is unknown.
+    /// Whether an unknown user is accepted.
     #[serde(default)]
     force: bool,
 }

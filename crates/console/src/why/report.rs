@@ -14,7 +14,7 @@ use std::{sync::Arc, time::Duration};
 
 /// The request is a conversation and the id of a message. The answer is when the node had stored it.
 const ARRIVALS: Service = Service(142);
-/// A view does not wait longer for another node.
+/// How long a view waits for the answer of another node.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
 /// What the nodes remember of a user.
@@ -72,7 +72,7 @@ impl Why {
         Presence { sessions: sessions(&answers), refusals, unreachable }
     }
 
-    /// The way of a message through the nodes, and to `receiver`.
+    /// Reports which nodes have a message, and whether `receiver` gets it.
     pub(crate) async fn timeline(&self, item: &Arc<Item>, app: &str, receiver: Option<UserKey>) -> Result {
         let question = Question { search: None, item: Some(item.id), user: receiver.clone() };
         let answers = self.ask(&question, TIMEOUT).await;

@@ -43,7 +43,7 @@ pub enum Change {
         /// All settings except the secret and `disabled`.
         settings: Option<Box<config::App>>,
     },
-    /// Stores the app with the settings in which this one differs. See [`ClusterApps::edit`].
+    /// Changes only the settings that differ from the current ones. See [`ClusterApps::edit`].
     #[serde(skip)]
     Edit(Box<config::App>),
     /// Replaces the secret.
