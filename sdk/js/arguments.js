@@ -24,6 +24,12 @@ const ARGUMENTS = {
   text: [isText, 'part of the name or the id of a user'],
   key: [isText, 'the name of an attribute'],
   value: [(value) => typeof value === 'string', 'a string'],
+  user: [isText, 'the id of a user'],
+  handle: [isText, 'the handle of a user'],
+  request: [isText, 'the `id` of a request'],
+  accept: [(value) => typeof value === 'boolean', 'true or false'],
+  remark: [(value) => typeof value === 'string', 'a string'],
+  changes: [(value) => typeof value === 'object' && value !== null && !Array.isArray(value), 'an object with the fields that change'],
 };
 
 /**

@@ -3,8 +3,10 @@
  */
 
 import { check } from './arguments.js';
+import { Contacts } from './contacts.js';
 import { Files } from './files.js';
 import { Emitter } from './events.js';
+import { Hosted } from './hosted.js';
 import { DISCUSSION, toConversation, toMessage } from './message.js';
 import { allGroups, allUsers, conversationPage, historyPage, matchingUsers, searchPage, userPage } from './paging.js';
 import { StreamWriter } from './streams.js';
@@ -53,6 +55,10 @@ export class Client extends Emitter {
     this.#driver = link.driver;
     this.#files = new Files({ home: url, node: () => this.node?.url || url, token: () => this.#driver.token, user: () => this.user, fetch: options.fetch });
     this.#push = new PushRegistration(this, this.#request, url, options.storage);
+    /** Cards, friends, the directory and requests. @readonly */
+    this.contacts = new Contacts(this.#request, () => this.#driver.session.contacts);
+    /** Groups with an owner. @readonly */
+    this.hosted = new Hosted(this.#request, this.#driver);
     this.addEventListener('node', () => this.dispatchEvent(new CustomEvent('relay', { detail: this.relay })));
     link.attach(this, () => this.#push.connected());
   }

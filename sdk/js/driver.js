@@ -20,7 +20,7 @@ export { toTransportMessages };
  * @typedef {import('./session.js').Input} Input
  * @typedef {import('./session.js').Effect} Effect
  *
- * @typedef {{user: string, name: string, portrait: string, resumed: boolean, why?: string}} Welcome
+ * @typedef {{user: string, name: string, portrait: string, resumed: boolean, why?: string, contacts?: import('./contacts.js').ContactSettings}} Welcome
  * @typedef {{token: string, promise: Promise<Welcome>, resolve: (info: Welcome) => void, reject: (error: Error) => void}} ConnectCall a call of `connect`
  *
  * @typedef {{name: string, transport: import('./transports.js').Transport, out: any[]}} Connection `out`: frames to be sent in the next microtask

@@ -23,6 +23,16 @@ export { smallestUlid, ulidTime } from './ulid.js';
 /** @typedef {import('./client.js').Attribute} Attribute */
 /** @typedef {import('./client.js').Profile} Profile */
 /** @typedef {import('./client.js').MessageQuery} MessageQuery */
+/** @typedef {import('./contacts.js').Card} Card */
+/** @typedef {import('./contacts.js').CardChanges} CardChanges */
+/** @typedef {import('./contacts.js').Contact} Contact */
+/** @typedef {import('./contacts.js').ContactRequest} ContactRequest */
+/** @typedef {import('./contacts.js').ContactSettings} ContactSettings */
+/** @typedef {import('./hosted.js').GroupChanges} GroupChanges */
+/** @typedef {import('./hosted.js').GroupPermissions} GroupPermissions */
+/** @typedef {import('./hosted.js').GroupPreview} GroupPreview */
+/** @typedef {import('./hosted.js').HostedGroup} HostedGroup */
+/** @typedef {import('./hosted.js').Member} Member */
 /** @typedef {import('./link.js').Options} Options */
 
 export class Hongyan extends Client {

@@ -96,6 +96,20 @@ export async function searchPage(request, { text, from, kind, target, since, unt
   return { messages: ok.messages, more: ok.more, ...(ok.more && { next: ok.next }), indexing };
 }
 
+/**
+ * The next page of a list that has entries, or the last one.
+ *
+ * @param {Request} request
+ * @param {any} frame with `after`
+ * @param {string} field of the answer that has the entries
+ * @returns {Promise<any>} the entries, `more`, and `next` and `total` if the answer has them
+ */
+export async function listPage(request, frame, field) {
+  let ok = await (frame.after === undefined ? request(frame) : further(request, frame));
+  while (ok.more && ok[field].length === 0) ok = await further(request, { ...frame, after: ok.next });
+  return { [field]: ok[field], more: ok.more === true, ...(ok.more && { next: ok.next }), ...(ok.total !== undefined && { total: ok.total }) };
+}
+
 /** Searches until there are `limit` users, or no more. @param {Request} request @param {string} text @param {number} [limit] */
 export async function matchingUsers(request, text, limit) {
   const wanted = limit ?? DEFAULT_FOUND;

@@ -56,6 +56,9 @@ export class Session {
   /** Bytes. */
   limits = { content: 131_072, frame: 262_144 };
 
+  /** From the last `welcome`; null: the app has no contacts. @type {import('./contacts.js').ContactSettings | null} */
+  contacts = null;
+
   outbox = new Outbox();
 
   clock = new Clock();
@@ -237,6 +240,7 @@ export class Session {
       this.#settleSend(send, undefined, new HongyanError('closed', 'another user has connected; the message is sent when its sender connects again'));
     }
     this.user = frame.user;
+    this.contacts = frame.contacts ?? null;
     this.#welcome = frame;
     if (this.#restored) this.#begin(now);
     else this.#effect({ do: 'restore', user: frame.user });
@@ -256,11 +260,11 @@ export class Session {
 
   /** @param {number} now */
   #begin(now) {
-    const { user, name, portrait, resumed, why } = this.#welcome;
+    const { user, name, portrait, resumed, why, contacts } = this.#welcome;
     this.#ready = true;
     this.#earlyFrames = [];
     this.#connectSettled = true;
-    this.#effect({ do: 'resolveConnect', info: { user, name, portrait, resumed, why } });
+    this.#effect({ do: 'resolveConnect', info: { user, name, portrait, resumed, why, ...(contacts && { contacts }) } });
     if (this.#state !== 'connected') this.#effect({ do: 'state', state: 'connected' }); // otherwise the session has only moved
     this.#connection.begun(now, this.#welcome);
     this.#inbox.begin(this.#welcome);

@@ -15,3 +15,13 @@ export { AbortController } from './globals.js';
 /** @typedef {import('../hongyan.js').Attribute} Attribute */
 /** @typedef {import('../hongyan.js').Profile} Profile */
 /** @typedef {import('../hongyan.js').MessageQuery} MessageQuery */
+/** @typedef {import('../hongyan.js').Card} Card */
+/** @typedef {import('../hongyan.js').CardChanges} CardChanges */
+/** @typedef {import('../hongyan.js').Contact} Contact */
+/** @typedef {import('../hongyan.js').ContactRequest} ContactRequest */
+/** @typedef {import('../hongyan.js').ContactSettings} ContactSettings */
+/** @typedef {import('../hongyan.js').GroupChanges} GroupChanges */
+/** @typedef {import('../hongyan.js').GroupPermissions} GroupPermissions */
+/** @typedef {import('../hongyan.js').GroupPreview} GroupPreview */
+/** @typedef {import('../hongyan.js').HostedGroup} HostedGroup */
+/** @typedef {import('../hongyan.js').Member} Member */

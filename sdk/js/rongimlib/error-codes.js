@@ -49,6 +49,7 @@ export const ErrorCode = enumeration({
 const CODES = new Map([
   ['timeout', ErrorCode.TIMEOUT],
   ['blocked', ErrorCode.REJECTED_BY_BLACKLIST],
+  ['not_friends', ErrorCode.REJECTED_BY_BLACKLIST],
   ['sensitive_word', ErrorCode.SENSITIVE_SHIELD],
   ['rate_limited', ErrorCode.SEND_FREQUENCY_TOO_FAST],
   ['busy', ErrorCode.RC_MSG_SEND_FAIL],

@@ -207,6 +207,7 @@ export class FakeSession {
     service.sessions.add(this);
     const welcome = { t: 'welcome', v: 1, session: 's', user: user.id, name: user.name, portrait: user.portrait, node: this.node.name, time: service.now(), resumed: !why, ping: service.ping, limits: service.limits, nodes: [] };
     if (why) welcome.why = why;
+    if (service.contacts) welcome.contacts = service.contacts;
     if (service.nodes) welcome.nodes = service.nodes();
     this.push([welcome]);
     this.pump();
