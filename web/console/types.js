@@ -52,7 +52,10 @@
  * @typedef {{id: string, label: string, via: string, created: number}} Device
  * @typedef {{id: string, name: string, link?: string, isNew?: boolean, error?: {code: string, message: string}}} Invitation
  * @typedef {{id: string, kind: string, name: string}} Group
- * @typedef {{id: string, name: string, joined: number, mutedUntil?: number, isRemoved: boolean}} Member
+ * @typedef {{id: string, name: string, joined: number, mutedUntil?: number, isRemoved: boolean, role: string | null, nickname: string}} Member
+ * @typedef {{join: string, invite: string, consent: boolean, remove: string, edit: string, member_edit: string}} Permissions
+ * @typedef {{owner: string | null, managers: string[], created: number, introduction: string, announcement: string, portrait: string, permissions: Permissions}} Hosted
+ * @typedef {{handle: string, birthday: string, gender: number, location: string, email: string, role: number, level: number, attributes: Values}} Profile
  * @typedef {object} UserDetails
  * @property {User} user
  * @property {number} [tokensFrom]
@@ -63,6 +66,8 @@
  * @property {Refusal[]} refusals
  * @property {Group[]} groups
  * @property {boolean} moreGroups
+ * @property {number} friends
+ * @property {Profile | null} profile
  * @property {string[]} unreachable
  */
 
@@ -109,11 +114,12 @@
  *   'history': History,
  *   'users.list': {users: User[], next?: unknown},
  *   'users.show': UserDetails,
+ *   'users.friends': {users: {id: string, name: string, since: number}[], next?: unknown},
  *   'users.invite': {invitations: Invitation[], expires: number},
  *   'users.export': {items: object[], next?: unknown},
  *   'push.test': {results: {service: string, device: string, accepted: boolean, gone: boolean, answer: string}[]},
  *   'groups.list': {groups: Group[], next?: unknown},
- *   'groups.show': {group: Group, isMuted: boolean, members: Member[], next?: unknown},
+ *   'groups.show': {group: Group, isMuted: boolean, hosted: Hosted | null, members: Member[], next?: unknown},
  *   'messages.find': {messages: Message[], next?: unknown, isPartial: boolean, refusals: Refusal[], unreachable: string[]},
  *   'messages.why': Why,
  *   'messages.content': {content: string, edited?: number},

@@ -1,7 +1,10 @@
 /** The English texts of the console. web/i18n.js explains their parameters. */
 
+import { enContacts } from './en-contacts.js';
+
 /** @type {Record<string, string>} */
 export const en = {
+  ...enContacts,
   'console': 'Hongyan console',
   'language': '中文',
   'language.code': 'zh-CN',
@@ -355,7 +358,7 @@ export const en = {
   'kind.private': 'Private',
   'kind.system': 'System',
   'kind.group': 'Group',
-  'kind.discussion': 'Group made by users',
+  'kind.discussion': 'Discussion',
   'kind.chatroom': 'Chatroom',
   'kind.customer_service': 'Customer service',
   'groups.empty': 'No groups found.',
@@ -523,7 +526,7 @@ export const en = {
   'setting.webhooks.headers.help': 'One “Name: value” on each line.',
   'setting.webhooks.lists': 'Form of lists',
   'setting.webhooks.guarded': 'Webhooks that may reach only public addresses',
-  'setting.webhooks.guarded.help': 'One on each line: messages, presence, rooms or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
+  'setting.webhooks.guarded.help': 'One on each line: messages, presence, rooms, contacts or before_send. They need HTTPS. A URL that the role “One app” sets is added by itself.',
   'setting.oidc.issuer': 'Issuer',
   'setting.oidc.client_id': 'Client ID',
   'setting.oidc.client_secret': 'Client secret',

@@ -1,7 +1,10 @@
 /** The Chinese texts of the console. web/i18n.js explains their parameters. */
 
+import { zhContacts } from './zh-contacts.js';
+
 /** @type {Record<string, string>} */
 export const zh = {
+  ...zhContacts,
   'console': '鸿雁管理后台',
   'language': 'English',
   'language.code': 'en',
@@ -355,7 +358,7 @@ export const zh = {
   'kind.private': '单聊',
   'kind.system': '系统消息',
   'kind.group': '群聊',
-  'kind.discussion': '用户自建群',
+  'kind.discussion': '讨论组',
   'kind.chatroom': '聊天室',
   'kind.customer_service': '客服',
   'groups.empty': '没有找到群组。',
@@ -523,7 +526,7 @@ export const zh = {
   'setting.webhooks.headers.help': '每行一个，格式为 Name: value。',
   'setting.webhooks.lists': '列表参数格式',
   'setting.webhooks.guarded': '仅允许访问公网的回调',
-  'setting.webhooks.guarded.help': '每行一个：messages、presence、rooms 或 before_send。这些回调必须使用 HTTPS。应用管理员填写的地址会自动加入。',
+  'setting.webhooks.guarded.help': '每行一个：messages、presence、rooms、contacts 或 before_send。这些回调必须使用 HTTPS。应用管理员填写的地址会自动加入。',
   'setting.oidc.issuer': 'Issuer 地址',
   'setting.oidc.client_id': 'Client ID',
   'setting.oidc.client_secret': 'Client Secret',

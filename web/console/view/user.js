@@ -12,6 +12,7 @@ import { actions, backLink, badge, bdi, card, code, facts, heading, hint, note, 
 import { allRows, localTable } from '../parts/pages.js';
 import { fullName, groupColumns, periodChoice, refusalTable, userState } from '../parts/people.js';
 import { download } from '../parts/transfer.js';
+import { friendsCard, profileCard } from './contacts.js';
 import { inviteOne } from './invite.js';
 
 /** @typedef {import('../types.js').View} View */
@@ -33,11 +34,13 @@ export async function userView(view) {
     user.isRemoved && note('plain', t('user.removed.text')),
     card('', summary(details), accessButtons(view, user)),
     refusals.length > 0 && card(t('refusals'), refusalTable(refusals)),
+    profileCard(details.profile),
     card(t('user.sessions'), sessions.length > 0 ? table([t('column.node'), t('column.detail')], connections) : noSessions),
     card(t('user.devices'), deviceTable(view, details)),
     card(t('nav.groups'),
       localTable(groups, groupColumns(view)),
       details.moreGroups && h('a', { href: view.href('groups', { user: user.id }) }, t('user.groups.all'))),
+    await friendsCard(view, details),
     dataCard(view, user),
   ];
 }

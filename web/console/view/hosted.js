@@ -1,0 +1,91 @@
+/**
+ * What the view of a group shows of its owner, managers, texts and permissions.
+ */
+
+import { h } from '../../view/dom.js';
+import { t, term } from '../language.js';
+import { operation, toast } from '../parts/dialog.js';
+import { actions, badge, bdi, card, code, facts, hint, time } from '../parts/layout.js';
+import { fullName, userField, userLink } from '../parts/people.js';
+
+/** @typedef {import('../types.js').View} View */
+/** @typedef {import('../types.js').Group} Group */
+/** @typedef {import('../types.js').Hosted} Hosted */
+/** @typedef {import('../types.js').Member} Member */
+
+/**
+ * Entries for `facts`.
+ *
+ * @param {View} view
+ * @param {Hosted} hosted
+ * @param {Member[]} members those whose names are known. The others are shown with their ids
+ * @returns {[string, import('../types.js').Child][]}
+ */
+export function hostedFacts(view, { owner, managers, created }, members) {
+  const link = (/** @type {string} */ id) => userLink(view, id, members.find((member) => member.id === id)?.name);
+  return [
+    [t('hosted.owner'), owner ? link(owner) : t('hosted.ownerless')],
+    [t('hosted.managers'), managers.length > 0 ? managers.flatMap((id) => [t('comma'), link(id)]).slice(1) : t('none')],
+    [t('column.created'), time(created)],
+  ];
+}
+
+/** The buttons that concern the whole group. A discussion has none. @param {View} view @param {Group} group @param {Hosted | null} hosted */
+export function groupButtons(view, group, hosted) {
+  if (group.kind !== 'group') return null;
+  const target = fullName(group);
+  const fields = () => userField(view, t('groups.member'), 'user', { required: true });
+  function done() {
+    toast(t('done'));
+    view.go('groups');
+  }
+  return actions(
+    !hosted && operation(view, 'groups.transfer', { key: 'groups.host', target, fields, request: ({ user }) => ({ group: group.id, user }) }),
+    operation(view, 'groups.dismiss', { target, request: () => ({ group: group.id }), done, isDanger: true }));
+}
+
+/** The picture is not loaded, because its host would learn the administrator's address. @param {View} view @param {Group} group @param {Hosted} hosted */
+export function textsCard(view, group, { announcement, introduction, portrait }) {
+  const paragraph = (/** @type {string} */ text) => text && h('p', { class: 'written' }, bdi(text));
+  const hasTexts = Boolean(announcement || introduction || portrait);
+  const isHidden = view.session.login.role === 'read';
+  const texts = facts([
+    [t('hosted.announcement'), paragraph(announcement)],
+    [t('hosted.introduction'), paragraph(introduction)],
+    [t('hosted.portrait'), portrait && code(portrait)],
+  ]);
+  const clear = operation(view, 'groups.clear-texts', { target: fullName(group), request: () => ({ group: group.id }), isDanger: true });
+  return card(t('hosted.texts'),
+    hasTexts && [texts, actions(clear)],
+    isHidden ? hint(t('hosted.texts.hidden')) : !hasTexts && hint(t('hosted.texts.empty')));
+}
+
+/** @param {Hosted} hosted */
+export function permissionsCard({ permissions }) {
+  return card(t('hosted.permissions'), facts([
+    [t('permission.join'), term('joining', permissions.join)],
+    [t('permission.invite'), term('permitted', permissions.invite)],
+    [t('permission.consent'), permissions.consent ? t('consent.needed') : t('consent.unneeded')],
+    [t('permission.remove'), term('permitted', permissions.remove)],
+    [t('permission.edit'), term('permitted', permissions.edit)],
+    [t('permission.member_edit'), term('renaming', permissions.member_edit)],
+  ]));
+}
+
+/** The cells with the role and the nickname. @param {Member} member */
+export function roleCells({ role, nickname }) {
+  const name = role && term('member.role', role);
+  return [name && role !== 'member' ? badge('plain', name) : name, nickname && bdi(nickname)];
+}
+
+/** The buttons that change a member's role. @param {View} view @param {string} group @param {Member} member */
+export function roleButtons(view, group, member) {
+  const { id: user, role, isRemoved } = member;
+  if (!role || role === 'owner') return [];
+  const common = { target: fullName(member), isInRow: true };
+  const transfer = !isRemoved && operation(view, 'groups.transfer', { ...common, request: () => ({ group, user }) });
+  const manager = role === 'manager'
+    ? operation(view, 'groups.managers', { key: 'groups.demote', ...common, request: () => ({ group, users: [user], on: false }) })
+    : !isRemoved && operation(view, 'groups.managers', { key: 'groups.appoint', ...common, request: () => ({ group, users: [user], on: true }) });
+  return [transfer, manager];
+}
