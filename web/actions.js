@@ -7,7 +7,7 @@ import { hasMembers, keyOf, KIND, parseKey } from './model/conversation.js';
 import { EVERYBODY, matching } from './model/mentions.js';
 import { parts } from './parts.js';
 import { confirm } from './view/dialogs.js';
-import { canWrite, hasInfo } from './view/header.js';
+import { canWrite, hasCard, hasInfo } from './view/header.js';
 
 /** @typedef {import('./model/types.js').Conversation} Conversation */
 
@@ -30,6 +30,22 @@ export class Actions {
   /** Loads the dialogs, and opens one. @param {(dialogs: Awaited<ReturnType<typeof parts.dialogs>>) => unknown} open */
   withDialogs(open) {
     return this.page.whenLoaded(parts.dialogs(), open);
+  }
+
+  /** Loads the dialogs about contacts, and opens one. @param {(views: import('./contacts.js').Views, contacts: import('./contacts.js').Contacts) => unknown} open */
+  #contactsDialog(open) {
+    return this.page.withContacts((contacts) => contacts.open((views) => open(views, contacts)));
+  }
+
+  /** Shows a user's card. @param {string} user @param {string} [key] the conversation in which the user appears */
+  card(user, key) {
+    this.page.withContacts((contacts) => contacts.card(user, key));
+  }
+
+  /** What the menu of the settings has about contacts. @returns {import('./view/menu.js').Action[]} */
+  ownCard() {
+    const run = () => this.#contactsDialog((views, contacts) => views.editCard(contacts));
+    return this.page.hasContacts ? [{ label: this.ui.t('card.own'), icon: 'eye', run }] : [];
   }
 
   // ---- starting conversations ----
@@ -85,16 +101,24 @@ export class Actions {
     return { ...this.#source, ...source, incomplete: () => false };
   }
 
+  listGroups() {
+    this.withDialogs((dialogs) => dialogs.myGroups(this.ui, this.#myGroups(), (key) => this.start(key)));
+  }
+
   create() {
     const { ui, page, store: { people } } = this;
     this.withDialogs((dialogs) => dialogs.newChat(ui, this.#source, {
       write: (user) => this.write(user),
       notes: () => this.write(people.me.id),
-      group: () => dialogs.newGroup(ui, this.#source, people.me.name, async (name, users) => {
-        const key = await this.groups.create(name, users);
-        return () => page.open(key, 'field');
-      }),
+      group: () => {
+        if (page.hasContacts && page.sdk.contacts.settings?.create_groups) return this.#contactsDialog((views, contacts) => views.newGroup(contacts));
+        return dialogs.newGroup(ui, this.#source, people, async (name, users) => {
+          const key = await this.groups.create(name, users);
+          return () => page.open(key, 'field');
+        });
+      },
       groups: () => dialogs.myGroups(ui, this.#myGroups(), (key) => this.start(key)),
+      link: page.hasContacts ? () => this.#contactsDialog((views, contacts) => views.pasteLink(contacts)) : undefined,
       room: () => dialogs.joinRoom(ui, async (name) => {
         const key = await this.rooms.join(name);
         return () => page.open(key, 'field');
@@ -129,7 +153,8 @@ export class Actions {
     const writers = this.store.thread(open).items.map((i) => i.from).reverse();
     const ids = new Set([...writers, ...(people.group(open)?.users ?? [])]);
     ids.delete(people.me.id);
-    return [{ id: EVERYBODY, name: this.ui.t('mention.all'), portrait: '', symbol: /** @type {const} */ ('people') }, ...[...ids].map((id) => people.person(id))];
+    const members = [...ids].map((id) => ({ ...people.own(id), name: people.publicName(id, open), alias: people.remark(id) }));
+    return [{ id: EVERYBODY, name: this.ui.t('mention.all'), portrait: '', symbol: /** @type {const} */ ('people') }, ...members];
   }
 
   /** Shows who has read a message. @param {import('./model/types.js').Item} item */
@@ -158,7 +183,16 @@ export class Actions {
   info(key) {
     const c = this.store.conversations.get(key);
     if (!c || !hasInfo(this.store, c)) return;
+    const { page } = this;
+    if (c.kind !== KIND.group || !page.sdk.contacts.settings) return this.#plainInfo(c);
+    const hosted = (/** @type {import('./contacts.js').Contacts} */ contacts) => Promise.resolve(this.store.people.group(key)?.hosted ?? contacts.hosted.get(key));
+    page.withContacts((contacts) => page.whenLoaded(hosted(contacts), (group) => (group ? contacts.open((views) => views.showPanel(contacts, key)) : this.#plainInfo(c))));
+  }
+
+  /** The dialog of a conversation without an owner. @param {Conversation} c */
+  #plainInfo(c) {
     const { ui, groups, rooms } = this;
+    const { key } = c;
     this.withDialogs(({ GroupInfo, addMembers }) => new GroupInfo(ui, this.store, c, {
       load: (options) => (c.kind === KIND.room ? rooms.loadMembers(c.target).then((users) => this.names.load(users)) : groups.loadMembers(key, options)),
       rename: (name) => groups.change(key, { name }),
@@ -168,6 +202,7 @@ export class Actions {
       remove: (user) => groups.remove(key, user),
       leave: () => this.#leave(c),
       write: this.page.only || !ui.has('new-chat') ? null : (user) => this.write(user),
+      card: this.page.hasContacts ? (user) => this.card(user) : null,
     }));
   }
 
@@ -182,6 +217,7 @@ export class Actions {
     /** @type {import('./view/menu.js').Action[]} */
     const actions = [];
     if (hasInfo(store, c)) actions.push({ label: t(c.kind === KIND.room ? 'room.info' : 'group.info'), icon: 'info', run: () => this.info(key) });
+    if (hasCard(store, c) && this.page.hasContacts) actions.push({ label: t('card'), icon: 'person', run: () => this.card(c.target) });
     if (this.search.hasMessages && ui.has('search')) actions.push({ label: t('search.title'), icon: 'search', run: () => this.page.searchMessages({ key }) });
     actions.push({ label: t('gallery.title'), icon: 'image', run: () => this.#gallery(c) });
     if (only) actions.push(...(this.page.settings?.alertActions() ?? []));
@@ -195,6 +231,8 @@ export class Actions {
     }
     if (!only) actions.push({ label: t('list.remove'), icon: 'trash', danger: true, run: () => this.hide(key) });
     if (c.kind === KIND.discussion && !store.people.isFormer(c)) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) });
+    const hosted = store.people.group(key)?.hosted;
+    if (hosted) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#contactsDialog((views, contacts) => views.leaveGroup(contacts, hosted)) });
     return actions;
   }
 
@@ -215,11 +253,22 @@ export class Actions {
     const { uploads } = this.page;
     const question = [!isRoom && t('group.leave.confirm', { name }), uploads.unsent(c.key).length && t('files.unsent')].filter(Boolean).join(' ');
     if (question && !(await confirm(this.ui, question, t(isRoom ? 'room.leave' : 'group.leave')))) return;
-    for (const item of uploads.unsent(c.key)) uploads.drop(item);
-    const wasOpen = this.store.open === c.key;
-    this.page.memory.setDraft(c.key, '');
-    await this.ui.attempt(isRoom ? this.rooms.leave(c.target) : this.groups.leave(c.key));
-    if (wasOpen && !this.store.open && !this.page.close()) this.page.open(this.conversation(c.key).key);
+    await this.#discard(c.key, () => (isRoom ? this.rooms.leave(c.target) : this.groups.leave(c.key)));
+  }
+
+  /** The user has left a hosted group. @param {string} key */
+  left(key) {
+    return this.#discard(key, () => this.groups.left(key));
+  }
+
+  /** Drops what the user has not sent to a conversation, and closes it. @param {string} key @param {() => Promise<unknown>} remove removes it from the list */
+  async #discard(key, remove) {
+    const { page, store } = this;
+    for (const item of page.uploads.unsent(key)) page.uploads.drop(item);
+    const wasOpen = store.open === key;
+    page.memory.setDraft(key, '');
+    await this.ui.attempt(remove());
+    if (wasOpen && !store.open && !page.close()) page.open(this.conversation(key).key);
   }
 
   /** @param {string} key */

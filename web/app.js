@@ -15,7 +15,8 @@ import {
   watchLogin,
 } from './service/login.js';
 import {
-  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, deviceCodeInAddress, finishSignIn, invitationInAddress, joinDevices, readInvitation, signOut,
+  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, deviceCodeInAddress, finishSignIn, invitationInAddress, joinDevices, keepJoinLink,
+  readInvitation, signOut, takeJoinLink,
 } from './service/sign-in.js';
 import { forgetStored } from './service/stored.js';
 import { local } from './storage.js';
@@ -40,6 +41,8 @@ let link = null;
 /** The chat of that login, and whether it is visible. @type {import('./page.js').Page | null} */
 let page = null;
 let isShown = false;
+/** Whether the chat has had a session and its list. Until then, it can be a snapshot. */
+let isStarted = false;
 /** How users log in on this server; null: not known yet. @type {'name' | 'token' | null} */
 let mode = null;
 
@@ -228,6 +231,17 @@ async function showChat(own, account) {
     isShown = true;
     login.hide();
   });
+  isStarted = true;
+  followJoinLink();
+}
+
+/** Shows the preview of the group to which the address has led. Before the login, the link waits. */
+function followJoinLink() {
+  keepJoinLink();
+  const wanted = isStarted && current && takeJoinLink();
+  if (!wanted || !page) return;
+  if (page.hasContacts) page.withContacts((contacts) => contacts.join(wanted));
+  else toast(errorText('not_supported'));
 }
 
 /** @param {number | null} unread */
@@ -345,6 +359,8 @@ async function start() {
     location.reload();
   });
   addEventListener('hashchange', () => (invitationInAddress() || deviceCodeInAddress()) && location.reload());
+  addEventListener('hashchange', followJoinLink);
+  keepJoinLink();
   // The user has come back from the provider with the back button.
   addEventListener('pageshow', ({ persisted }) => persisted && !current && location.reload());
   await begin();

@@ -21,6 +21,9 @@ export function translate(lang, key, params = {}) {
 
 /** The language of one chat. Emits `change`. */
 export class Texts extends EventTarget {
+  /** The texts of parts that bring their own. @type {Record<Language, Record<string, string>>} */
+  #added = { en: {}, zh: {} };
+
   /** @param {Language} lang */
   constructor(lang) {
     super();
@@ -34,13 +37,22 @@ export class Texts extends EventTarget {
     this.dispatchEvent(new Event('change'));
   }
 
+  /** @param {Record<Language, Record<string, string>>} more */
+  add({ en, zh }) {
+    Object.assign(this.#added.en, en);
+    Object.assign(this.#added.zh, zh);
+  }
+
   /** For `Intl`. */
   get locale() {
     return this.lang === 'zh' ? 'zh-CN' : 'en-GB';
   }
 
   /** A text in the current language. */
-  t = (/** @type {string} */ key, /** @type {Record<string, string | number>} */ params = {}) => translate(this.lang, key, params);
+  t = (/** @type {string} */ key, /** @type {Record<string, string | number>} */ params = {}) => {
+    const added = this.#added[this.lang];
+    return Object.hasOwn(added, key) ? fillIn(this.lang, added[key], params) : translate(this.lang, key, params);
+  };
 
   /** A text in each language. @param {string} key */
   inAll(key) {

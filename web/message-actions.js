@@ -23,12 +23,22 @@ export function messageActions(page) {
   const { ui, client, store, chat, uploads, actions } = page;
   const { t, toast, explain } = ui;
   const previewOf = (/** @type {Item} */ item) => previewIn(ui, item, store.people);
+  const pinning = (/** @type {Item} */ item) => {
+    const group = store.people.group(keyOf(item.kind, item.target))?.hosted;
+    if (!group?.can.edit || item.to_users?.length) return '';
+    return group.pins.some(({ id }) => id === item.id) ? 'unpin' : 'pin';
+  };
   return {
     canWrite() {
       const c = store.conversations.get(store.open);
       return c !== undefined && canWrite(store, c);
     },
     canForward: () => !page.only && ui.has('forward'),
+    hasCards: () => page.hasContacts,
+    card: (item) => actions.card(item.from, keyOf(item.kind, item.target)),
+    befriend: (item) => page.withContacts((contacts) => contacts.open((views) => views.askFriend(contacts, item.target))),
+    pinning,
+    pin: (item) => page.contacts?.pin(item, pinning(item) === 'pin'),
     reactors: (item) => actions.reactors(item),
     recall: (item) => ui.attempt(chat.recall(item)),
     retry: (item) => uploads.retry(item),
@@ -39,7 +49,7 @@ export function messageActions(page) {
       page.composer?.focus();
     },
     reply: (item) => page.composer?.about({
-      title: t('reply.title', { name: store.people.name(item.from) }),
+      title: t('reply.title', { name: store.people.name(item.from, keyOf(item.kind, item.target)) }),
       preview: previewOf(item),
       fields: referenceTo(item),
       alerts: hasMembers(item) && !item.mine ? [item.from] : [],

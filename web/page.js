@@ -52,6 +52,7 @@ import { ThreadView } from './view/thread.js';
  * @property {() => Promise<boolean>} [renew] connects with a new token, if there is one
  * @property {(reason: string) => void} [roomEnded] the user is no longer in the chatroom that is the only conversation
  * @property {() => void} [showDevices]
+ * @property {() => string} [joinPage] the address to which links to groups lead; default: the node's chat page
  */
 
 /** Pause after a failed request for the conversations, ms. */
@@ -74,6 +75,10 @@ export class Page {
   #stale = new Set();
   /** @type {import('./view/search.js').SearchView | undefined} */
   #searchView;
+  /** Loaded only if the app has contacts. @type {import('./contacts.js').Contacts | undefined} */
+  contacts;
+  /** What the last session has said about contacts, as JSON. */
+  #contactSettings = '';
 
   /**
    * @param {import('./view/ui.js').Ui} ui
@@ -116,6 +121,31 @@ export class Page {
     return this.chat.only;
   }
 
+  /** Whether the chat offers cards, friends and new hosted groups. */
+  get hasContacts() {
+    return this.sdk.contacts.settings !== null && this.ui.has('contacts');
+  }
+
+  /** @param {(contacts: import('./contacts.js').Contacts) => unknown} use is called when their code is loaded */
+  withContacts(use) {
+    return this.ui.attempt(this.#loadContacts().then(use));
+  }
+
+  async #loadContacts() {
+    const { Contacts } = await parts.contacts();
+    return (this.contacts ??= new Contacts(this));
+  }
+
+  /** Each session says whether the app has contacts. After an error, the next session or the first use loads them. */
+  #followSettings() {
+    const settings = JSON.stringify(this.sdk.contacts.settings);
+    if (this.#stopped) return;
+    if (this.sdk.contacts.settings) this.#loadContacts().catch(() => {});
+    else this.store.people.forgetHosted();
+    if (this.#contactSettings && settings !== this.#contactSettings) this.renderAll();
+    this.#contactSettings = settings;
+  }
+
   /**
    * Shows the chat when the client is connected. If there is a snapshot, it shows that at once. Rejects if the server refuses the token.
    *
@@ -125,6 +155,7 @@ export class Page {
     if (this.memory.restoreSnapshot(this.host.user)) this.#show(shown);
     this.chat.welcome(await this.host.connected);
     const loaded = this.#load();
+    if (this.sdk.contacts.settings) parts.contacts().catch(() => {}); // while the list is being loaded
     if (this.only && !this.list) this.#show(shown);
     this.names.loadGroups();
     this.profile.load();
@@ -136,6 +167,8 @@ export class Page {
     else this.#show(shown);
     this.#openWanted();
     this.renderAll();
+    this.#followSettings();
+    this.sdk.addEventListener('live', () => this.#followSettings());
     this.alerts.renew();
     this.settings?.ask();
   }
@@ -202,7 +235,7 @@ export class Page {
   stop() {
     this.#stopped = true;
     this.memory.keepUnsent();
-    for (const service of [this.refresher, this.presence, this.changes, this.uploads, this.chat]) service.stop();
+    for (const service of [this.refresher, this.presence, this.changes, this.uploads, this.chat, this.contacts?.hosted]) service?.stop();
     this.alerts.withdraw(() => true);
   }
 
@@ -229,6 +262,8 @@ export class Page {
       allMessages: (text) => this.searchMessages({ text }),
       more: () => ui.attempt(chat.loadConversations(store.nextConversations)),
       write: (user) => actions.write(user),
+      hasCards: () => this.hasContacts,
+      card: (user) => actions.card(user),
     });
     this.thread = new ThreadView(ui, store, {
       older: () => chat.loadOlder(),
@@ -237,7 +272,7 @@ export class Page {
       atEnd: () => this.reading.read(),
       ...messageActions(this),
     });
-    this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices);
+    this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices, () => actions.ownCard());
     this.composer = new Composer(ui, {
       send: (type, content) => this.send(type, content),
       attach: (key, files, fields) => {
@@ -346,8 +381,10 @@ export class Page {
     if (!this.list || !this.root.isConnected) return;
     if (stale.has('people')) this.#drawMe();
     if (!only && (stale.has('list') || stale.has('people'))) this.list.render();
+    this.contacts?.draw();
     if (stale.has('thread') || stale.has('people')) {
-      drawHeader(ui, store, { info: () => actions.info(store.open), unblock: (user) => actions.block(user, false) });
+      const card = this.hasContacts ? () => actions.card(parseKey(store.open).target) : null;
+      drawHeader(ui, store, { info: () => actions.info(store.open), card, unblock: (user) => actions.block(user, false) });
       const c = store.conversations.get(store.open);
       this.composer?.open(c?.key ?? '', c ? store.people.peer(c).name : '', c?.draft ?? '');
       this.thread?.render();
@@ -392,6 +429,7 @@ export class Page {
     setText(ui.byId('nothing-text', HTMLElement), this.only ? '' : ui.t(ui.has('new-chat') ? 'thread.none.text' : 'thread.none.select'));
     this.list.reset();
     this.thread?.reset();
+    this.contacts?.reset();
     this.banner?.render();
     this.composer?.resize();
     this.#drawMe();
@@ -413,6 +451,7 @@ export class Page {
     if (c.kind === KIND.room) this.memory.restoreDrafts(key);
     player(ui).stop();
     if (!searching) this.list?.clearSearch();
+    this.contacts?.showChats();
     this.chat.openConversation(key);
     this.#wanted = '';
     if (!this.only) this.memory.setOpen(key);
@@ -467,6 +506,7 @@ export class Page {
     if (this.only) return false;
     const key = this.store.open;
     const hadFocus = this.ui.isPage || this.ui.focused !== null;
+    this.contacts?.showChats();
     this.#leaveThread();
     if (hadFocus) this.list?.focus(key);
     return true;

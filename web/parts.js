@@ -14,5 +14,7 @@ export const parts = {
   attachments: () => import('./view/attachments.js'),
   emoji: () => import('./view/emoji.js'),
   recorder: () => import('./view/recorder.js'),
+  contacts: () => import('./contacts.js'),
+  book: () => import('./view/contacts/index.js'),
   devices: () => import('./view/devices.js'),
 };

@@ -13,7 +13,7 @@ const worker = self;
 const ASSETS = 'assets/VERSION/';
 const FILES = ['app.js', 'page.css', 'logo.svg'];
 /** The parts of parts.js that are useful without a network. */
-const PARTS = ['page', 'dialogs', 'pictures', 'attachments', 'emoji', 'recorder'];
+const PARTS = ['page', 'contacts', 'dialogs', 'pictures', 'attachments', 'emoji', 'recorder'];
 const PAGE = worker.registration.scope;
 const CACHE_PREFIX = `hongyan ${PAGE} `;
 const CACHE = CACHE_PREFIX + ASSETS;

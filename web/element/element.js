@@ -7,6 +7,7 @@
 import { ownerOf } from '../../sdk/js/token.js';
 import { isSupported } from '../browsers.js';
 import { code } from '../errors.js';
+import { findJoinLink } from '../model/join-link.js';
 import { parts } from '../parts.js';
 import { ADDRESS_NAMES, addressOf, keyFrom } from './address.js';
 import { Session } from './session.js';
@@ -221,6 +222,16 @@ export class HongyanChat extends Base {
     return /** @type {Promise<any>} */ (chat.send(key, typeof message === 'string' ? { type: 'RC:TxtMsg', content: { content: message } } : message));
   }
 
+  /** Shows the preview of a hosted group, from which the user can join it, and opens a floating chat. @param {string} link a text with the link */
+  async join(link) {
+    const wanted = findJoinLink(String(link));
+    if (!wanted) throw new TypeError('a link to a group ends with #join=GROUP&code=CODE');
+    await this.open();
+    const { page } = await this.#chat();
+    if (!page.sdk.contacts.settings) throw errorOf('not_supported', 'the app has no hosted groups');
+    await page.withContacts((contacts) => contacts.join(wanted));
+  }
+
   /** The element's session as an object of the SDK, for what the element has no method. */
   async getClient() {
     return (await this.#chat()).page.sdk;
@@ -387,6 +398,7 @@ export class HongyanChat extends Base {
       drawn: (unread, open) => this.#drawn(run, unread, open),
       roomEnded: (reason) => this.#reportFault(run, 'room_failed', errorOf(reason, 'the user is no longer in the chatroom')),
       renew: () => session.renew(),
+      joinPage: () => this.#joinPage,
       supply: (ids) => this.#getUsers?.(ids) ?? [],
     } });
     chat.configure(this.#settings);
@@ -439,6 +451,12 @@ export class HongyanChat extends Base {
 
   get #isFloating() {
     return (this.getAttribute('floating') ?? 'false') !== 'false';
+  }
+
+  /** The attribute `join-url` as an absolute address, or ''. */
+  get #joinPage() {
+    const link = Object.assign(document.createElement('a'), { href: this.getAttribute('join-url') ?? '' });
+    return this.getAttribute('join-url') ? link.href.split('#')[0] : '';
   }
 
   /** @returns {import('./interface.js').Settings} */

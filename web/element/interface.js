@@ -27,7 +27,7 @@ import { Renderers } from './renderers.js';
  * @property {{user: string, name: string, portrait: string}} who
  * @property {string} owner identifies the user among those of all apps
  * @property {AbortSignal} signal
- * @property {Pick<import('../page.js').Host, 'isVisible' | 'reveal' | 'drawn' | 'supply' | 'renew' | 'roomEnded'>} host
+ * @property {Pick<import('../page.js').Host, 'isVisible' | 'reveal' | 'drawn' | 'supply' | 'renew' | 'roomEnded' | 'joinPage'>} host
  */
 
 /** @type {string} */

@@ -8,7 +8,7 @@
  * A function that the attribute `disable` can switch off.
  *
  * @typedef {'new-chat' | 'search' | 'settings' | 'header' | 'options' | 'files' | 'voice' | 'emoji' | 'reply' | 'forward' | 'edit' | 'reactions'
- *   | 'recall' | 'delete' | 'sound' | 'notifications'} Feature
+ *   | 'recall' | 'delete' | 'sound' | 'notifications' | 'contacts'} Feature
  */
 
 /** A conversation: one of these ids. @typedef {{with?: string, group?: string, discussion?: string, room?: string, system?: string}} Address */
@@ -16,7 +16,8 @@
 /**
  * The attributes, for frameworks that check them.
  *
- * @typedef {Address & {url?: string, token?: string, floating?: boolean, lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string}} Attributes
+ * @typedef {Address & {url?: string, token?: string, floating?: boolean, lang?: string, theme?: 'light' | 'dark' | 'auto', disable?: string, label?: string,
+ *   'join-url'?: string}} Attributes
  */
 
 /** @typedef {{id: string, name?: string, portrait?: string}} User */

@@ -3,6 +3,7 @@
  * Pure. It reads contents only through fields.js.
  */
 
+import { keyOf } from './conversation.js';
 import { beginning, readCommon, readContent } from './fields.js';
 import { plainText } from './inline.js';
 import { parseMarkdown } from './markdown.js';
@@ -147,7 +148,7 @@ export const reactors = (m) => m.reactions?.flatMap(({ users }) => users.slice(0
  */
 export function preview(m, t, names) {
   const d = describe(m);
-  const line = lineOf(m, d, t, names);
+  const line = lineOf(m, d, t, { me: names.me, name: (id) => names.name(id, keyOf(m.kind, m.target)) });
   return d.caption ? `${line} ${oneLine(d.caption)}` : line;
 }
 

@@ -5,7 +5,7 @@
 import { readMentions } from './fields.js';
 import { fold } from './fold.js';
 
-/** @typedef {{id: string, name: string}} Named */
+/** @typedef {{id: string, name: string, alias?: string}} Named `alias`: another name that a search finds */
 /** @typedef {{from: number, to: number, id: string, typed?: boolean}} Mention the place of `@name` in a text, and the user. `typed`: not chosen in the list */
 
 /** Stands for all members in lists of users. */
@@ -68,10 +68,10 @@ export function typedMention(text, caret, people) {
  */
 export function matching(people, query) {
   const wanted = fold(query.trim());
-  const rank = (/** @type {T} */ { id, name }) => {
+  const rank = (/** @type {T} */ { id, name, alias = '' }) => {
     const lower = fold(name);
     if (lower.startsWith(wanted)) return 0;
-    if (lower.includes(wanted)) return 1;
+    if (lower.includes(wanted) || fold(alias).includes(wanted)) return 1;
     return fold(id).includes(wanted) ? 2 : 3;
   };
   const ranked = people.map((person) => ({ person, rank: rank(person) }));

@@ -9,7 +9,8 @@ import { KIND } from './conversation.js';
 /** @typedef {import('./types.js').Message} Message */
 
 /**
- * @typedef {'created' | 'joined' | 'added' | 'left' | 'removed' | 'renamed' | 'open' | 'closed' | 'announced' | 'dismissed'} What
+ * @typedef {'created' | 'joined' | 'added' | 'left' | 'removed' | 'renamed' | 'open' | 'closed' | 'announced' | 'dismissed'
+ *   | 'unannounced' | 'transferred' | 'promoted' | 'demoted' | 'pinned' | 'unpinned'} What
  *
  * @typedef {object} Change
  * @property {'change'} as
@@ -22,7 +23,7 @@ import { KIND } from './conversation.js';
  * @typedef {{as: 'notice', text: string, sender: string}} Notice `sender`: as in `Change`
  *
  * @typedef {(key: string, params?: Record<string, string | number>) => string} Translate
- * @typedef {{me: {id: string}, name(id: string): string}} Names
+ * @typedef {{me: {id: string}, name(id: string, key?: string): string}} Names `key`: of the conversation
  */
 
 /** Names in one notice; the others are counted. */
@@ -34,11 +35,15 @@ const SYSTEM_USER = '__system__';
 /** By the `type` of `RC:DizNtf`. @type {Map<number, What>} */
 const DISCUSSION_CHANGES = new Map([[1, 'added'], [2, 'left'], [3, 'renamed'], [4, 'removed'], [5, 'open']]);
 
-/** By the `operation` of `RC:GrpNtf`, which applications send. @type {Map<string, What>} */
+/** By the `operation` of `RC:GrpNtf`, which applications and hosted groups send. @type {Map<string, What>} */
 const GROUP_CHANGES = new Map([
   ['create', 'created'], ['add', 'added'], ['invite', 'added'], ['join', 'joined'], ['quit', 'left'], ['kicked', 'removed'], ['rename', 'renamed'],
-  ['bulletin', 'announced'], ['dismiss', 'dismissed'],
+  ['bulletin', 'announced'], ['dismiss', 'dismissed'], ['transfer', 'transferred'], ['setmanager', 'promoted'], ['removemanager', 'demoted'],
+  ['pin', 'pinned'], ['unpin', 'unpinned'],
 ]);
+
+/** Changes that name the users concerned. @type {Set<What | undefined>} */
+const WITH_USERS = new Set(['added', 'removed', 'transferred', 'promoted', 'demoted']);
 
 /**
  * Who has written the content of a notice. Messages of earlier versions have no `origin`.
@@ -70,10 +75,11 @@ export function discussionNotice(m, { type, extension, message }) {
 
 /** If the operation is unknown or incomplete, `message` can explain it. @param {Message} m @param {import('./fields.js').Fields<'RC:GrpNtf'>} fields */
 export function groupNotice(m, { operation, operatorUserId, data, message }) {
-  const what = GROUP_CHANGES.get(operation.toLowerCase());
   const users = data.targetUserIds.length ? data.targetUserIds : data.targetUserDisplayNames;
   const name = data.targetGroupName || data.bulletin;
-  const lacksUsers = (what === 'removed' || what === 'added') && !users.length;
+  const known = GROUP_CHANGES.get(operation.toLowerCase());
+  const what = known === 'announced' && !name && !message ? 'unannounced' : known;
+  const lacksUsers = WITH_USERS.has(what) && !users.length;
   const lacksName = (what === 'renamed' || what === 'announced') && !name;
   if (!what || lacksUsers || lacksName) return plainNotice(m, message);
   return change(m, what, operatorUserId || data.operatorNickname || m.from, users, name);

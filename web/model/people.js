@@ -1,5 +1,8 @@
 /**
  * The users and groups that the page knows: names, pictures, online status, blocks, members. Pure.
+ *
+ * The page shows a user with the reader's remark, otherwise with the nickname in the group, otherwise with the user's own name.
+ * Remarks are private, so a text that others read takes its names from `own` or `publicName`.
  */
 
 import { hasMembers, keyOf, KIND, parseKey } from './conversation.js';
@@ -16,6 +19,10 @@ export class People {
   #remembered = new Map();
   /** From the application. They take precedence. @type {Map<string, Partial<Person>>} */
   #supplied = new Map();
+  /** The user's own names for friends. @type {Map<string, string>} */
+  #remarks = new Map();
+  /** User id → conversation key → nickname. @type {Map<string, Map<string, string>>} */
+  #nicknames = new Map();
   /** @type {Map<string, Group>} by conversation key */
   #groups = new Map();
   /** Whether the list of groups is loaded, so that other groups are former ones. */
@@ -65,15 +72,64 @@ export class People {
     return id === this.me.id || this.#known.has(id);
   }
 
-  /** @param {string} id @returns {Person} */
-  person(id) {
-    const person = id === this.me.id ? this.me : this.#known.get(id) ?? this.#remembered.get(id) ?? { id, name: id, portrait: '' };
-    return this.#supplied.has(id) ? { ...person, ...this.#supplied.get(id) } : person;
+  /** A user without remark and nickname. @param {string} id @returns {Person} */
+  own(id) {
+    return this.withSupplied(id === this.me.id ? this.me : this.#known.get(id) ?? this.#remembered.get(id) ?? { id, name: id, portrait: '' });
+  }
+
+  /** @param {Person} person as the server has it @returns {Person} with the name and the picture that the application has supplied */
+  withSupplied(person) {
+    return this.#supplied.has(person.id) ? { ...person, ...this.#supplied.get(person.id) } : person;
+  }
+
+  /** A user as the page shows them. @param {string} id @param {string} [key] of the conversation @returns {Person} */
+  person(id, key) {
+    const name = this.remark(id) || this.nickname(id, key);
+    return name ? { ...this.own(id), name } : this.own(id);
+  }
+
+  /** @param {string} id @param {string} [key] of the conversation */
+  name(id, key) {
+    return this.person(id, key).name;
+  }
+
+  /** The name by which all members of a conversation know a user. @param {string} id @param {string} key */
+  publicName(id, key) {
+    return this.nickname(id, key) || this.own(id).name;
+  }
+
+  /** The names with which texts can mention a user. @param {string} id */
+  publicNames(id) {
+    return [...new Set([this.own(id).name, ...(this.#nicknames.get(id)?.values() ?? [])])];
   }
 
   /** @param {string} id */
-  name(id) {
-    return this.person(id).name;
+  remark(id) {
+    return this.#remarks.get(id) ?? '';
+  }
+
+  /** Replaces all remarks. @param {Map<string, string>} remarks by user id */
+  setRemarks(remarks) {
+    const isSame = remarks.size === this.#remarks.size && [...remarks].every(([id, remark]) => this.remark(id) === remark);
+    this.#remarks = remarks;
+    if (!isSame) this.#changed();
+  }
+
+  /** @param {string} id @param {string} [key] */
+  nickname(id, key = '') {
+    return this.#nicknames.get(id)?.get(key) ?? '';
+  }
+
+  /** @param {string} key of the group @param {{id: string, nickname: string}[]} members '' removes a nickname */
+  setNicknames(key, members) {
+    const changed = members.filter(({ id, nickname }) => this.nickname(id, key) !== nickname);
+    for (const { id, nickname } of changed) {
+      const nicknames = this.#nicknames.get(id) ?? new Map();
+      if (nickname) nicknames.set(key, nickname);
+      else nicknames.delete(key);
+      this.#nicknames.set(id, nicknames);
+    }
+    if (changed.length) this.#changed();
   }
 
   /** All known users except this one. */
@@ -143,6 +199,16 @@ export class People {
     this.#groups.set(key, group);
   }
 
+  /** The app has no contacts, so there are no remarks, nicknames and hosted groups. */
+  forgetHosted() {
+    const groups = [...this.#groups.values()].filter(({ hosted, portrait, remark }) => hosted || portrait || remark);
+    for (const group of groups) Object.assign(group, { hosted: null, pinned: [], portrait: '', remark: '' });
+    if (!groups.length && !this.#remarks.size && !this.#nicknames.size) return;
+    this.#remarks.clear();
+    this.#nicknames.clear();
+    this.#changed();
+  }
+
   /** @param {string} key */
   group(key) {
     return this.#groups.get(key);
@@ -173,7 +239,8 @@ export class People {
   peer({ kind, target }) {
     if (this.isNotes({ kind, target })) return { id: target, name: this.notes, portrait: '', symbol: 'bookmark' };
     if (kind === KIND.private || kind === KIND.system) return this.person(target);
-    const name = this.#groups.get(keyOf(kind, target))?.name || (kind === KIND.discussion && this.unnamed) || target;
-    return { id: target, name, portrait: '', symbol: kind === KIND.room ? 'room' : 'people' };
+    const group = this.#groups.get(keyOf(kind, target));
+    const name = group?.remark || group?.name || (kind === KIND.discussion && this.unnamed) || target;
+    return { id: target, name, portrait: group?.portrait ?? '', symbol: kind === KIND.room ? 'room' : 'people' };
   }
 }

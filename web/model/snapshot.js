@@ -42,9 +42,11 @@ export function takeSnapshot(store) {
       messages.unshift(message);
       for (const user of usersIn(item)) users.add(user);
     }
-    return { ...c, draft: '', last: c.last && shortened(c.last), messages, name: people.group(c.key)?.name };
+    const { name, portrait, remark } = people.group(c.key) ?? {};
+    return { ...c, draft: '', last: c.last && shortened(c.last), messages, name, portrait, remark };
   });
-  return { format: FORMAT, me: people.me, people: named(users, people), conversations };
+  const remarks = [...users].filter((id) => people.remark(id)).map((id) => /** @type {[string, string]} */ ([id, people.remark(id)]));
+  return { format: FORMAT, me: people.me, people: named(users, people), remarks, conversations };
 }
 
 /** Characters of JSON; Infinity if the value is nested too deeply to be stored. @param {unknown} value */
@@ -59,7 +61,7 @@ function sizeOf(value) {
 /** The first users that fit, of those with a name or a picture. @param {Set<string>} users @param {Store['people']} people */
 function named(users, people) {
   let left = PEOPLE_SIZE;
-  const all = [...users].map((id) => people.person(id)).filter(({ id, name, portrait }) => name !== id || portrait);
+  const all = [...users].map((id) => people.own(id)).filter(({ id, name, portrait }) => name !== id || portrait);
   return all.filter((person) => (left -= sizeOf(person)) >= 0);
 }
 
@@ -80,10 +82,11 @@ export function restoreSnapshot(store, snapshot) {
   if (snapshot?.format !== FORMAT) return false;
   store.people.me = snapshot.me;
   store.people.remember(snapshot.people);
-  for (const { messages, name, last, ...c } of snapshot.conversations) {
+  store.people.setRemarks(new Map(snapshot.remarks));
+  for (const { messages, name, portrait, remark, last, ...c } of snapshot.conversations) {
     Object.assign(store.conversation(c.kind, c.target), c, { last: last && { ...last, cached: true } });
     store.thread(c.key).items = messages.map((m) => ({ ...m, cached: true, seq: nextSeq() }));
-    if (name) store.people.setGroup(c.key, { name });
+    if (name) store.people.setGroup(c.key, { name, portrait, remark });
   }
   return true;
 }

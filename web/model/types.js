@@ -20,6 +20,7 @@
  * @property {boolean} [stored]
  * @property {boolean} [status]
  * @property {boolean} [mentioned]
+ * @property {string[]} [to_users] only these members receive it
  * @property {'client' | 'server'} [origin] who has made it; missing in messages of earlier versions
  * @property {boolean} [locked] the back end allows no edits
  * @property {boolean} [recalled]
@@ -98,6 +99,10 @@
  * @property {boolean} more whether there are more members than `users`
  * @property {string} admin user id; only discussions
  * @property {boolean} open whether all members may add others; only discussions
+ * @property {import('../../sdk/js/hosted.js').HostedGroup | null} [hosted] the settings of a hosted group, once they are loaded
+ * @property {string} [portrait] only hosted groups
+ * @property {string} [remark] the user's own name for a hosted group
+ * @property {Message[]} [pinned] the pinned messages of a hosted group, newest pin first
  */
 
 /**

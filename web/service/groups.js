@@ -95,6 +95,12 @@ export class Groups {
   async leave(key) {
     const c = this.#conversation(key);
     await this.client.leaveGroup(c.kind, c.target);
+    await this.left(key);
+  }
+
+  /** Removes a group from the list after the user has left it. @param {string} key */
+  async left(key) {
+    const c = this.#conversation(key);
     this.store.people.setGroup(key, { member: false });
     await this.client.removeConversation(c.kind, c.target).catch(() => {});
     this.store.removeConversation(key);

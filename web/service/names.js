@@ -12,6 +12,8 @@ const BATCH = 100;
 const FRESH = 14_000;
 /** Conversations at the top of the list that count as in view. */
 const LISTED = 30;
+/** How long a list waits for the names of the application, ms. */
+const SUPPLY_WAIT = 1000;
 
 /** @typedef {(ids: string[]) => unknown} Supply returns a list of users, or a promise of one */
 
@@ -115,6 +117,14 @@ export class Names extends EventTarget {
     this.#requested.clear();
     this.#supplied.clear();
     this.load(users);
+  }
+
+  /** Gets the application's names for users whom a list of the server names, too. Waits for them only briefly. @param {string[]} users */
+  async supplyFor(users) {
+    if (!this.supply) return;
+    const batches = [];
+    for (let i = 0; i < users.length; i += BATCH) batches.push(this.#supply(users.slice(i, i + BATCH)));
+    await Promise.race([Promise.all(batches), new Promise((resolve) => setTimeout(resolve, SUPPLY_WAIT))]);
   }
 
   /** Asks the application once for each user. Until it answers, the names of the node are shown. @param {string[]} users */

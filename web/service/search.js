@@ -26,6 +26,8 @@ export class Search {
   idsOnly = false;
   /** Whether the last search has left out users who match, or may match. */
   incomplete = false;
+  /** Finds the user's friends, also by remark and pinyin. @type {(text: string, limit: number) => Promise<import('../model/types.js').Person[]>} */
+  friends = async () => [];
   /** Number of the newest search. Earlier ones stop. */
   #turn = 0;
 
@@ -94,9 +96,9 @@ export class Search {
     const turn = ++this.#turn;
     if (!query) return [];
     const known = matching(people.others(), query);
-    const { found, more } = await this.#ask(query, turn);
-    people.add(found);
-    const ids = new Set([...known, ...found].map((p) => p.id));
+    const [{ found, more }, friends] = await Promise.all([this.#ask(query, turn), this.friends(query, LIMIT).catch(() => [])]);
+    people.add([...friends, ...found]);
+    const ids = new Set([...known, ...friends, ...found].map((p) => p.id));
     ids.delete(people.me.id);
     if (turn === this.#turn) this.incomplete = more || ids.size > LIMIT;
     return [...ids].slice(0, LIMIT).map((id) => people.person(id));

@@ -3,7 +3,8 @@
  */
 
 import { isPassing } from '../errors.js';
-import { local } from '../storage.js';
+import { findJoinLink } from '../model/join-link.js';
+import { local, session } from '../storage.js';
 import { home, post, scoped, ServerError } from './login.js';
 
 /** The sign-ins that this browser has begun. Not per tab, because a provider can send a link by mail. */
@@ -13,6 +14,8 @@ const MAX_FLOWS = 5;
 const AGAIN = 'hongyan.again';
 /** Lets this browser repeat its request for an invitation or a device code. */
 const KEY = 'hongyan.key';
+/** The link to a group that waits for the login. It belongs to the tab, and outlasts the visit to a provider. */
+const JOIN = 'hongyan.join';
 /** Pause between two requests of a new device, ms, and how many of them may fail. */
 const POLL = 1000;
 const MAX_FAILURES = 10;
@@ -36,6 +39,20 @@ export function callbackInAddress() {
 
 /** Removes all of them from the address and from the history of the tab. */
 export const clearAddress = () => history.replaceState(null, '', location.pathname);
+
+/** Moves a link to a group from the address into the storage of the tab. */
+export function keepJoinLink() {
+  if (!findJoinLink(location.hash)) return;
+  session.setItem(scoped(JOIN), location.hash);
+  history.replaceState(history.state, '', location.pathname + location.search);
+}
+
+/** Returns the link to a group that the tab has kept, once. */
+export function takeJoinLink() {
+  const link = findJoinLink(session.getItem(scoped(JOIN)) ?? '');
+  session.removeItem(scoped(JOIN));
+  return link;
+}
 
 /** Changes nothing. @param {string} invitation @returns {Promise<{userId: string, name: string}>} */
 export const readInvitation = (invitation) => post('/v1/sign-in/invitation', { invitation, key: local.getItem(scoped(KEY)) ?? '' });

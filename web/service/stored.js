@@ -10,6 +10,8 @@ export const DRAFTS = 'hongyan.drafts';
 export const REPLIES = 'hongyan.replies';
 export const MENTIONS = 'hongyan.mentions';
 export const SNAPSHOT = 'hongyan.snapshot';
+/** By group: the announcement that the user has seen. */
+export const ANNOUNCEMENTS = 'hongyan.announcements';
 
 /**
  * @typedef {object} Keeping
@@ -22,5 +24,5 @@ export const SNAPSHOT = 'hongyan.snapshot';
 /** Removes all of it. @param {Keeping} keeping */
 export function forgetStored({ login, tab }) {
   for (const key of [OPEN, ROOMS]) tab.removeItem(key);
-  for (const key of [DRAFTS, REPLIES, MENTIONS, SNAPSHOT]) login.removeItem(key);
+  for (const key of [DRAFTS, REPLIES, MENTIONS, SNAPSHOT, ANNOUNCEMENTS]) login.removeItem(key);
 }

@@ -56,7 +56,7 @@ test("neither an edit nor a quote makes a user's text a notice of the server", (
 test('a locked message has no edit in its menu', () => {
   const labels = (fields) => {
     const [, row] = rowsOf({ items: [{ ...message(1, { mine: true, ...fields }), state: 'sent' }] });
-    return actionsOf(ui, row, { canWrite: () => true, canForward: () => true }).map(({ label }) => label);
+    return actionsOf(ui, row, { canWrite: () => true, canForward: () => true, pinning: () => '' }).map(({ label }) => label);
   };
   assert.ok(labels({}).includes('Edit'));
   assert.deepEqual(labels({ locked: true }), labels({}).filter((label) => label !== 'Edit'));

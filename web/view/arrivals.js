@@ -22,10 +22,11 @@ export function announceArrivals(page) {
 function announce(page, m, key) {
   const { ui, store, alerts } = page;
   const c = store.conversations.get(key);
-  if (!c || (c.dnd && c.mention !== m.id) || ui.signal.aborted) return;
+  const isFollowed = store.people.group(key)?.hosted?.followed.includes(m.from);
+  if (!c || (c.dnd && c.mention !== m.id && !isFollowed) || ui.signal.aborted) return;
   if (ui.has('sound') && (key !== store.open || page.reading.attention() !== 'reading')) alerts.sound();
   const group = m.kind === KIND.private || m.kind === KIND.system ? '' : store.people.peer(c).name;
-  ui.announce(ui.t(group ? 'arrived.group' : 'arrived', { name: store.people.name(m.from), group, text: previewIn(ui, m, store.people) }));
+  ui.announce(ui.t(group ? 'arrived.group' : 'arrived', { name: store.people.name(m.from, key), group, text: previewIn(ui, m, store.people) }));
   if (ui.has('notifications') && !document.hasFocus()) setTimeout(() => notify(page, c), READ_WAIT);
 }
 
@@ -35,7 +36,7 @@ function notify(page, c) {
   const m = c.last;
   if (!m || m.mine || m.recalled || !c.unread || document.hasFocus() || ui.signal.aborted) return;
   const text = previewIn(ui, m, people);
-  const body = m.from === c.target ? text : ui.t('list.from', { name: people.name(m.from), text });
+  const body = m.from === c.target ? text : ui.t('list.from', { name: people.name(m.from, c.key), text });
   page.alerts.notify(c, people.peer(c).name, body, () => {
     page.host.reveal();
     page.open(c.key, 'field');

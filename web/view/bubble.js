@@ -4,6 +4,7 @@
 
 import { bytes, duration, isJumbo } from '../format.js';
 import { quoted } from '../model/content.js';
+import { keyOf } from '../model/conversation.js';
 import { attachment, attachmentParts } from './attachment-card.js';
 import { h, icon } from './dom.js';
 import { formatted } from './formatted.js';
@@ -90,7 +91,7 @@ function text(ui, { text: value, rest, quote, forwardedFrom, mentioned, markdown
 
 /** @param {Ui} ui @param {import('../model/content.js').Quote} quote @param {People} people @param {import('../model/types.js').Item} item @param {BubbleActions} actions */
 function quoteOf(ui, quote, people, item, { jump }) {
-  const inner = [quote.from && h('cite', {}, people.name(quote.from)), h('span', {}, previewIn(ui, quoted(item, quote), people))];
+  const inner = [quote.from && h('cite', {}, people.name(quote.from, keyOf(item.kind, item.target))), h('span', {}, previewIn(ui, quoted(item, quote), people))];
   return quote.id
     ? h('button', { type: 'button', class: 'quote', dir: 'auto', title: ui.t('quote.jump'), onclick: () => jump(quote.id) }, inner)
     : h('blockquote', { class: 'quote', dir: 'auto' }, inner);

@@ -54,7 +54,7 @@ function hostOf(link) {
 
 /** The names that a text can have for these users. @param {Ui} ui @param {string[]} users @param {import('../model/people.js').People} people */
 export function mentionable(ui, users, people) {
-  return users.flatMap((id) => (id === EVERYBODY ? ui.texts.inAll('mention.all') : [people.name(id)]).map((name) => ({ id, name })));
+  return users.flatMap((id) => (id === EVERYBODY ? ui.texts.inAll('mention.all') : people.publicNames(id)).map((name) => ({ id, name })));
 }
 
 /** Returns a function that highlights the mentions in a text. @param {{id: string, name: string}[]} named @param {import('../model/people.js').People} people @returns {DrawText} */

@@ -21,6 +21,7 @@ import { totalText } from './header.js';
  * @property {(user: string) => Promise<unknown>} remove
  * @property {() => void} leave
  * @property {((user: string) => void) | null} write opens the chat with a member
+ * @property {((user: string) => void) | null} card shows the card of a member instead
  */
 
 export class GroupInfo {
@@ -165,10 +166,11 @@ export class GroupInfo {
         h('span', { class: 'person-id' }, distinctId(person))),
       id === admin && h('span', { class: 'tag' }, t('group.admin')),
     ];
-    const { write } = this.actions;
+    const { write, card } = this.actions;
+    const onclick = card ? () => card(id) : write && (() => this.#closeAnd(() => write(id)));
     if (isMe) return h('li', { class: 'member' }, h('span', { class: 'person' }, content));
     return h('li', { class: 'member' },
-      write ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick: () => this.#closeAnd(() => write(id)) }, content)
+      onclick ? h('button', { type: 'button', class: 'person', 'data-focus': `user ${id}`, onclick }, content)
         : h('span', { class: 'person' }, content),
       admin === people.me.id && iconButton('close', t('group.remove', { name: person.name }), async () => {
         if (await confirm(this.ui, t('group.remove.confirm', { name: person.name }), t('group.remove.yes'))) this.#attempt(this.actions.remove(id));

@@ -12,6 +12,7 @@ import { fill, h, setText } from './dom.js';
 /**
  * @typedef {object} HeaderActions
  * @property {() => void} info shows the members of the open conversation
+ * @property {(() => void) | null} card shows the card of the other user
  * @property {(user: string) => void} unblock
  */
 
@@ -25,13 +26,13 @@ export function drawHeader(ui, store, actions) {
   const peer = store.people.peer(c);
   const online = c.kind === KIND.private && store.people.isOnline(c.target);
   const head = byId('peer-avatar', HTMLElement);
-  const sign = JSON.stringify([peer, online, hasInfo(store, c), texts.lang]);
+  const onclick = hasInfo(store, c) ? actions.info : hasCard(store, c) && actions.card;
+  const sign = JSON.stringify([peer, c.kind, online, Boolean(onclick), texts.lang]);
   if (head.dataset.sign !== sign) {
     head.dataset.sign = sign;
     fill(head, avatar(peer, { online }));
-    const title = t(c.kind === KIND.room ? 'room.info' : 'group.info');
-    fill(byId('peer-name', HTMLElement), hasInfo(store, c)
-      ? h('button', { type: 'button', class: 'peer-info', title, onclick: actions.info }, peer.name) : peer.name);
+    const title = t(c.kind === KIND.room ? 'room.info' : c.kind === KIND.private ? 'card' : 'group.info');
+    fill(byId('peer-name', HTMLElement), onclick ? h('button', { type: 'button', class: 'peer-info', title, onclick }, peer.name) : peer.name);
   }
   const status = byId('peer-status', HTMLElement);
   status.classList.toggle('typing', store.typing.has(c.key));
@@ -47,6 +48,9 @@ export const canWrite = (store, c) => c.kind !== KIND.system && !store.people.is
 
 /** Whether there is a dialog with members. @param {Store} store @param {Conversation} c */
 export const hasInfo = (store, c) => c.kind === KIND.room || (hasMembers(c) && !store.people.isFormer(c));
+
+/** Whether it is with one other user. @param {Store} store @param {Conversation} c */
+export const hasCard = (store, c) => c.kind === KIND.private && !store.people.isNotes(c);
 
 /** @param {Ui} ui @param {Store} store @param {Conversation} c */
 function statusText(ui, { people, typing }, c) {

@@ -31,6 +31,8 @@ import { previewIn } from './preview.js';
  * @property {(text: string) => void} allMessages opens the search for messages
  * @property {() => void} more loads older conversations
  * @property {(user: string) => void} write opens the chat with a user
+ * @property {() => boolean} hasCards
+ * @property {(user: string) => void} card shows the card of a user
  */
 
 /**
@@ -169,7 +171,7 @@ export class ListView {
     if (this.store.nextConversations) rows.push(this.#moreRow());
     const groups = this.#query ? matching(this.store.people.groups(), this.#query).filter((g) => !shown.some((c) => c.key === g.key)) : [];
     if (groups.length) rows.push(h('li', { class: 'list-title' }, t('new.groups')), ...groups.map((g) => this.#result(g.key, g, '', () => this.actions.start(g.key))));
-    if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#result(`user:${p.id}`, p, distinctId(p), () => this.actions.write(p.id))));
+    if (found.length) rows.push(h('li', { class: 'list-title' }, t('list.people')), ...found.map((p) => this.#person(p)));
     if (found.length && this.actions.incomplete()) rows.push(h('li', { class: 'list-more hint' }, t('new.more')));
     if (this.#messages.length) rows.push(h('li', { class: 'list-title' }, t('search.messages')), ...this.#messages);
     if (!rows.length) rows.push(this.#empty());
@@ -220,6 +222,15 @@ export class ListView {
           h('span', { class: 'chat-name' }, person.name), h('span', { class: 'chat-line' }, line))));
   }
 
+  /** @param {Person} person whom the search has found */
+  #person(person) {
+    const { actions } = this;
+    const { id, name } = person;
+    const li = this.#result(`user:${id}`, person, distinctId(person), () => actions.write(id));
+    if (actions.hasCards()) li.append(iconButton('person', this.ui.t('card.of', { name }), () => actions.card(id), { class: 'icon-button chat-card' }));
+    return li;
+  }
+
   /** @param {Conversation} c @param {number} now */
   #row(c, now) {
     const model = this.#model(c, now);
@@ -250,7 +261,7 @@ export class ListView {
       online: c.kind === KIND.private && people.isOnline(c.target),
       blocked: c.kind === KIND.private && people.blocked.has(c.target),
       draft: current ? '' : c.draft.trim().slice(0, 100),
-      text: withSender ? t('list.from', { name: people.name(message.from), text }) : text,
+      text: withSender ? t('list.from', { name: people.name(message.from, c.key), text }) : text,
       mark: failed ? 'failed' : !notice && message.mine ? progress(c, message) : null,
       time: time ? listTime(time, now, texts.locale, { yesterday: t('yesterday') }) : '',
       full: time ? fullTime(time, texts.locale) : '',

@@ -9,7 +9,7 @@ import { afterChange, EVERYBODY, findMentions, matching, mentionQuery, typedMent
 import { fill, h, reveal } from './dom.js';
 
 /** @typedef {import('./ui.js').Ui} Ui */
-/** @typedef {import('../model/types.js').Person & {symbol?: 'people'}} Person */
+/** @typedef {import('../model/types.js').Person & {symbol?: 'people', alias?: string}} Person `alias`: the user's remark, which the text does not get */
 
 /** Maximum number of members in the list. */
 const MAX = 8;
@@ -102,8 +102,8 @@ export class MentionList {
     fill(this.list, ...this.#people.map((p, i) => h('li', {
       id: `mention-${i}`, class: 'person', role: 'option', 'aria-selected': String(i === this.#selected),
       onclick: () => this.#choose(p),
-    }, avatar(p, { size: 'small' }), h('span', { class: 'person-name' }, p.name),
-    h('span', { class: 'person-id' }, p.id === EVERYBODY ? t('mention.all.hint') : distinctId(p)))));
+    }, avatar(p, { size: 'small' }), h('span', { class: 'person-name' }, p.alias || p.name),
+    h('span', { class: 'person-id' }, p.id === EVERYBODY ? t('mention.all.hint') : p.alias ? p.name : distinctId(p)))));
     if (this.#people.length) this.input.setAttribute('aria-activedescendant', `mention-${this.#selected}`);
     else this.input.removeAttribute('aria-activedescendant');
     reveal(this.list.querySelector('[aria-selected="true"]'), this.list);

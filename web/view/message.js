@@ -4,7 +4,7 @@
 
 import { bytes, clock, dayLabel, fullTime, hue } from '../format.js';
 import { preview, quoted, reactors, usersIn } from '../model/content.js';
-import { hasMembers, KIND } from '../model/conversation.js';
+import { hasMembers, keyOf, KIND } from '../model/conversation.js';
 import { textOf } from '../model/replies.js';
 import { bubbleBody } from './bubble.js';
 import { copyText } from './clipboard.js';
@@ -36,6 +36,11 @@ import { drawReactions, OFFERED } from './reactions.js';
  * @property {(item: Item) => void} readers shows who has read a message
  * @property {(item: Item) => void} reactors shows who has reacted to a message
  * @property {() => boolean} canForward
+ * @property {() => boolean} hasCards
+ * @property {(item: Item) => void} card shows the card of the sender
+ * @property {(item: Item) => void} befriend sends a friend request to the receiver
+ * @property {(item: Item) => 'pin' | 'unpin' | ''} pinning what the user can do with the pin of a message
+ * @property {(item: Item) => void} pin pins or unpins a message
  */
 
 /**
@@ -56,7 +61,8 @@ export function signature(ui, row, people) {
   const content = JSON.stringify({ ...what, quote, data: 'data' in what && what.data.length });
   const version = `${item.edited} ${content} ${Boolean(item.upload)} ${item.unfinished} ${ui.renderers?.version(item)}`;
   const link = 'url' in what && links.fileUrl(what.url); // changes with the node
-  return `${version} ${link} ${people.person(item.from).portrait} ${usersIn(item).map((id) => people.name(id)).join()}`;
+  const names = usersIn(item).flatMap((id) => [people.name(id, keyOf(item.kind, item.target)), ...people.publicNames(id)]);
+  return `${version} ${link} ${people.person(item.from).portrait} ${names.join()}`;
 }
 
 /**
@@ -67,7 +73,7 @@ export function signature(ui, row, people) {
  * @returns {HTMLLIElement}
  */
 export function createRow(ui, row, people, actions) {
-  const { t, avatar } = ui;
+  const { t } = ui;
   if (row.as === 'day') return h('li', { class: 'day' }, h('span', {}, dayText(ui, row.time)));
   if (row.as === 'divider') return h('li', { class: 'divider' }, h('span', {}, t('thread.new')));
   if (row.as === 'line') {
@@ -76,12 +82,12 @@ export function createRow(ui, row, people, actions) {
       typeof text === 'string' && h('button', { type: 'button', class: 'link', onclick: () => actions.again(text) }, t('message.again')));
   }
   const { item } = row;
-  const person = people.person(item.from);
+  const person = people.person(item.from, keyOf(item.kind, item.target));
   const { body, kind } = bubbleBody(ui, row, people, actions);
   const manyPeople = hasMembers(item) || item.kind === KIND.room;
   const withName = manyPeople && !item.mine;
   const li = h('li', { class: `message ${item.mine ? 'mine' : 'theirs'}`, tabindex: -1 },
-    withName && h('span', { class: 'message-avatar' }, avatar(person, { size: 'small' })),
+    withName && senderFace(ui, person, actions.hasCards() && (() => actions.card(item))),
     h('div', { class: 'message-main' },
       h('div', { class: `bubble bubble-${kind}` },
         h('span', { class: 'sr-only' }, `${item.mine ? t('you') : person.name}: `),
@@ -94,6 +100,13 @@ export function createRow(ui, row, people, actions) {
       h('div', { class: 'message-note' })));
   updateBubble(ui, li, row, people, actions);
   return li;
+}
+
+/** The keyboard reaches the card through the menu. @param {Ui} ui @param {import('../model/types.js').Person} person @param {(() => void) | false} onclick */
+function senderFace({ t, avatar }, person, onclick) {
+  const face = avatar(person, { size: 'small' });
+  if (!onclick) return h('span', { class: 'message-avatar' }, face);
+  return h('button', { type: 'button', class: 'message-avatar', tabindex: -1, 'aria-label': t('card.of', { name: person.name }), onclick }, face);
 }
 
 /** Identifies what `updateBubble` draws. @param {Row} row @param {People} people */
@@ -126,6 +139,7 @@ export function updateBubble(ui, li, row, people, actions) {
   if (reactions) drawReactions(ui, reactions, item, people, (emoji) => actions.react(item, emoji));
   if (progress === 'failed') {
     fill(note, h('span', { role: 'alert' }, errorText(item.error ?? 'unknown')), ' ',
+      needsFriend(item, actions) && [h('button', { type: 'button', class: 'link', onclick: () => actions.befriend(item) }, t('friend.ask')), ' '],
       h('button', { type: 'button', class: 'link', onclick: () => actions.retry(item) }, t('retry')));
   } else if (item.upload) {
     drawUpload(ui, note, item.upload, () => actions.drop(item));
@@ -133,6 +147,9 @@ export function updateBubble(ui, li, row, people, actions) {
     fill(note, h('button', { type: 'button', class: 'readers', tabindex: -1, onclick: () => actions.readers(item) }, readersText(ui, item.readers)));
   } else fill(note);
 }
+
+/** Whether a message has failed because its receiver is not a friend. @param {Item} item @param {MessageActions} actions */
+const needsFriend = (item, actions) => item.error === 'not_friends' && item.kind === KIND.private && actions.hasCards();
 
 /** Keeps the button, so that a click on it is not lost. @param {Ui} ui @param {Element} note @param {{loaded: number, total: number}} upload @param {() => void} cancel */
 function drawUpload(ui, note, { loaded, total }, cancel) {
@@ -166,6 +183,7 @@ export function actionsOf(ui, row, actions) {
   if (isComplete && isKnown && actions.canWrite() && ui.has('reply')) add('message.reply', 'reply', actions.reply);
   if (what.as === 'text') add('message.copy', 'copy', () => copyText(ui, textOf(item) ?? ''));
   if (row.progress === 'failed') {
+    if (needsFriend(item, actions)) add('friend.ask', 'invite', actions.befriend);
     add('retry', 'retry', actions.retry);
     add('message.delete', 'trash', actions.drop, true);
   } else if (item.upload) add('cancel', 'close', actions.drop);
@@ -173,6 +191,9 @@ export function actionsOf(ui, row, actions) {
   const canAmend = item.kind !== KIND.room && actions.canWrite();
   if (what.as !== 'unknown' && actions.canForward()) add('message.forward', 'forward', actions.forward);
   if (item.mine && what.as === 'text' && canAmend && !item.locked && ui.has('edit')) add('message.edit', 'compose', actions.edit);
+  const pinning = actions.pinning(item);
+  if (pinning) add(`message.${pinning}`, 'pushpin', actions.pin);
+  if (!item.mine && (hasMembers(item) || item.kind === KIND.room) && actions.hasCards()) add('card', 'person', actions.card);
   if (item.mine && hasMembers(item)) add('readers.show', 'eye', actions.readers);
   if (item.reactions?.length && ui.has('reactions')) add('reactions.show', 'smile', actions.reactors);
   if (item.mine && ui.has('recall')) add('message.recall', 'undo', actions.recall, true);

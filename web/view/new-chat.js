@@ -23,7 +23,8 @@ const NAME_LENGTH = 60;
 /**
  * @param {Ui} ui
  * @param {PeopleSource} source
- * @param {{write(id: string): void, notes(): void, group(): void, groups(): void, room(): void}} actions `write` opens the chat with a user
+ * @param {{write(id: string): void, notes(): void, group(): void, groups(): void, room(): void, link?(): void}} actions `write` opens the chat
+ *   with a user; `link` joins a hosted group
  */
 export function newChat(ui, source, actions) {
   const { t } = ui;
@@ -41,6 +42,7 @@ export function newChat(ui, source, actions) {
     h('div', { class: 'starts' },
       h('button', { type: 'button', class: 'start', onclick: then(actions.group) }, icon('people'), t('new.group')),
       h('button', { type: 'button', class: 'start', onclick: then(actions.groups) }, icon('list'), t('new.groups')),
+      actions.link && h('button', { type: 'button', class: 'start', onclick: then(actions.link) }, icon('link'), t('link.join')),
       h('button', { type: 'button', class: 'start', onclick: then(actions.room) }, icon('room'), t('new.room')),
       h('button', { type: 'button', class: 'start', onclick: then(actions.notes) }, icon('bookmark'), t('notes'))));
   picker.status.before(/** @type {Element} */ (el.element.querySelector('.starts')));
@@ -52,10 +54,10 @@ export function newChat(ui, source, actions) {
  *
  * @param {Ui} ui
  * @param {PeopleSource} source
- * @param {string} me name of the user, for the default name of the group
+ * @param {import('../model/people.js').People} known their own names make the default name of the group
  * @param {(name: string, users: string[]) => Promise<Then>} create
  */
-export function newGroup(ui, source, me, create) {
+export function newGroup(ui, source, known, create) {
   const { t } = ui;
   const name = h('input', { type: 'text', maxlength: NAME_LENGTH, autocomplete: 'off', placeholder: t('group.name.hint') });
   choosePeople(ui, {
@@ -63,7 +65,7 @@ export function newGroup(ui, source, me, create) {
     title: t('group.new'),
     before: h('label', { class: 'field' }, h('span', {}, t('group.name')), name),
     button: (n) => (n ? t('group.create.n', { n }) : t('group.create')),
-    done: (people) => create(name.value.trim() || joinNames([me, ...people.map((p) => p.name)], t).slice(0, NAME_LENGTH), people.map((p) => p.id)),
+    done: (people) => create(name.value.trim() || joinNames([known.me.name, ...people.map((p) => known.own(p.id).name)], t).slice(0, NAME_LENGTH), people.map((p) => p.id)),
   });
 }
 

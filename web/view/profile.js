@@ -14,7 +14,7 @@ const SIDE = 320;
 const MAX_NAME = 128;
 
 /** The square in the middle of a photo, without metadata. @param {Blob} file */
-async function square(file) {
+export async function square(file) {
   const whole = await createImageBitmap(file).catch(() => Promise.reject(new PictureError('unreadable')));
   const side = Math.min(whole.width, whole.height);
   const middle = await createImageBitmap(whole, Math.floor((whole.width - side) / 2), Math.floor((whole.height - side) / 2), side, side);

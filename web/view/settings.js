@@ -14,13 +14,15 @@ export class SettingsView {
    * @param {import('../service/alerts.js').Alerts} alerts
    * @param {import('../service/profile.js').Profile} profile
    * @param {(() => void) | undefined} showDevices
+   * @param {() => import('./menu.js').Action[]} more further actions about the user
    */
-  constructor(ui, alerts, profile, showDevices) {
+  constructor(ui, alerts, profile, showDevices, more) {
     const { t, byId } = ui;
     this.ui = ui;
     this.profile = profile;
     this.alerts = alerts;
     this.showDevices = showDevices;
+    this.more = more;
     this.#question = byId('ask', HTMLElement);
     this.#button = byId('settings', HTMLElement);
     this.#button.addEventListener('click', () => openMenu(ui, this.#button, this.#actions(), t('settings')));
@@ -41,6 +43,7 @@ export class SettingsView {
     if (profile.may('name') || profile.may('portrait')) {
       actions.push({ label: t('profile'), icon: 'person', run: () => ui.attempt(parts.dialogs().then(({ editProfile }) => editProfile(ui, profile))) });
     }
+    actions.push(...this.more());
     if (showDevices) actions.push({ label: t('devices.title'), icon: 'device', run: showDevices });
     return [...actions, ...this.alertActions()];
   }

@@ -1,0 +1,150 @@
+/**
+ * Contacts and hosted groups: connects their services with their views. The chat loads this part only if the app has them.
+ *
+ * The address book and all dialogs are a further part (view/contacts/index.js), which is loaded on first use.
+ */
+
+import { keyOf, KIND } from './model/conversation.js';
+import { findJoinLink } from './model/join-link.js';
+import { parts } from './parts.js';
+import { Friends } from './service/friends.js';
+import { HostedGroups } from './service/hosted.js';
+import { GroupBars } from './view/group-bars.js';
+import { Tabs } from './view/tabs.js';
+
+/** @typedef {Awaited<ReturnType<typeof parts.book>>} Views */
+
+export class Contacts {
+  /** @type {Promise<Views> | undefined} */
+  #views;
+  /** @type {import('./view/contacts/book.js').Book | undefined} */
+  #book;
+  #tabs;
+  #bars;
+
+  /** @param {import('./page.js').Page} page it is visible */
+  constructor(page) {
+    const { ui, sdk, store, names } = page;
+    this.page = page;
+    this.ui = ui;
+    this.sdk = sdk;
+    this.store = store;
+    this.friends = new Friends(sdk.contacts, store.people);
+    this.hosted = new HostedGroups(sdk.hosted, store, names);
+    page.search.friends = async (text, limit) => (sdk.contacts.settings ? (await sdk.contacts.list({ text, limit })).users : []);
+    this.#tabs = new Tabs(ui, { contacts: () => this.#showBook(), prepare: () => this.#load().catch(() => {}) });
+    this.#bars = new GroupBars(ui, store, ui.isPage ? page.host.keeping.login : ui.preferences, {
+      jump: (id) => page.show(id, ui.t('search.gone')),
+      pins: () => this.open((views) => views.showPins(this, store.open)),
+      announcement: () => this.open((views) => views.showAnnouncement(this, store.open)),
+    });
+    this.#listen();
+    this.#outdate();
+    this.draw();
+  }
+
+  #listen() {
+    const { ui, sdk, friends, hosted } = this;
+    sdk.addEventListener('changed', ({ detail }) => {
+      if (detail.what === 'contacts') friends.friendsChanged();
+      else if (detail.what === 'requests') friends.requestsChanged();
+      else if (detail.what === 'group') this.#groupChanged(detail.target);
+    });
+    // The server does not store its hints.
+    sdk.addEventListener('live', () => this.#outdate());
+    sdk.addEventListener('recall', ({ detail }) => hosted.messageChanged(detail));
+    sdk.addEventListener('amended', ({ detail }) => detail.what !== 'react' && hosted.messageChanged(detail));
+    friends.addEventListener('count', () => this.draw());
+    ui.byId('log', HTMLElement).addEventListener('click', (e) => this.#linkClicked(e));
+  }
+
+  #outdate() {
+    if (!this.sdk.contacts.settings) return;
+    this.friends.friendsChanged();
+    this.friends.requestsChanged();
+    this.hosted.outdate();
+  }
+
+  /** @param {string} target */
+  #groupChanged(target) {
+    const key = keyOf(KIND.group, target);
+    this.hosted.outdate(target);
+    // Changes of the back end come without a notice.
+    if (this.store.people.group(key)?.total) this.page.groups.loadMembers(key).catch(() => {});
+  }
+
+  /** A link to a group of this service opens its preview here, not in another tab. @param {MouseEvent} e */
+  #linkClicked(e) {
+    const href = (e.target instanceof Element && e.target.closest('a')?.href) || '';
+    const link = findJoinLink(href);
+    const pages = [this.joinPage, ...this.ui.links.ownNodes().map((url) => `${url}/`)];
+    if (!link || !this.page.hasContacts || this.page.only || !pages.includes(href.split('#')[0])) return;
+    e.preventDefault();
+    this.join(link);
+  }
+
+  /** The page to which links to groups lead. */
+  get joinPage() {
+    return this.page.host.joinPage?.() || `${this.sdk.url}/`;
+  }
+
+  draw() {
+    const { page, store, friends } = this;
+    this.#tabs.draw({ shown: page.hasContacts, unread: store.unread, waiting: friends.waiting });
+    this.#bars.draw();
+  }
+
+  showChats() {
+    this.#tabs.select('chats');
+  }
+
+  async #showBook() {
+    await this.ui.attempt(this.#load().then(({ Book }) => {
+      this.#book ??= new Book(this, this.#tabs.pane);
+      this.#tabs.select('contacts');
+      this.#book.shown();
+    }));
+  }
+
+  /** Renders the address book again, in another language or with other functions. */
+  reset() {
+    this.#book?.reset();
+  }
+
+  #load() {
+    return (this.#views ??= parts.book().then((views) => {
+      views.install(this.ui);
+      return views;
+    }, (e) => {
+      this.#views = undefined;
+      throw e;
+    }));
+  }
+
+  /** Loads the dialogs, and opens one. @param {(views: Views) => unknown} open */
+  open(open) {
+    return this.page.whenLoaded(this.#load(), open);
+  }
+
+  /** Shows a user's card. @param {string} user @param {string} [key] the conversation in which the user appears */
+  card(user, key = '') {
+    return this.open((views) => views.showCard(this, user, key));
+  }
+
+  /** Shows the preview of a group, also if the page opens a conversation meanwhile. @param {import('./model/join-link.js').JoinLink} link */
+  join(link) {
+    return this.ui.attempt(this.#load().then((views) => views.showPreview(this, link)));
+  }
+
+  /** @param {import('./model/types.js').Message} item @param {boolean} on */
+  pin(item, on) {
+    const pinning = this.hosted.after(item.target, this.sdk.hosted.pin(item, on));
+    return pinning.catch((e) => this.ui.toast(e.code === 'full' ? this.ui.t('pins.full') : this.ui.explain(e)));
+  }
+
+  /** Closes all dialogs and opens a conversation. @param {string} key */
+  enter(key) {
+    this.ui.closeAll();
+    if (!this.page.only) this.page.actions.start(key);
+  }
+}

@@ -1,0 +1,85 @@
+/**
+ * The remarks of the user's friends, and the number of requests that wait for the user.
+ *
+ * Emits `friends` and `requests` when lists of these are outdated, and `count` when `waiting` has changed.
+ */
+
+/** Entries per request: the most that the server allows. */
+const FRIENDS_PAGE = 500;
+const REQUESTS_PAGE = 100;
+/** Pages of requests that are counted. */
+const COUNTED_PAGES = 5;
+
+/**
+ * Returns a function that runs `load`. Calls during a run lead to one more. After an error, the next hint or session tries again.
+ *
+ * @param {() => Promise<void>} load
+ */
+function coalesced(load) {
+  let isOutdated = false;
+  /** @type {Promise<void> | undefined} */
+  let running;
+  async function run() {
+    while (isOutdated) {
+      isOutdated = false;
+      await load().catch(() => {});
+    }
+    running = undefined;
+  }
+  return () => {
+    isOutdated = true;
+    return (running ??= run());
+  };
+}
+
+export class Friends extends EventTarget {
+  /** Requests that the user can answer. */
+  waiting = 0;
+  #loadRemarks = coalesced(() => this.#remarks());
+  #countRequests = coalesced(() => this.#count());
+
+  /**
+   * @param {import('../../sdk/js/contacts.js').Contacts} api
+   * @param {import('../model/people.js').People} people
+   */
+  constructor(api, people) {
+    super();
+    this.api = api;
+    this.people = people;
+  }
+
+  friendsChanged() {
+    this.dispatchEvent(new Event('friends'));
+    return this.#loadRemarks();
+  }
+
+  requestsChanged() {
+    this.dispatchEvent(new Event('requests'));
+    return this.#countRequests();
+  }
+
+  async #remarks() {
+    /** @type {Map<string, string>} */
+    const remarks = new Map();
+    let after;
+    do {
+      const page = await this.api.list({ after, limit: FRIENDS_PAGE });
+      for (const { id, remark } of page.users) if (remark) remarks.set(id, remark);
+      after = page.next;
+    } while (after);
+    this.people.setRemarks(remarks);
+  }
+
+  async #count() {
+    let waiting = 0;
+    let after;
+    for (let pages = 0; pages === 0 || (after && pages < COUNTED_PAGES); pages++) {
+      const page = await this.api.requests({ after, limit: REQUESTS_PAGE });
+      waiting += page.requests.filter((request) => request.answerable).length;
+      after = page.next;
+    }
+    if (waiting === this.waiting) return;
+    this.waiting = waiting;
+    this.dispatchEvent(new Event('count'));
+  }
+}

@@ -1,0 +1,219 @@
+/** Remarks, nicknames, links to groups, roles, and the services that keep them up to date. */
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { tables } from '../i18n.js';
+import { Texts, translate } from '../language.js';
+import { preview } from '../model/content.js';
+import { findJoinLink, joinAddress } from '../model/join-link.js';
+import { matching } from '../model/mentions.js';
+import { canRemove, canRename, hasNewAnnouncement } from '../model/roles.js';
+import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
+import { Store } from '../model/store.js';
+import { Friends } from '../service/friends.js';
+import { HostedGroups } from '../service/hosted.js';
+import { en } from '../texts/contacts-en.js';
+import { zh } from '../texts/contacts-zh.js';
+import { mentionable } from '../view/formatted.js';
+import { annsStore, error, groupMessage, message, settle, ui } from './support/client.js';
+
+const CLUB = '3:club';
+const club = (more = {}) => ({
+  target: 'club', name: 'Club', portrait: '', remark: '', total: 3, member: true, owner: 'ann', managers: ['bo', 'di'], role: 'owner', pins: [],
+  announcement: '', permissions: { member_edit: 'managers' }, can: { remove: true }, ...more,
+});
+
+function storeWithBo() {
+  const store = annsStore();
+  store.people.add([{ id: 'bo', name: 'Bo', portrait: '' }]);
+  store.people.setNicknames(CLUB, [{ id: 'bo', nickname: 'Captain' }]);
+  return store;
+}
+
+// ---- names ----
+
+test('a remark precedes a nickname, and a nickname counts only in its group', () => {
+  const { people } = storeWithBo();
+  const names = () => [people.name('bo'), people.name('bo', CLUB), people.name('bo', '3:other')];
+  assert.deepEqual(names(), ['Bo', 'Captain', 'Bo']);
+  people.setRemarks(new Map([['bo', 'Plumber']]));
+  assert.deepEqual(names(), ['Plumber', 'Plumber', 'Plumber']);
+  people.forgetHosted();
+  assert.deepEqual(names(), ['Bo', 'Bo', 'Bo']);
+});
+
+test('mentions never use a remark, but a remark finds the member', () => {
+  const { people } = storeWithBo();
+  people.setRemarks(new Map([['bo', 'Plumber']]));
+  assert.deepEqual([people.publicName('bo', CLUB), people.publicName('bo', '3:other')], ['Captain', 'Bo']);
+  assert.deepEqual(mentionable(ui, ['bo'], people).map(({ name }) => name), ['Bo', 'Captain']);
+  assert.equal(matching([{ id: 'bo', name: 'Bo', alias: 'Plumber' }], 'plu').length, 1);
+});
+
+test('a snapshot keeps remarks apart from names, and the picture of a group', () => {
+  const store = storeWithBo();
+  store.addMessage(message(1), false);
+  store.addMessage(groupMessage(2), false);
+  store.people.setRemarks(new Map([['bo', 'Plumber']]));
+  store.people.setGroup(CLUB, { name: 'Club', remark: 'Tuesdays', portrait: 'https://im.example.com/a' });
+  const restored = new Store();
+  restoreSnapshot(restored, JSON.parse(JSON.stringify(takeSnapshot(store))));
+  const { name, portrait } = restored.people.peer({ kind: 3, target: 'club' });
+  assert.deepEqual([restored.people.name('bo'), restored.people.own('bo').name, name, portrait], ['Plumber', 'Bo', 'Tuesdays', 'https://im.example.com/a']);
+});
+
+// ---- notices and texts ----
+
+test('the notices of hosted groups are described in words, with nicknames', () => {
+  const { people } = storeWithBo();
+  const notice = (lang, operation, data, origin = 'server') =>
+    preview(groupMessage(1, { type: 'RC:GrpNtf', origin, content: { operation, operatorUserId: 'bo', data } }), (key, params) => translate(lang, key, params), people);
+  const ann = { targetUserIds: ['ann'] };
+  assert.equal(notice('en', 'Transfer', ann), 'Captain made you the owner');
+  assert.equal(notice('zh', 'Transfer', ann), 'Captain 已将群主转让给你');
+  assert.equal(notice('en', 'SetManager', ann), 'Captain added you to the managers');
+  assert.equal(notice('en', 'RemoveManager', ann), 'Captain removed you from the managers');
+  assert.equal(notice('en', 'Pin', { messageId: 'm1' }), 'Captain pinned a message');
+  assert.equal(notice('en', 'Unpin', { messageId: 'm1' }), 'Captain unpinned a message');
+  assert.equal(notice('en', 'Bulletin', { bulletin: '' }), 'Captain removed the announcement');
+  assert.equal(notice('en', 'Transfer', {}), '[Notice]');
+  assert.equal(notice('en', 'Transfer', ann, 'client'), 'Captain sent a notice: Captain made you the owner');
+});
+
+test('both languages have the same further texts, which replace none of the chat', () => {
+  const params = (text) => [...new Set(text.match(/\{\w+/gu) ?? [])].sort();
+  assert.deepEqual(Object.keys(zh), Object.keys(en));
+  for (const [key, text] of Object.entries(en)) assert.deepEqual(params(zh[key]), params(text), key);
+  assert.deepEqual(Object.keys(en).filter((key) => key in tables.en), []);
+  const texts = new Texts('zh');
+  texts.add({ en, zh });
+  assert.deepEqual([texts.t('book.total', { n: 2 }), texts.t('save')], ['2 个朋友', '保存']);
+});
+
+test('the views name only texts that exist, and the first part needs none of the second', () => {
+  const web = join(import.meta.dirname, '..');
+  const keys = (file) => [...readFileSync(join(web, file), 'utf8').matchAll(/\bt\('([\w.]+)'/gu)].map(([, key]) => key);
+  const dialogs = readdirSync(join(web, 'view/contacts')).flatMap((name) => keys(`view/contacts/${name}`));
+  assert.ok(dialogs.length > 100);
+  assert.deepEqual(dialogs.filter((key) => !(key in en) && !(key in tables.en)), []);
+  assert.deepEqual(['contacts.js', 'view/tabs.js', 'view/group-bars.js'].flatMap(keys).filter((key) => !(key in tables.en)), []);
+});
+
+// ---- links and roles ----
+
+test('a link to a group is found in a text, with any id', () => {
+  const link = { target: 'a b&c/群#1', code: 'x-Y_1' };
+  const address = joinAddress('https://im.example.com/im/?a=1#old', link);
+  assert.match(address, /^https:\/\/im\.example\.com\/im\/\?a=1#join=[^#\s]+$/u);
+  assert.deepEqual(findJoinLink(`来吧：${address}。`), link);
+  assert.deepEqual(findJoinLink('#join=club'), { target: 'club', code: '' });
+  assert.deepEqual(findJoinLink('#join=%E0%A4&code='), { target: '\ufffd', code: '' });
+  assert.equal(findJoinLink('https://im.example.com/#invite=abc'), null);
+});
+
+test('nobody removes the owner, and only the owner removes or renames managers', () => {
+  const others = ['ann', 'di', 'cy'];
+  const manager = club({ role: 'manager' });
+  assert.deepEqual(others.map((id) => canRemove(club(), id)), [false, true, true]);
+  assert.deepEqual(others.map((id) => canRemove(manager, id)), [false, false, true]);
+  assert.equal(canRemove(club({ role: 'member', can: { remove: false } }), 'cy'), false);
+  assert.deepEqual(others.map((id) => canRename(manager, id)), [false, false, true]);
+  assert.equal(canRename(club({ permissions: { member_edit: 'self' } }), 'cy'), false);
+});
+
+test('an announcement is new until the user has seen it, and never for its author', () => {
+  const group = club({ announcement: 'Rain', announcement_by: 'bo', announcement_at: 5 });
+  assert.equal(hasNewAnnouncement(group, 'ann', undefined), true);
+  assert.equal(hasNewAnnouncement(group, 'ann', 4), true);
+  assert.equal(hasNewAnnouncement(group, 'ann', 5), false);
+  assert.equal(hasNewAnnouncement(group, 'bo', undefined), false);
+  assert.equal(hasNewAnnouncement(club(), 'ann', undefined), false);
+});
+
+// ---- services ----
+
+test('remarks come from all pages, and hints during a request lead to one more', async () => {
+  const { people } = annsStore();
+  const asked = [];
+  const list = async ({ after }) => {
+    asked.push(after);
+    return after ? { users: [{ id: 'cy', remark: 'C' }] } : { users: [{ id: 'bo', remark: 'B' }, { id: 'di', remark: '' }], next: 'n' };
+  };
+  const friends = new Friends({ list }, people);
+  await Promise.all([friends.friendsChanged(), friends.friendsChanged(), friends.friendsChanged()]);
+  assert.deepEqual(asked, [undefined, 'n', undefined, 'n']);
+  assert.deepEqual(['bo', 'cy', 'di'].map((id) => people.name(id)), ['B', 'C', 'di']);
+});
+
+test('only requests that the user can answer are counted, and an error keeps the number', async () => {
+  const pages = [{ requests: [{ answerable: true }, { answerable: false }], next: 'n' }, { requests: [{ answerable: true }] }];
+  const friends = new Friends({ requests: async () => pages.shift() ?? Promise.reject(error('busy')) }, annsStore().people);
+  await friends.requestsChanged();
+  assert.equal(friends.waiting, 2);
+  await friends.requestsChanged();
+  assert.equal(friends.waiting, 2);
+});
+
+/** The service, with a server that has these groups. */
+function hostedGroups(groups) {
+  const store = annsStore();
+  const asked = [];
+  const answer = (name, result) => async (target, options) => {
+    asked.push(`${name} ${target}`);
+    const value = result(target, options);
+    if (value instanceof Error) throw value;
+    return value;
+  };
+  const api = {
+    get: answer('get', (target) => groups[target] ?? error('not_found')),
+    members: answer('members', (target, { users }) => ({ members: users.map((id) => ({ id, nickname: `${id} of ${target}` })) })),
+    pins: answer('pins', () => [groupMessage(1)]),
+  };
+  const names = { load() {}, loadGroups: () => asked.push('groups') };
+  return { store, asked, hosted: new HostedGroups(api, store, names) };
+}
+
+test('each group is requested once, the open one first, and again after a hint', async () => {
+  const groups = { club: club({ remark: 'Tuesdays', pins: [{ id: 'm001' }] }) };
+  const { store, asked, hosted } = hostedGroups(groups);
+  store.addMessage(groupMessage(1), false);
+  store.addMessage(groupMessage(2, { target: 'plain' }), false);
+  store.addMessage(message(3), false);
+  store.setOpen(CLUB);
+  await settle();
+  store.addMessage(groupMessage(4), true);
+  await settle();
+  assert.deepEqual(asked.splice(0), ['get club', 'pins club', 'members club', 'get plain']);
+  assert.equal(store.people.peer({ kind: 3, target: 'club' }).name, 'Tuesdays');
+  assert.equal(store.people.name('bo', CLUB), 'bo of club');
+  assert.equal(store.people.group(CLUB).pinned.length, 1);
+
+  hosted.messageChanged({ kind: 3, target: 'club', id: 'm004' });
+  hosted.messageChanged({ kind: 3, target: 'club', id: 'm001' });
+  await settle();
+  assert.deepEqual(asked.splice(0), ['pins club']);
+
+  delete groups.club;
+  hosted.outdate('club');
+  await settle();
+  assert.deepEqual(asked, ['get club', 'groups']);
+  assert.equal(store.people.group(CLUB).hosted, null);
+  assert.equal(store.people.peer({ kind: 3, target: 'club' }).name, 'Club');
+});
+
+test('a request that has failed for the moment is repeated after a pause', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const groups = { club: error('busy') };
+  const { store, asked } = hostedGroups(groups);
+  store.addMessage(groupMessage(1), false);
+  await settle();
+  store.addMessage(groupMessage(2), false);
+  await settle();
+  assert.deepEqual(asked, ['get club']);
+  groups.club = club();
+  t.mock.timers.tick(3000);
+  await settle();
+  assert.equal(store.people.group(CLUB).hosted.owner, 'ann');
+});

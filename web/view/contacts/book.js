@@ -1,0 +1,109 @@
+/**
+ * The address book: the user's friends by letter, and the ways to requests, groups and all users.
+ */
+
+import { dialog } from '../dialogs.js';
+import { fill, h } from '../dom.js';
+import { badge } from '../tabs.js';
+import { entry, personContent, refill, searchField, whileOpen } from './controls.js';
+import { findPeople } from './find.js';
+import { PagedList } from './paged-list.js';
+import { showRequests } from './requests.js';
+
+/** @typedef {import('../../contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/contacts.js').Contact & {friend?: boolean}} Contact */
+
+/**
+ * A search field and the list of the friends or of all users. A row opens the user's card.
+ *
+ * @param {Contacts} contacts
+ * @param {'list' | 'directory'} source
+ * @param {HTMLElement} [before] hidden during a search
+ */
+function peopleList(contacts, source, before) {
+  const { ui, sdk, page, store: { people } } = contacts;
+  const { t } = ui;
+  const isFriends = source === 'list';
+  let text = '';
+  /** @type {PagedList<Contact>} */
+  const list = new PagedList(ui, {
+    label: t(isFriends ? 'book.friends' : 'book.directory'),
+    before,
+    async load(after) {
+      const { users, next } = await sdk.contacts[source]({ text, after });
+      await page.names.supplyFor(users.map(({ id }) => id));
+      return { items: /** @type {Contact[]} */ (users), next };
+    },
+    heading: ({ letter }) => (text ? '' : letter),
+    row: (user) => h('button', { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) },
+      personContent(ui, people, user), user.friend && h('span', { class: 'tag' }, t('card.friend'))),
+    end(n) {
+      if (!text) return n || !isFriends ? t(isFriends ? 'book.total' : 'book.total.users', { n }) : t('book.empty');
+      const further = isFriends && h('button', { type: 'button', class: 'link', onclick: () => findPeople(contacts, text) }, t('book.further'));
+      return [h('p', {}, n ? t('book.found', { n }) : t('list.nothing')), further];
+    },
+  });
+  const search = searchField(t('book.search'), (query) => {
+    text = query;
+    if (before) before.hidden = text !== '';
+    list.restart();
+  }, () => list.focus());
+  return { list, search };
+}
+
+/** @param {Contacts} contacts */
+function showDirectory(contacts) {
+  const { ui, friends } = contacts;
+  const { list, search } = peopleList(contacts, 'directory');
+  const opened = dialog(ui, 'picker-dialog', ui.t('book.directory'), h('div', { class: 'picker' }, search.element, list.element));
+  whileOpen(opened, friends, 'friends', () => list.reload());
+  list.restart();
+  search.input.focus({ preventScroll: true });
+}
+
+export class Book {
+  #entries = h('div', { class: 'book-entries' });
+  /** @type {PagedList<Contact> | undefined} */
+  #list;
+  /** The language and the functions with which it was drawn. */
+  #drawn = '';
+
+  /** @param {Contacts} contacts @param {HTMLElement} pane */
+  constructor(contacts, pane) {
+    this.contacts = contacts;
+    this.pane = pane;
+    contacts.friends.addEventListener('friends', () => pane.hidden || this.#list?.reload());
+    contacts.friends.addEventListener('count', () => this.#drawEntries());
+  }
+
+  /** The user has selected the tab. Friends can have changed their names, of which the server gives no hint. */
+  shown() {
+    if (!this.reset()) this.#list?.reload();
+  }
+
+  /** Renders everything again if the language or the functions have changed. @returns {boolean} whether they have */
+  reset() {
+    const { ui, sdk } = this.contacts;
+    const sign = JSON.stringify([ui.texts.lang, [...ui.disabled], sdk.contacts.settings]);
+    if (sign === this.#drawn || this.pane.hidden) return false;
+    this.#drawn = sign;
+    this.#entries.hidden = false;
+    const { list, search } = peopleList(this.contacts, 'list', this.#entries);
+    this.#list = list;
+    fill(this.pane, search.element, list.element);
+    this.#drawEntries();
+    list.restart();
+    return true;
+  }
+
+  #drawEntries() {
+    const { contacts } = this;
+    const { ui, sdk, page, friends: { waiting } } = contacts;
+    const { t } = ui;
+    refill(ui, this.#entries,
+      entry('bell', t('requests.title'), () => showRequests(contacts), badge(waiting, t('contacts.waiting', { n: waiting }))),
+      entry('invite', t('friend.find'), () => findPeople(contacts)),
+      entry('people', t('new.groups'), () => page.actions.listGroups()),
+      sdk.contacts.settings?.directory && entry('list', t('book.directory'), () => showDirectory(contacts)));
+  }
+}

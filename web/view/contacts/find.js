@@ -1,0 +1,44 @@
+/**
+ * The dialog that finds people who are not friends yet: by handle, by id, and by name where the server allows that.
+ */
+
+import { code } from '../../errors.js';
+import { dialog } from '../dialogs.js';
+import { h } from '../dom.js';
+import { personContent, searchField } from './controls.js';
+import { PagedList } from './paged-list.js';
+
+/** @typedef {import('../../contacts.js').Contacts} Contacts */
+/** @typedef {import('../../model/types.js').Person} Person */
+
+/** The user with this handle comes first. @param {Contacts} contacts @param {string} text @returns {Promise<Person[]>} */
+export async function searchPeople({ sdk, page, store: { people } }, text) {
+  const byHandle = sdk.contacts.cardByHandle(text).then((card) => [card], (e) => (['not_found', 'bad_frame'].includes(code(e)) ? [] : Promise.reject(e)));
+  const [cards, found] = await Promise.all([byHandle, page.search.find(text)]);
+  return [...cards, ...found.filter(({ id }) => id !== cards[0]?.id).map(({ id }) => people.own(id))];
+}
+
+/** @param {Contacts} contacts @param {string} [first] the text to search for */
+export function findPeople(contacts, first = '') {
+  const { ui, page, store: { people } } = contacts;
+  const { t } = ui;
+  let text = first;
+  /** @type {PagedList<Person>} */
+  const list = new PagedList(ui, {
+    label: t('new.people'),
+    load: async () => ({ items: text ? await searchPeople(contacts, text) : [] }),
+    row: (user) => h('button', { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) }, personContent(ui, people, user)),
+    end(n) {
+      if (!text) return t('find.hint');
+      if (!n) return t('new.unknown', { text });
+      return page.search.incomplete ? t('new.more') : t('book.found', { n });
+    },
+  });
+  const search = searchField(t('find.label'), (query) => {
+    text = query;
+    list.restart();
+  }, () => list.focus(), first);
+  dialog(ui, 'picker-dialog', t('friend.find'), h('div', { class: 'picker' }, search.element, list.element));
+  search.input.focus({ preventScroll: true });
+  list.restart();
+}

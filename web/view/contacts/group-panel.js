@@ -1,0 +1,167 @@
+/**
+ * The dialog with the members and the settings of a hosted group.
+ */
+
+import { keyOf, KIND } from '../../model/conversation.js';
+import { confirm } from '../dialogs.js';
+import { h } from '../dom.js';
+import { square } from '../profile.js';
+import { attempt, dangerRow, editText, entry, row, rows, toggle } from './controls.js';
+import { chooseOwner, dismissGroup, editManagers, editPermissions } from './group-admin.js';
+import { editAnnouncement, groupDialog, showAnnouncement, showPins } from './group-texts.js';
+import { showLink } from './join.js';
+import { inviteMembers, listMembers, memberRow, NAME_LENGTH } from './members.js';
+
+/** @typedef {import('../../contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/hosted.js').HostedGroup} HostedGroup */
+
+/** Members that the dialog shows itself. */
+const SHOWN = 5;
+const INTRODUCTION_LENGTH = 512;
+
+/** The owner first chooses a successor, or dismisses a group without other members. @param {Contacts} contacts @param {HostedGroup} group */
+export async function leaveGroup(contacts, group) {
+  const { ui, sdk, page, hosted } = contacts;
+  const { target, name, remark, role, total } = group;
+  const left = () => page.actions.left(keyOf(KIND.group, target));
+  if (role === 'owner') return total > 1 ? chooseOwner(contacts, group, left) : dismissGroup(contacts, group);
+  const hasFiles = page.uploads.unsent(keyOf(KIND.group, target)).length > 0;
+  const question = [ui.t('group.leave.confirm', { name: remark || name }), hasFiles && ui.t('files.unsent')].filter(Boolean).join(' ');
+  if ((await confirm(ui, question, ui.t('group.leave'))) && (await attempt(ui, hosted.after(target, sdk.hosted.leave(target))))) await left();
+}
+
+/** @param {Contacts} contacts @param {string} key */
+export const showPanel = (contacts, key) => new GroupPanel(contacts, key);
+
+class GroupPanel {
+  /** @type {import('../../../sdk/js/hosted.js').Member[]} */
+  #members = [];
+  /** The state of the group for which they were requested. @type {HostedGroup | undefined} */
+  #requested;
+  /** It is not drawn again, because the user can be choosing a file. */
+  #file = h('input', { type: 'file', accept: 'image/*', hidden: true, onchange: () => this.#upload() });
+  #view;
+
+  /** @param {Contacts} contacts @param {string} key */
+  constructor(contacts, key) {
+    const { ui, store } = contacts;
+    this.contacts = contacts;
+    this.ui = ui;
+    this.key = key;
+    this.#view = groupDialog(contacts, key, {
+      name: 'info-dialog group-panel',
+      title: ui.t('group.info'),
+      depends: (group) => {
+        const { dnd, pinned } = store.conversations.get(key) ?? {};
+        this.#loadMembers(group);
+        return [group, dnd, pinned, this.#members, this.#members.map(({ id }) => store.people.person(id))];
+      },
+      draw: (group) => [this.#head(group), this.#people(group), this.#texts(group), ui.has('options') && this.#settings(group)],
+    });
+    this.#view.opened.element.append(this.#file);
+  }
+
+  /** @param {HostedGroup} group */
+  async #loadMembers(group) {
+    if (group === this.#requested) return;
+    this.#requested = group;
+    const { sdk, page } = this.contacts;
+    // After an error, the list of all members offers another attempt.
+    const found = await sdk.hosted.members(group.target, { limit: SHOWN }).catch(() => null);
+    await page.names.supplyFor(found?.members.map(({ id }) => id) ?? []);
+    if (!found || group !== this.#requested) return;
+    this.#members = found.members;
+    this.#view.update();
+  }
+
+  /** @param {HostedGroup} group @param {import('../../../sdk/js/hosted.js').GroupChanges} changes */
+  #set({ target }, changes) {
+    const { sdk, hosted } = this.contacts;
+    return hosted.after(target, sdk.hosted.set(target, changes));
+  }
+
+  /** @param {HostedGroup} group */
+  #canEdit = (group) => group.can.edit && this.ui.has('options');
+
+  async #upload() {
+    const { ui, contacts: { page } } = this;
+    const [file] = this.#file.files ?? [];
+    const group = this.#requested;
+    this.#file.value = '';
+    if (!file || !group) return;
+    const picture = await square(file).catch(() => ui.toast(ui.t('profile.unreadable')));
+    if (picture) await attempt(ui, page.uploads.put(picture, { name: 'group.jpg' }).then((portrait) => this.#set(group, { portrait })));
+  }
+
+  /** @param {HostedGroup} group */
+  #head(group) {
+    const { ui, contacts: { store } } = this;
+    const { t } = ui;
+    const peer = store.people.peer({ kind: KIND.group, target: group.target });
+    const link = (/** @type {string} */ key, /** @type {() => void} */ onclick) => h('button', { type: 'button', class: 'link', 'data-focus': key, onclick }, t(key));
+    return h('div', { class: 'info-head' },
+      ui.avatar(peer, { size: 'large' }),
+      h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, peer.name)),
+      h('p', { class: 'hint' }, t('group.total', { n: group.total })),
+      this.#canEdit(group) && ui.has('files') && h('div', { class: 'profile-picture' },
+        link('group.picture', () => this.#file.click()),
+        group.portrait && link('profile.remove', () => attempt(ui, this.#set(group, { portrait: '' })))));
+  }
+
+  /** @param {HostedGroup} group */
+  #people({ target, total, can }) {
+    const { contacts, ui, key } = this;
+    const { t } = ui;
+    const choose = (/** @type {string} */ user) => contacts.card(user, key);
+    return h('section', { class: 'panel-members' },
+      can.invite && entry('invite', t('group.add'), () => attempt(ui, inviteMembers(contacts, target))),
+      h('ul', { class: 'people', 'aria-label': t('group.members') }, this.#members.map((member) => h('li', {}, memberRow(contacts, member, choose)))),
+      total > this.#members.length && rows(row(t('members.all'), String(total), () => listMembers(contacts, target, { title: t('group.members'), choose }))));
+  }
+
+  /** @param {HostedGroup} group */
+  #texts(group) {
+    const { contacts, ui, key } = this;
+    const { t } = ui;
+    const { name, introduction, announcement, pins, can } = group;
+    const canEdit = this.#canEdit(group);
+    const rename = () => editText(ui, { title: t('group.name'), value: name, max: NAME_LENGTH, required: true }, (text) => this.#set(group, { name: text }));
+    const describe = () => editText(ui, { title: t('introduction'), value: introduction, max: INTRODUCTION_LENGTH, lines: 5, hint: t('introduction.hint') },
+      (text) => this.#set(group, { introduction: text }));
+    const announce = announcement ? () => showAnnouncement(contacts, key) : canEdit && (() => editAnnouncement(contacts, group));
+    return rows(
+      row(t('group.name'), name, canEdit && rename),
+      row(t('announcement'), announcement || t('unset'), announce),
+      (introduction || canEdit) && row(t('introduction'), introduction || t('unset'), canEdit && describe),
+      pins.length > 0 && row(t('pins.title'), '', () => showPins(contacts, key)),
+      can.invite && row(t('link.title'), '', () => attempt(ui, showLink(contacts, group))));
+  }
+
+  /** @param {HostedGroup} group */
+  #settings(group) {
+    const { contacts, ui, key } = this;
+    const { sdk, page, hosted, store } = contacts;
+    const { t } = ui;
+    const { target, remark, nickname, managers } = group;
+    const { dnd = false, pinned = false } = store.conversations.get(key) ?? {};
+    const isOwner = group.role === 'owner';
+    const editRemark = () => editText(ui, { title: t('card.remark'), value: remark, max: NAME_LENGTH, hint: t('remark.hint') },
+      (text) => hosted.after(target, sdk.hosted.setRemark(target, text)));
+    const editNickname = () => editText(ui, { title: t('nickname.own'), value: nickname, max: NAME_LENGTH, hint: t('nickname.hint') },
+      (text) => hosted.after(target, sdk.hosted.setMember(target, { nickname: text })));
+    return [
+      rows(
+        row(t('card.remark'), remark || t('unset'), editRemark),
+        row(t('nickname.own'), nickname || t('unset'), editNickname),
+        toggle(t('setting.mute'), dnd, (on) => attempt(ui, page.chat.setSettings(key, { dnd: on }))),
+        toggle(t('setting.pin'), pinned, (on) => attempt(ui, page.chat.setSettings(key, { pinned: on })))),
+      isOwner && rows(
+        row(t('permissions'), '', () => editPermissions(contacts, group)),
+        row(t('managers'), managers.length ? String(managers.length) : '', () => editManagers(contacts, group)),
+        group.total > 1 && row(t('transfer'), '', () => chooseOwner(contacts, group))),
+      rows(
+        (!isOwner || group.total > 1) && dangerRow(t('group.leave'), () => leaveGroup(contacts, group)),
+        isOwner && dangerRow(t('dismiss'), () => dismissGroup(contacts, group))),
+    ];
+  }
+}

@@ -1,0 +1,102 @@
+/**
+ * Links to hosted groups: the dialog that shows one to members, the one that takes one, and the preview before joining.
+ */
+
+import { code } from '../../errors.js';
+import { fullTime } from '../../format.js';
+import { keyOf, KIND } from '../../model/conversation.js';
+import { findJoinLink, joinAddress } from '../../model/join-link.js';
+import { copyText } from '../clipboard.js';
+import { confirm, dialog } from '../dialogs.js';
+import { h, setText } from '../dom.js';
+import { attempt, explain, field, formDialog } from './controls.js';
+
+/** @typedef {import('../../contacts.js').Contacts} Contacts */
+
+const TEXT_LENGTH = 128;
+/** The server does not say whether the group exists. */
+const INVALID = { not_found: 'link.invalid', not_allowed: 'link.invalid', not_member: 'link.invalid', bad_frame: 'link.invalid' };
+
+/** @param {Contacts} contacts @param {import('../../../sdk/js/hosted.js').HostedGroup} group */
+export async function showLink(contacts, { target, role, permissions }) {
+  const { ui, sdk } = contacts;
+  const { t, texts } = ui;
+  const input = h('input', { type: 'text', readonly: true, 'aria-label': t('link.title'), onfocus: () => input.select() });
+  const hint = h('p', { class: 'hint', role: 'status' });
+  const rule = { open: 'link.open', closed: 'link.closed', owner: 'link.approval', managers: 'link.approval' }[permissions.join];
+  /** @param {{link: string, expires: number}} current */
+  function show({ link, expires }) {
+    input.value = joinAddress(contacts.joinPage, { target, code: link });
+    setText(hint, t('link.about', { rule: t(rule), time: fullTime(expires, texts.locale) }));
+  }
+  async function reset() {
+    if (await confirm(ui, t('link.reset.confirm'), t('link.reset'))) await attempt(ui, sdk.hosted.link(target, { reset: true }).then(show));
+  }
+  async function remove() {
+    if ((await confirm(ui, t('link.remove.confirm'), t('link.remove'))) && (await attempt(ui, sdk.hosted.removeLink(target)))) opened.close();
+  }
+  show(await sdk.hosted.link(target));
+  const opened = dialog(ui, 'link-dialog', t('link.title'), h('div', { class: 'field' }, input), hint,
+    h('div', { class: 'dialog-actions' },
+      role !== 'member' && [
+        h('button', { type: 'button', class: 'button', onclick: remove }, t('link.remove')),
+        h('button', { type: 'button', class: 'button', onclick: reset }, t('link.reset')),
+      ],
+      h('button', { type: 'button', class: 'button primary', autofocus: true, onclick: () => copyText(ui, input.value) }, t('devices.copy'))));
+}
+
+/** @param {Contacts} contacts */
+export function pasteLink(contacts) {
+  const { ui } = contacts;
+  const { t } = ui;
+  const input = h('input', { type: 'text', required: true, autocomplete: 'off', spellcheck: 'false' });
+  formDialog(ui, {
+    title: t('link.join'),
+    fields: [field(t('link.paste'), input)],
+    button: t('link.next'),
+    async submit() {
+      const link = findJoinLink(input.value);
+      return link ? () => showPreview(contacts, link) : t('link.other');
+    },
+  });
+}
+
+/** Only a click joins the group, so opening a link tells its members nothing. @param {Contacts} contacts @param {import('../../model/join-link.js').JoinLink} link */
+export async function showPreview(contacts, { target, code: secret }) {
+  const { ui, sdk, hosted, friends } = contacts;
+  const { t } = ui;
+  const key = keyOf(KIND.group, target);
+  const link = secret || undefined;
+  let group;
+  try {
+    group = await sdk.hosted.get(target, { link });
+  } catch (e) {
+    dialog(ui, 'join-dialog', t('join.title'), h('p', { role: 'alert' }, code(e) in INVALID ? explain(ui, e, INVALID) : ui.explain(e)));
+    return;
+  }
+  if (group.member) return contacts.enter(key);
+  const { name, portrait, introduction, total, join } = group;
+  const head = h('div', { class: 'info-head' },
+    ui.avatar({ id: target, name, portrait, symbol: 'people' }, { size: 'large' }),
+    h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, name || target)),
+    h('p', { class: 'hint' }, t('group.total', { n: total })),
+    introduction && h('p', { class: 'introduction', dir: 'auto' }, introduction));
+  if (join === 'closed') {
+    dialog(ui, 'join-dialog', t('join.title'), head, h('p', { class: 'hint' }, t('link.closed')));
+    return;
+  }
+  const input = h('input', { type: 'text', maxlength: TEXT_LENGTH, autocomplete: 'off', dir: 'auto', placeholder: t('group.name.hint') });
+  formDialog(ui, {
+    title: t('join.title'),
+    name: 'join-dialog',
+    fields: [head, join !== 'open' && field(t('join.text'), input)],
+    button: t(join === 'open' ? 'join.yes' : 'join.apply'),
+    reasons: { not_found: 'link.invalid', not_allowed: 'link.invalid' },
+    async submit() {
+      const state = await hosted.after(target, sdk.hosted.join(target, { link, text: input.value.trim() || undefined }));
+      if (state === 'accepted') return () => contacts.enter(key);
+      friends.requestsChanged();
+      return () => ui.toast(t('join.applied'));
+    },
+  });
+}

@@ -1,0 +1,54 @@
+/**
+ * The dialog in which users change their profile, who sees it, and who can add them as a friend.
+ */
+
+import { h } from '../dom.js';
+import { field, formDialog, select } from './controls.js';
+
+/** Longest values, as on the server. */
+const SHORT = 32;
+const EMAIL = 128;
+
+/** @param {import('../../contacts.js').Contacts} contacts @param {() => void} [saved] */
+export async function editCard({ ui, sdk, store }, saved) {
+  const { t } = ui;
+  const depth = ui.dialogs.length;
+  const { profile, settings, defaults } = await sdk.contacts.card(store.people.me.id);
+  if (!profile || !settings || !defaults || ui.dialogs.length !== depth) return;
+  /** @param {'visibility' | 'adding'} name @param {string[]} values */
+  const choice = (name, values) => select(settings[name], [
+    ['default', t('privacy.default', { value: t(`privacy.${name}.${defaults[name]}`) })],
+    ...values.map((value) => /** @type {[string, string]} */ ([value, t(`privacy.${name}.${value}`)])),
+  ]);
+  // The back end can have stored the birthday in another form.
+  const isDate = /^(?:\d{4}-\d\d-\d\d)?$/u.test(profile.birthday);
+  const controls = {
+    gender: select(String(profile.gender), [['0', t('unset')], ['1', t('card.gender.1')], ['2', t('card.gender.2')]]),
+    location: h('input', { type: 'text', maxlength: SHORT, autocomplete: 'off', value: profile.location }),
+    birthday: h('input', { type: isDate ? 'date' : 'text', maxlength: !isDate && SHORT, autocomplete: 'bday', value: profile.birthday }),
+    email: h('input', { type: 'text', inputmode: 'email', maxlength: EMAIL, autocomplete: 'email', value: profile.email }),
+    visibility: choice('visibility', ['everybody', 'friends', 'nobody']),
+    adding: choice('adding', ['anybody', 'consent', 'nobody']),
+  };
+  const before = new Map(Object.values(controls).map((control) => [control, control.value]));
+  formDialog(ui, {
+    title: t('card.own'),
+    fields: [
+      profile.handle && h('p', { class: 'field' }, t('list.from', { name: t('card.handle'), text: profile.handle })),
+      h('div', { class: 'field-pair' }, field(t('card.gender'), controls.gender), field(t('card.birthday'), controls.birthday)),
+      field(t('card.location'), controls.location),
+      field(t('card.email'), controls.email),
+      field(t('privacy.visibility'), controls.visibility),
+      field(t('privacy.adding'), controls.adding),
+      h('p', { class: 'hint' }, t('privacy.hint')),
+    ],
+    button: t('save'),
+    async submit() {
+      // Another device or the back end can have changed the other fields meanwhile.
+      const changed = Object.entries(controls).filter(([, control]) => control.value !== before.get(control));
+      const changes = changed.map(([name, { value }]) => [name, name === 'gender' ? Number(value) : value.trim()]);
+      if (changes.length) await sdk.contacts.setCard(Object.fromEntries(changes));
+      return saved;
+    },
+  });
+}

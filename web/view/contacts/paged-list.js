@@ -1,0 +1,157 @@
+/**
+ * A list that loads its next page when the user scrolls to its end.
+ *
+ * If each row is one button with the class `person`, the Tab key stops at one of them, and the arrow keys select the others.
+ */
+
+import { fill, focusIn, h } from '../dom.js';
+import { explain, refill } from './controls.js';
+
+/**
+ * @template T
+ * @typedef {object} ListOptions
+ * @property {string} label
+ * @property {(after?: string) => Promise<{items: T[], next?: string}>} load
+ * @property {(item: T) => import('../dom.js').Child} row its controls have a `data-focus`
+ * @property {(item: T) => string} [heading] shown above the first of the items with the same one
+ * @property {(count: number) => import('../dom.js').Child} end shown below the last page
+ * @property {HTMLElement} [before] scrolls with the list
+ */
+
+/** The next page is loaded this far before the end, px. */
+const EARLY = 600;
+
+/** @template {{id: string}} T */
+export class PagedList {
+  /** @type {T[]} */
+  items = [];
+  /** @type {string | undefined} */
+  #next;
+  /** Number of the newest load. Earlier ones have no effect. */
+  #turn = 0;
+  #isLoading = false;
+  #status = h('div', { class: 'paged-status', role: 'status' });
+  #list;
+
+  /** @param {import('../ui.js').Ui} ui @param {ListOptions<T>} options */
+  constructor(ui, options) {
+    this.ui = ui;
+    this.options = options;
+    this.#list = h('ul', { 'aria-label': options.label, onkeydown: (/** @type {KeyboardEvent} */ e) => this.#key(e), onfocusin: () => this.#rove() });
+    this.element = h('div', { class: 'paged' }, options.before, this.#list, this.#status);
+    this.element.addEventListener('scroll', () => this.#continue(), { passive: true });
+  }
+
+  /** Shows the first page of another list. */
+  restart() {
+    return this.#load(0, () => (this.element.scrollTop = 0));
+  }
+
+  /** Loads the rows again, and keeps the position. */
+  reload() {
+    return this.#load(this.items.length);
+  }
+
+  /** Draws the same rows again. */
+  render() {
+    const { scrollTop } = this.element;
+    refill(this.ui, this.#list, this.#rows(0));
+    this.element.scrollTop = scrollTop;
+    this.#rove();
+  }
+
+  focus() {
+    focusIn(this.#buttons()[0], this.element);
+  }
+
+  /** Replaces the rows. @param {number} count at least this many, if there are @param {() => void} [shown] @returns {Promise<void>} */
+  #load(count, shown) {
+    return this.#request(() => this.#load(count, shown), async (isCurrent) => {
+      /** @type {T[]} */
+      const items = [];
+      let next;
+      do {
+        const page = await this.options.load(next);
+        if (!isCurrent()) return;
+        items.push(...page.items);
+        next = page.next;
+      } while (next && items.length < count);
+      this.items = [...new Map(items.map((item) => [item.id, item])).values()];
+      this.#next = next;
+      this.render();
+      shown?.();
+    });
+  }
+
+  /** @returns {Promise<void>} */
+  #more() {
+    return this.#request(() => this.#more(), async (isCurrent) => {
+      const { items, next } = await this.options.load(this.#next);
+      if (!isCurrent()) return;
+      const from = this.items.length;
+      const known = new Set(this.items.map(({ id }) => id));
+      this.items.push(...items.filter(({ id }) => !known.has(id)));
+      this.#next = next;
+      this.#list.append(...this.#rows(from));
+      this.#rove();
+    });
+  }
+
+  /** @param {() => unknown} retry @param {(isCurrent: () => boolean) => Promise<void>} work @returns {Promise<void>} */
+  async #request(retry, work) {
+    const { ui } = this;
+    const turn = ++this.#turn;
+    const isCurrent = () => turn === this.#turn;
+    this.#isLoading = true;
+    if (!this.#status.hasChildNodes()) fill(this.#status, h('span', { class: 'spinner', 'aria-hidden': 'true' }));
+    try {
+      await work(isCurrent);
+    } catch (e) {
+      if (isCurrent()) refill(ui, this.#status, h('span', { class: 'error' }, explain(ui, e)), ' ', h('button', { type: 'button', class: 'link', onclick: retry }, ui.t('retry')));
+      return;
+    }
+    if (!isCurrent()) return;
+    this.#isLoading = false;
+    const more = this.#next && h('button', { type: 'button', class: 'link', 'data-focus': 'more', onclick: () => this.#isLoading || this.#more() }, ui.t('more'));
+    refill(ui, this.#status, more || this.options.end(this.items.length));
+    this.#continue();
+  }
+
+  /** A hidden list has no height, and would load all pages. */
+  #continue() {
+    const { scrollHeight, scrollTop, clientHeight } = this.element;
+    if (this.#next && !this.#isLoading && clientHeight > 0 && scrollHeight - scrollTop - clientHeight < EARLY) this.#more();
+  }
+
+  /** @param {number} from index of the first item */
+  #rows(from) {
+    const { row, heading = () => '' } = this.options;
+    return this.items.slice(from).flatMap((item, i) => {
+      const previous = this.items[from + i - 1];
+      const title = heading(item);
+      const li = h('li', {}, row(item));
+      return title && (!previous || heading(previous) !== title) ? [h('li', { class: 'letter' }, title), li] : [li];
+    });
+  }
+
+  /** @returns {HTMLElement[]} */
+  #buttons() {
+    return [.../** @type {NodeListOf<HTMLElement>} */ (this.#list.querySelectorAll(':scope > li > button.person'))];
+  }
+
+  #rove() {
+    const buttons = this.#buttons();
+    const stop = buttons.find((button) => button === this.ui.focused) ?? buttons[0];
+    for (const button of buttons) if ((button.tabIndex === 0) !== (button === stop)) button.tabIndex = button === stop ? 0 : -1;
+  }
+
+  /** @param {KeyboardEvent} e */
+  #key(e) {
+    const buttons = this.#buttons();
+    const at = buttons.indexOf(/** @type {any} */ (this.ui.focused));
+    const next = { ArrowDown: Math.min(at + 1, buttons.length - 1), ArrowUp: Math.max(at - 1, 0), Home: 0, End: buttons.length - 1 }[e.key];
+    if (at < 0 || next === undefined) return;
+    focusIn(buttons[next], this.element);
+    e.preventDefault();
+  }
+}

@@ -1,0 +1,78 @@
+/**
+ * The dialog with the requests that the user has received and sent: for friendships, to join groups, and invitations.
+ */
+
+import { listTime } from '../../format.js';
+import { dialog } from '../dialogs.js';
+import { h } from '../dom.js';
+import { attempt, segments, whileOpen } from './controls.js';
+import { PagedList } from './paged-list.js';
+
+/** @typedef {import('../../contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/contacts.js').ContactRequest} Request */
+
+/** @param {Contacts} contacts */
+export function showRequests(contacts) {
+  const { ui, sdk, page, friends } = contacts;
+  const { t } = ui;
+  let sent = false;
+  /** @type {PagedList<Request>} */
+  const list = new PagedList(ui, {
+    label: t('requests.title'),
+    async load(after) {
+      const { requests, next } = await sdk.contacts.requests({ sent, after });
+      await page.names.load(new Set(requests.flatMap(({ from, user }) => [from, user])));
+      return { items: requests, next };
+    },
+    row: (request) => requestRow(contacts, request),
+    end: (n) => t(n ? 'requests.end' : 'requests.none'),
+  });
+  const choice = segments([t('requests.received'), t('requests.sent')], 0, (index) => {
+    sent = index === 1;
+    list.restart();
+  });
+  const opened = dialog(ui, 'picker-dialog', t('requests.title'), h('div', { class: 'picker' }, choice, list.element));
+  whileOpen(opened, friends, 'requests', () => list.reload());
+  list.restart();
+}
+
+/** The other user of a request, and the key of the text that says what it is about. @param {Request} request @param {string} me */
+function subjectOf({ kind, from, user }, me) {
+  if (from === me) return { other: user, key: `request.${kind}.sent` };
+  return { other: from, key: kind === 'invitation' && user !== me ? 'request.invitation.other' : `request.${kind}` };
+}
+
+/** @param {Contacts} contacts @param {Request} request */
+function requestRow(contacts, request) {
+  const { ui, store: { people } } = contacts;
+  const { t, texts } = ui;
+  const { id, kind, state, text, at, answerable } = request;
+  const { other, key } = subjectOf(request, people.me.id);
+  const person = people.person(other);
+  const about = t(key, { group: request.name || request.target || '', name: people.name(request.user) });
+  const isApproval = state === 'approval';
+  /** @param {boolean} accept @param {string} label */
+  const button = (accept, label) => h('button', {
+    type: 'button', class: accept ? 'button primary' : 'button', 'aria-label': t('request.answer', { answer: label, name: person.name, about }),
+    onclick: () => answer(contacts, request, accept),
+  }, label);
+  return h('div', { class: `request request-${kind}` },
+    h('button', { type: 'button', class: 'person', 'data-focus': id, onclick: () => contacts.card(other) },
+      ui.avatar(person),
+      h('span', { class: 'person-text' },
+        h('span', { class: 'person-name' }, person.name),
+        h('span', { class: 'request-about' }, about, ' · ', listTime(at, Date.now(), texts.locale, { yesterday: t('yesterday') })),
+        text && h('span', { class: 'request-text', dir: 'auto' }, text))),
+    answerable
+      ? h('div', { class: 'request-answers' }, button(false, t('request.decline')), button(true, t(isApproval ? 'request.approve' : 'request.accept')))
+      : h('span', { class: 'request-state' }, t(`request.state.${state}`)));
+}
+
+/** @param {Contacts} contacts @param {Request} request @param {boolean} accept */
+async function answer({ ui, sdk, friends, hosted }, { id, kind, target }, accept) {
+  /** @type {HTMLElement | null | undefined} */ (ui.focused?.closest('.request')?.querySelector('.person'))?.focus({ preventScroll: true }); // the button disappears
+  const reasons = { not_found: 'request.gone', not_allowed: 'request.decided', ...(kind === 'friend' && { full: 'friend.full' }) };
+  await attempt(ui, sdk.contacts.answer(id, accept).then((state) => ui.announce(ui.t(`request.state.${state}`))), reasons);
+  friends.requestsChanged();
+  if (target) hosted.outdate(target);
+}
