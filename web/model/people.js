@@ -214,10 +214,14 @@ export class People {
     return this.#groups.get(key);
   }
 
+  /** The keys of the groups and discussions of which the user is a member. */
+  groupKeys() {
+    return [...this.#groups].filter(([key, { member }]) => member && hasMembers(parseKey(key))).map(([key]) => key);
+  }
+
   /** The groups and discussions of which the user is a member, by name. */
   groups() {
-    const keys = [...this.#groups].filter(([key, { member }]) => member && hasMembers(parseKey(key))).map(([key]) => key);
-    return keys.map((key) => ({ key, ...this.peer(parseKey(key)) })).sort((a, b) => a.name.localeCompare(b.name));
+    return this.groupKeys().map((key) => ({ key, ...this.peer(parseKey(key)) })).sort((a, b) => a.name.localeCompare(b.name));
   }
 
   /** Whether the user has left this group or discussion, or was removed. @param {{key: string, kind: number}} conversation */

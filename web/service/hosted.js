@@ -111,7 +111,7 @@ export class HostedGroups {
   #next() {
     const { store } = this;
     if (this.#isStopped) return undefined;
-    const keys = [store.open, ...store.list().map((c) => c.key), ...store.people.groups().map((group) => group.key)];
+    const keys = [store.open, ...store.list().map((c) => c.key), ...store.people.groupKeys()];
     for (const key of [...new Set(keys)].filter((one) => parseKey(one).kind === KIND.group).slice(0, LISTED)) {
       const state = this.#state(key);
       if (!state.settings) return this.get(key);

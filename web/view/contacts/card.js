@@ -140,7 +140,7 @@ class CardView {
     const card = this.#card;
     /** @param {Parameters<typeof icon>[0]} symbol @param {string} label @param {() => void} onclick @param {boolean} [isFirst] */
     const button = (symbol, label, onclick, isFirst) => h('button', { type: 'button', class: isFirst ? 'button primary' : 'button', 'data-focus': symbol, onclick }, icon(symbol), label);
-    if (this.isMe) return card && h('div', { class: 'card-buttons' }, button('compose', t('card.own'), () => ui.attempt(editCard(contacts, () => this.#load()))));
+    if (this.isMe) return card && h('div', { class: 'card-buttons' }, button('compose', t('card.own'), () => editCard(contacts, () => this.#load())));
     const needsFriend = contacts.sdk.contacts.settings?.friends_only === true && !card?.friend;
     const canWrite = !contacts.page.only && ui.has('new-chat') && !needsFriend;
     const isStranger = card !== null && !card.friend;

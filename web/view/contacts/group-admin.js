@@ -45,9 +45,8 @@ export function editPermissions({ ui, sdk, hosted }, { target, permissions }) {
 }
 
 /** @param {Contacts} contacts @param {HostedGroup} group */
-export async function editManagers(contacts, { target, managers }) {
+export function editManagers(contacts, { target, managers }) {
   const { ui: { t }, sdk, page, hosted, store: { people } } = contacts;
-  await page.names.load(managers);
   /** @param {string[]} wanted */
   async function change(wanted) {
     const removed = managers.filter((id) => !wanted.includes(id));
@@ -55,7 +54,7 @@ export async function editManagers(contacts, { target, managers }) {
     if (removed.length) await sdk.hosted.setManagers(target, removed, false);
     if (added.length) await sdk.hosted.setManagers(target, added);
   }
-  pickPeople(contacts, {
+  page.whenLoaded(page.names.load(managers), () => pickPeople(contacts, {
     title: t('managers'),
     before: h('p', { class: 'hint picker-hint' }, t('managers.full')),
     sources: [{ label: t('group.members'), load: memberPages(contacts, target), empty: t('list.nothing') }],
@@ -63,7 +62,7 @@ export async function editManagers(contacts, { target, managers }) {
     button: () => t('save'),
     reasons: { full: 'managers.full' },
     done: async (chosen) => (chosen.length > MAX_MANAGERS ? t('managers.full') : hosted.after(target, change(chosen.map(({ id }) => id)))),
-  });
+  }));
 }
 
 /**

@@ -114,7 +114,7 @@ class GroupPanel {
     const { t } = ui;
     const choose = (/** @type {string} */ user) => contacts.card(user, key);
     return h('section', { class: 'panel-members' },
-      can.invite && entry('invite', t('group.add'), () => attempt(ui, inviteMembers(contacts, target))),
+      can.invite && entry('invite', t('group.add'), () => inviteMembers(contacts, target)),
       h('ul', { class: 'people', 'aria-label': t('group.members') }, this.#members.map((member) => h('li', {}, memberRow(contacts, member, choose)))),
       total > this.#members.length && rows(row(t('members.all'), String(total), () => listMembers(contacts, target, { title: t('group.members'), choose }))));
   }
@@ -134,7 +134,7 @@ class GroupPanel {
       row(t('announcement'), announcement || t('unset'), announce),
       (introduction || canEdit) && row(t('introduction'), introduction || t('unset'), canEdit && describe),
       pins.length > 0 && row(t('pins.title'), '', () => showPins(contacts, key)),
-      can.invite && row(t('link.title'), '', () => attempt(ui, showLink(contacts, group))));
+      can.invite && row(t('link.title'), '', () => showLink(contacts, group)));
   }
 
   /** @param {HostedGroup} group */

@@ -2,7 +2,6 @@
  * Links to hosted groups: the dialog that shows one to members, the one that takes one, and the preview before joining.
  */
 
-import { code } from '../../errors.js';
 import { fullTime } from '../../format.js';
 import { keyOf, KIND } from '../../model/conversation.js';
 import { findJoinLink, joinAddress } from '../../model/join-link.js';
@@ -12,13 +11,19 @@ import { h, setText } from '../dom.js';
 import { attempt, explain, field, formDialog } from './controls.js';
 
 /** @typedef {import('../../contacts.js').Contacts} Contacts */
+/** @typedef {import('../../../sdk/js/hosted.js').HostedGroup} HostedGroup */
 
 const TEXT_LENGTH = 128;
 /** The server does not say whether the group exists. */
 const INVALID = { not_found: 'link.invalid', not_allowed: 'link.invalid', not_member: 'link.invalid', bad_frame: 'link.invalid' };
 
-/** @param {Contacts} contacts @param {import('../../../sdk/js/hosted.js').HostedGroup} group */
-export async function showLink(contacts, { target, role, permissions }) {
+/** @param {Contacts} contacts @param {HostedGroup} group */
+export function showLink(contacts, group) {
+  contacts.page.whenLoaded(contacts.sdk.hosted.link(group.target), (first) => linkDialog(contacts, group, first));
+}
+
+/** @param {Contacts} contacts @param {HostedGroup} group @param {{link: string, expires: number}} first */
+function linkDialog(contacts, { target, role, permissions }, first) {
   const { ui, sdk } = contacts;
   const { t, texts } = ui;
   const input = h('input', { type: 'text', readonly: true, 'aria-label': t('link.title'), onfocus: () => input.select() });
@@ -35,7 +40,7 @@ export async function showLink(contacts, { target, role, permissions }) {
   async function remove() {
     if ((await confirm(ui, t('link.remove.confirm'), t('link.remove'))) && (await attempt(ui, sdk.hosted.removeLink(target)))) opened.close();
   }
-  show(await sdk.hosted.link(target));
+  show(first);
   const opened = dialog(ui, 'link-dialog', t('link.title'), h('div', { class: 'field' }, input), hint,
     h('div', { class: 'dialog-actions' },
       role !== 'member' && [
@@ -71,7 +76,7 @@ export async function showPreview(contacts, { target, code: secret }) {
   try {
     group = await sdk.hosted.get(target, { link });
   } catch (e) {
-    dialog(ui, 'join-dialog', t('join.title'), h('p', { role: 'alert' }, code(e) in INVALID ? explain(ui, e, INVALID) : ui.explain(e)));
+    dialog(ui, 'join-dialog', t('join.title'), h('p', { role: 'alert' }, explain(ui, e, INVALID)));
     return;
   }
   if (group.member) return contacts.enter(key);

@@ -50,12 +50,12 @@ async function inviteAll({ ui, sdk }, target, users, earlier = {}) {
 }
 
 /** @param {Contacts} contacts */
-export async function newGroup(contacts) {
-  const { ui, sdk, hosted, store: { people } } = contacts;
+export function newGroup(contacts) {
+  const { ui, sdk, page, hosted, store: { people } } = contacts;
   const { t } = ui;
   const input = h('input', { type: 'text', maxlength: NAME_LENGTH, autocomplete: 'off', placeholder: t('group.name.hint') });
-  pickPeople(contacts, {
-    ...await invitable(contacts),
+  page.whenLoaded(invitable(contacts), (lists) => pickPeople(contacts, {
+    ...lists,
     title: t('group.new'),
     before: field(t('group.name'), input),
     button: (n) => (n ? t('group.create.n', { n }) : t('group.create')),
@@ -73,23 +73,22 @@ export async function newGroup(contacts) {
       await attempt(ui, hosted.after(target, inviteAll(contacts, target, users.slice(BATCH), states)), REASONS);
       return () => contacts.enter(key);
     },
-  });
+  }));
 }
 
 /** @param {Contacts} contacts @param {string} target */
-export async function inviteMembers(contacts, target) {
+export function inviteMembers(contacts, target) {
   const { ui: { t }, page, hosted, store: { people } } = contacts;
   const key = keyOf(KIND.group, target);
-  const [lists] = await Promise.all([invitable(contacts), page.groups.loadManyMembers(key)]);
-  const members = new Set(people.group(key)?.users);
-  pickPeople(contacts, {
+  const known = page.groups.loadManyMembers(key).then(() => new Set(people.group(key)?.users));
+  page.whenLoaded(Promise.all([invitable(contacts), known]), ([lists, members]) => pickPeople(contacts, {
     ...lists,
     title: t('group.add'),
     isMember: (id) => members.has(id),
     button: (n) => (n ? t('group.add.n', { n }) : t('group.add')),
     reasons: REASONS,
     done: async (chosen) => (chosen.length ? hosted.after(target, inviteAll(contacts, target, chosen.map(({ id }) => id))) : t('group.choose')),
-  });
+  }));
 }
 
 /** The members of a group, a page at a time. @param {Contacts} contacts @param {string} target @returns {(text: string, after?: string) => Promise<{items: Member[], next?: string}>} */

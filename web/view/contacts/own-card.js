@@ -5,16 +5,22 @@
 import { h } from '../dom.js';
 import { field, formDialog, select } from './controls.js';
 
+/** @typedef {import('../../contacts.js').Contacts} Contacts */
+
 /** Longest values, as on the server. */
 const SHORT = 32;
 const EMAIL = 128;
 
-/** @param {import('../../contacts.js').Contacts} contacts @param {() => void} [saved] */
-export async function editCard({ ui, sdk, store }, saved) {
+/** @param {Contacts} contacts @param {() => void} [saved] */
+export function editCard(contacts, saved) {
+  const { page, sdk, store } = contacts;
+  page.whenLoaded(sdk.contacts.card(store.people.me.id), (card) => cardForm(contacts, card, saved));
+}
+
+/** @param {Contacts} contacts @param {import('../../../sdk/js/contacts.js').Card} card the user's own @param {() => void} [saved] */
+function cardForm({ ui, sdk }, { profile, settings, defaults }, saved) {
   const { t } = ui;
-  const depth = ui.dialogs.length;
-  const { profile, settings, defaults } = await sdk.contacts.card(store.people.me.id);
-  if (!profile || !settings || !defaults || ui.dialogs.length !== depth) return;
+  if (!profile || !settings || !defaults) return;
   /** @param {'visibility' | 'adding'} name @param {string[]} values */
   const choice = (name, values) => select(settings[name], [
     ['default', t('privacy.default', { value: t(`privacy.${name}.${defaults[name]}`) })],
