@@ -4,7 +4,7 @@
 export const enContacts = {
   'hosted.owner': 'Owner',
   'hosted.managers': 'Managers',
-  'hosted.ownerless': 'Nobody, because the group has no active members',
+  'hosted.ownerless': 'Nobody, because the group has no members',
   'hosted.role': 'Role',
   'hosted.nickname': 'Nickname',
   'hosted.texts': 'Group profile',

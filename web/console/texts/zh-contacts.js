@@ -4,7 +4,7 @@
 export const zhContacts = {
   'hosted.owner': '群主',
   'hosted.managers': '群管理员',
-  'hosted.ownerless': '暂无（群内没有有效成员）',
+  'hosted.ownerless': '暂无（群内没有成员）',
   'hosted.role': '身份',
   'hosted.nickname': '群昵称',
   'hosted.texts': '群资料',
