@@ -121,6 +121,7 @@ impl Services {
         tasks.spawn("sign_outs", &(self.sign_in.clone(), edge.clone()), |(sign_in, edge)| async move {
             sign_in.sign_outs.follow(|| edge.end_signed_out_sessions()).await;
         });
+        tasks.spawn("directories", edge, Edge::drop_unused_directories);
         tasks.spawn("device_offers", &self.sign_in, SignIn::sweep_offers);
         tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
             hongyan_hub::recalls::run(hub, calls)

@@ -1,4 +1,4 @@
-//! `hongyan group`: list groups and discussions, and change their members.
+//! `hongyan group`: list groups and discussions, and change their members and owners.
 
 use super::{
     operator, output,
@@ -64,12 +64,32 @@ pub(super) enum Command {
     },
     /// Remove members from a group. They keep the history of their membership
     Remove(Members),
+    /// Make a member the owner of a group. A group without an owner becomes a hosted group
+    Transfer {
+        #[command(flatten)]
+        which: Which,
+        /// User ID of the new owner
+        #[arg(long, value_name = "ID")]
+        user: String,
+    },
+    /// Dismiss a group. Its members keep their history
+    Dismiss(Which),
 }
 
 pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     let (Members { which, users }, operation, name, done) = match command {
         Command::List(arguments) => return list(arguments, config),
         Command::Show(which) => return show(which, config),
+        Command::Transfer { which: Which { group, app, form }, user } => {
+            operator::run(config, "groups.transfer", &json!({ "app": app, "group": group, "user": user }))?;
+            return form.one(&json!({ "group": group, "owner": user }), || {
+                format!("The owner of {group} is {user}")
+            });
+        }
+        Command::Dismiss(Which { group, app, form }) => {
+            operator::run(config, "groups.dismiss", &json!({ "app": app, "group": group }))?;
+            return form.one(&json!({ "group": group }), || format!("Dismissed {group}"));
+        }
         Command::Add { members, name } => (members, "groups.add", name.as_ref(), "Added to"),
         Command::Remove(members) => (members, "groups.remove", None, "Removed from"),
     };
@@ -97,7 +117,7 @@ fn show(Which { group, app, form }: &Which, config: &Config) -> anyhow::Result<(
     let (mut shown, mut members) = (Value::Null, Vec::new());
     operator::pages(config, "groups.show", json!({ "app": app, "group": group }), |page| {
         members.extend_from_slice(rows(&page["members"]));
-        shown = json!({ "group": page["group"], "isMuted": page["isMuted"] });
+        shown = json!({ "group": page["group"], "isMuted": page["isMuted"], "hosted": page["hosted"] });
         Ok(true)
     })?;
     if form.json {
@@ -106,12 +126,24 @@ fn show(Which { group, app, form }: &Which, config: &Config) -> anyhow::Result<(
     }
     let [id, kind, name] = ["id", "kind", "name"].map(|field| text(&shown["group"][field]));
     let muted = if shown["isMuted"] == true { ", all muted" } else { "" };
-    output::line(&format!("Group    {id} ({kind})\nName     {name}\nMembers  {}{muted}\n", members.len()))?;
-    let cells = |member: &Value| {
-        let removed = (member["isRemoved"] == true).then(|| "removed".to_owned());
-        let state =
-            removed.or_else(|| until("muted", &member["mutedUntil"])).unwrap_or_else(|| "active".into());
-        [text(&member["id"]), state, time(&member["joined"]), text(&member["name"])]
-    };
+    let owner =
+        shown["hosted"].get("owner").map(|owner| format!("Owner    {}\n", text(owner))).unwrap_or_default();
+    output::line(&format!(
+        "Group    {id} ({kind})\nName     {name}\n{owner}Members  {}{muted}\n",
+        members.len()
+    ))?;
+    if shown["hosted"].is_object() {
+        let cells = |member: &Value| {
+            let [id, state, joined, name] = cells(member);
+            [id, text(&member["role"]), state, joined, name]
+        };
+        return Table::new(*form, ["ID", "ROLE", "STATE", "JOINED", "NAME"], cells).print(&members).map(drop);
+    }
     Table::new(*form, ["ID", "STATE", "JOINED", "NAME"], cells).print(&members).map(drop)
+}
+
+fn cells(member: &Value) -> [String; 4] {
+    let removed = (member["isRemoved"] == true).then(|| "removed".to_owned());
+    let state = removed.or_else(|| until("muted", &member["mutedUntil"])).unwrap_or_else(|| "active".into());
+    [text(&member["id"]), state, time(&member["joined"]), text(&member["name"])]
 }

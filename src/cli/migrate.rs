@@ -25,8 +25,25 @@ const QUERY_PERIOD: u64 = 184 * 86_400 * 1_000_000;
 pub(super) enum Command {
     /// Import users and their tokens: CSV or JSON lines with userId, and optionally name, portraitUri and token
     Users(Input),
-    /// Import the members of groups: CSV or JSON lines with groupId and userId, and optionally groupName and joinTime
+    /// Import the members of groups: CSV or JSON lines with groupId and userId, and optionally groupName, joinTime and nickname
     Groups {
+        #[command(flatten)]
+        input: Input,
+        #[command(flatten)]
+        zone: Zone,
+    },
+    /// Import profiles: CSV or JSON lines with userId, and optionally userProfile and userExtProfile
+    Profiles(Input),
+    /// Import friends: CSV or JSON lines with userId and targetId, and optionally remarkName, friendExtProfile and time
+    Friends {
+        #[command(flatten)]
+        input: Input,
+        #[command(flatten)]
+        zone: Zone,
+    },
+    /// Import the owners of groups, after their members: CSV or JSON lines with groupId and owner, and optionally managers, groupProfile,
+    /// groupExtProfile, permissions and createTime
+    Owners {
         #[command(flatten)]
         input: Input,
         #[command(flatten)]
@@ -184,7 +201,11 @@ impl Messages {
 
 pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     let input = match command {
-        Command::Users(input) | Command::Groups { input, .. } => input,
+        Command::Users(input)
+        | Command::Profiles(input)
+        | Command::Groups { input, .. }
+        | Command::Friends { input, .. }
+        | Command::Owners { input, .. } => input,
         Command::Messages(messages) => &messages.input,
     };
     operator::access(config)?;
@@ -206,6 +227,13 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
         Command::Users(_) => import.run(|sink| files.try_for_each(|path| rows::users(path, sink))),
         Command::Groups { zone, .. } => {
             import.run(|sink| files.try_for_each(|path| rows::members(path, zone.minutes(config), sink)))
+        }
+        Command::Profiles(_) => import.run(|sink| files.try_for_each(|path| rows::profiles(path, sink))),
+        Command::Friends { zone, .. } => {
+            import.run(|sink| files.try_for_each(|path| rows::friends(path, zone.minutes(config), sink)))
+        }
+        Command::Owners { zone, .. } => {
+            import.run(|sink| files.try_for_each(|path| rows::owners(path, zone.minutes(config), sink)))
         }
         Command::Messages(messages) => messages.run(import, app, config)?,
     };

@@ -20,7 +20,7 @@ pub(super) fn start(metrics: &Metrics) {
         metrics.sessions_ended.get(code.word());
         metrics.requests_refused.get(code.word());
     }
-    for code in api::error::Code::ALL {
+    for code in api::error::Code::all() {
         metrics.api_errors.get(code.numbers().2);
     }
 }

@@ -6,6 +6,7 @@ mod broadcasts;
 mod context;
 mod conversations;
 mod groups;
+mod hosted;
 mod ignored;
 pub mod message_logs;
 mod messages;

@@ -27,6 +27,12 @@ pub fn of_users(services: &Arc<Services>) -> Vec<Subject> {
             users::data: Export, Erase;
             users::accounts: Registered, Deactivate, Deactivated, Reactivate, Delete;
         }
+        "Profiles" {
+            hosted::profiles: Set, Clear, OfUsers, All;
+        }
+        "Friends" {
+            hosted::friends: Add, Remove, Clear, Edit, List, Check, SetAdding, GetAdding;
+        }
         "Bans" {
             users::bans: Ban, Unban, Bans;
         }
@@ -48,6 +54,12 @@ pub fn of_conversations(services: &Arc<Services>) -> Vec<Subject> {
             groups::sync: Sync;
             groups: Members, GroupsOf, SetHistory;
             conversations: SetRemark, RemoveRemark, Remark;
+        }
+        "Hosted groups" {
+            hosted::groups: Create, Import, Update, Profiles, Dismiss, All, OfUser, Join;
+            hosted::members: Quit, Remove, RemoveEverywhere, List, Selected, Edit, Follow, Unfollow, Followed;
+            hosted::roles: Transfer, AddManagers, RemoveManagers;
+            hosted::groups: SetRemark, RemoveRemark, Remark;
         }
         "Mutes in groups" {
             groups::mutes: MuteMembers, UnmuteMembers, MutedMembers, MuteGroups, UnmuteGroups, MutedGroups, Exempt,

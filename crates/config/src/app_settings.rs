@@ -33,15 +33,28 @@ const fn setting(name: &'static str, kind: Type) -> AppSetting {
     AppSetting { name, kind }
 }
 
+/// The words of a switch. It also takes `true` and `false`.
+const SWITCH: &[&str] = &["auto", "on", "off"];
+
 /// All settings except the key and the secret.
 pub static SETTINGS: &[AppSetting] = &[
     setting("name", Type::Text),
     setting("disabled", Type::Flag),
     setting("profile.name", Type::Flag),
     setting("profile.portrait", Type::Flag),
+    setting("contacts.enabled", Type::Choice(SWITCH)),
+    setting("contacts.directory", Type::Choice(SWITCH)),
+    setting("contacts.create_groups", Type::Flag),
+    setting("contacts.friends_only", Type::Flag),
+    setting("contacts.visibility", Type::Choice(&["nobody", "friends", "everybody"])),
+    setting("contacts.adding", Type::Choice(&["consent", "anybody", "nobody"])),
+    setting("contacts.profile_keys", Type::List),
+    setting("contacts.friend_keys", Type::List),
+    setting("contacts.group_keys", Type::List),
     setting("webhooks.messages", Type::Text),
     setting("webhooks.presence", Type::Text),
     setting("webhooks.rooms", Type::Text),
+    setting("webhooks.contacts", Type::Text),
     setting("webhooks.before_send", Type::Text),
     setting("webhooks.before_send_timeout", Type::Number),
     setting("webhooks.before_send_failure", Type::Choice(&["pass", "refuse"])),
@@ -72,8 +85,11 @@ impl Type {
                 unquoted(text).to_ascii_lowercase().parse().ok().map(Value::Boolean)
             }
             (Self::Number, Value::String(text)) => unquoted(text).parse().ok().map(Value::Float),
-            (Self::Choice(_), Value::String(text)) => {
-                Some(Value::String(unquoted(text).to_ascii_lowercase()))
+            (Self::Choice(SWITCH), Value::Boolean(is_on)) => Some(if *is_on { "on" } else { "off" }.into()),
+            (Self::Choice(words), Value::String(text)) => {
+                let word = unquoted(text).to_ascii_lowercase();
+                let flag = word.parse().ok().filter(|_| words == SWITCH);
+                Some(flag.map_or(Value::String(word), |is_on| self.normalised(Value::Boolean(is_on))))
             }
             (Self::List | Self::Table, Value::String(text)) if text.trim().starts_with(['[', '{']) => {
                 text.trim().parse().ok()
@@ -170,8 +186,10 @@ impl AppSetting {
 /// All values of an app, including those that are not written while they have their defaults.
 fn table(app: &App) -> Table {
     let mut all = Table::try_from(app).unwrap_or_default();
+    all.extend(Value::try_from(&app.contacts).ok().map(|contacts| ("contacts".into(), contacts)));
     if let Some(Value::Table(webhooks)) = all.get_mut("webhooks") {
         let omitted = [
+            ("contacts", "".into()),
             ("before_send_texts", Value::Boolean(false)),
             ("timeout", Value::Integer(app.webhooks.timeout.as_secs().cast_signed())),
             ("headers", Value::Table(Table::new())),

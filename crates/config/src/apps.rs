@@ -25,6 +25,9 @@ pub struct App {
     pub oidc: Oidc,
     /// What its users may change.
     pub profile: Editable,
+    /// Its profiles, friends and hosted groups.
+    #[serde(skip_serializing_if = "crate::contacts::Settings::is_default")]
+    pub contacts: crate::contacts::Settings,
 }
 
 impl fmt::Debug for App {
@@ -53,6 +56,7 @@ impl App {
         }
         problems.extend(self.webhooks.problems());
         problems.extend(self.oidc.problems());
+        problems.extend(self.contacts.problems());
         problems
     }
 }

@@ -11,6 +11,7 @@ pub mod apps_file;
 mod base_url;
 pub mod console;
 mod contact;
+pub mod contacts;
 mod doubts;
 mod files;
 pub mod formats;

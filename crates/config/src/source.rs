@@ -17,7 +17,8 @@ use toml::{
 const PREFIX: &str = "HONGYAN_";
 /// Variables without a key of the same name. `HONGYAN_LOG` is short for `HONGYAN_LOG_FILTER`.
 const SPECIAL: [&str; 3] = ["HONGYAN_CONFIG", "HONGYAN_APPS", "HONGYAN_LOG"];
-const APP_FIELDS: [&str; 7] = ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile"];
+const APP_FIELDS: [&str; 8] =
+    ["key", "secret", "name", "disabled", "webhooks", "oidc", "profile", "contacts"];
 
 /// A value and its origin.
 pub(super) struct Entry {
@@ -161,6 +162,13 @@ fn app(
             ("profile", Ok(value)) => match from_table(value) {
                 Ok(profile) => {
                     app.profile = profile;
+                    continue;
+                }
+                Err(why) => why,
+            },
+            ("contacts", Ok(value)) => match from_table(value) {
+                Ok(contacts) => {
+                    app.contacts = contacts;
                     continue;
                 }
                 Err(why) => why,

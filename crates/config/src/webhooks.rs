@@ -47,11 +47,14 @@ pub enum Hook {
     Rooms,
     /// A client wants to send a message.
     BeforeSend,
+    /// A profile, a friendship or a hosted group has changed.
+    Contacts,
 }
 
 impl Hook {
     /// All kinds.
-    pub const ALL: [Self; 4] = [Self::Messages, Self::Presence, Self::Rooms, Self::BeforeSend];
+    pub const ALL: [Self; 5] =
+        [Self::Messages, Self::Presence, Self::Rooms, Self::BeforeSend, Self::Contacts];
 
     /// Its name in the configuration and in metrics.
     #[must_use]
@@ -61,6 +64,7 @@ impl Hook {
             Self::Presence => "presence",
             Self::Rooms => "rooms",
             Self::BeforeSend => "before_send",
+            Self::Contacts => "contacts",
         }
     }
 }
@@ -98,6 +102,9 @@ pub struct Settings {
     pub presence: String,
     /// URL for [`Hook::Rooms`].
     pub rooms: String,
+    /// URL for [`Hook::Contacts`].
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub contacts: String,
     /// URL for [`Hook::BeforeSend`].
     pub before_send: String,
     /// How long a message waits for the answer of `before_send`, in seconds. 0.1..=10.
@@ -144,6 +151,7 @@ impl Default for Settings {
             messages: String::new(),
             presence: String::new(),
             rooms: String::new(),
+            contacts: String::new(),
             before_send: String::new(),
             before_send_timeout: Duration::from_secs(3),
             before_send_failure: OnFailure::Pass,
@@ -171,6 +179,7 @@ impl Settings {
             Hook::Messages => &self.messages,
             Hook::Presence => &self.presence,
             Hook::Rooms => &self.rooms,
+            Hook::Contacts => &self.contacts,
             Hook::BeforeSend => &self.before_send,
         };
         (!url.is_empty()).then_some(url.as_str())
@@ -179,7 +188,13 @@ impl Settings {
     /// All invalid fields and the reasons.
     #[must_use]
     pub fn problems(&self) -> Vec<(&'static str, &'static str)> {
-        let fields = ["webhooks.messages", "webhooks.presence", "webhooks.rooms", "webhooks.before_send"];
+        let fields = [
+            "webhooks.messages",
+            "webhooks.presence",
+            "webhooks.rooms",
+            "webhooks.before_send",
+            "webhooks.contacts",
+        ];
         let why = "must be a URL such as https://example.com/hook: at most 2048 ASCII characters, without user, password and #";
         let invalid =
             Hook::ALL.into_iter().zip(fields).filter(|(hook, _)| !self.url(*hook).is_none_or(is_url));

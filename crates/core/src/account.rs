@@ -64,6 +64,12 @@ impl Account {
         })
     }
 
+    /// Whether the user is deactivated or removed. Unlike a ban, this does not end by itself.
+    #[must_use]
+    pub const fn is_gone(&self) -> bool {
+        self.is_deactivated || self.is_removed
+    }
+
     /// Why the user is not admitted at the time `now`, with any token.
     #[must_use]
     pub fn denies(&self, now: Timestamp) -> Option<Denied> {

@@ -6,8 +6,8 @@
 
 use crate::{
     log::{FactKey, FactValue, GroupKey, GroupSetting, Table},
-    model::{Content, ConversationId, Flags, Marks, MessageId, Origin, Timestamp, UserKey, class_flags},
-    read::{self, Member, View, permissions, records},
+    model::{ConversationId, Kind, MessageId, Timestamp, UserKey},
+    read::{self, Member, View, friends, permissions, records},
     replica::{Outgoing, Refused, Request},
     store::Result as StoreResult,
 };
@@ -95,62 +95,6 @@ impl Discussion {
         let mut seen = BTreeSet::new();
         users.retain(|user| !self.has(user.id()) && seen.insert(user.clone()));
         users
-    }
-
-    /// The requests that count invitations to this discussion against the user `by`. They need feature level 2.
-    ///
-    /// # Errors
-    /// If `by` may not reach one of the users, has invited one of them to [`MAX_INVITATIONS`] discussions that the user has not left, or would
-    /// exceed `MAX_UNREGISTERED`. Also if the store cannot be read.
-    pub fn invitations(
-        &self,
-        view: View<'_>,
-        by: &UserKey,
-        users: &[UserKey],
-        now: Timestamp,
-    ) -> Result<Requests, Refused> {
-        let mut requests = Vec::new();
-        for user in users.iter().filter(|user| *user != by) {
-            permissions::invitation(view, by, user, now)?.map_or(Ok(()), Err)?;
-            let mut set = |discussion, value| {
-                let key = FactKey::Invited(by.clone(), user.id().into(), discussion);
-                requests.push((by.clone(), Request::Set { key, value, replaces: Timestamp::ZERO }));
-            };
-            let earlier = read::invitations(view, by, user.id())?;
-            if earlier.len() >= MAX_INVITATIONS {
-                let mut count = earlier.len();
-                for discussion in earlier {
-                    let id = ConversationId::of(self.key.kind, by.app(), "", &discussion);
-                    if !view.store.member(id, user.id())?.is_member() {
-                        count -= 1;
-                        set(discussion, None);
-                    }
-                }
-                if count >= MAX_INVITATIONS {
-                    return Err(Refused::Full {
-                        what: "discussions to which a user has invited the same person",
-                        max: MAX_INVITATIONS,
-                    });
-                }
-            }
-            set(self.key.key.id().into(), Some(FactValue::Time(now)));
-        }
-        let new = unregistered(view, users)?.len();
-        if new > 0 {
-            let key = FactKey::Record(Table::UNREGISTERED_INVITEES, by.clone(), "".into());
-            let known = view.store.fact(&key)?;
-            let count = new + known.as_ref().and_then(records::value::<usize>).unwrap_or(0);
-            if count > MAX_UNREGISTERED {
-                return Err(Refused::Full {
-                    what: "invitations of ids that are not registered, per user",
-                    max: MAX_UNREGISTERED,
-                });
-            }
-            let value = Some(FactValue::Text(count.to_string().into()));
-            let replaces = known.map_or(Timestamp::ZERO, |fact| fact.at);
-            requests.push((by.clone(), Request::Set { key, value, replaces }));
-        }
-        Ok(requests)
     }
 
     /// The requests that create the discussion with these members. `cid` is the id of the notice.
@@ -261,7 +205,6 @@ impl Discussion {
     }
 
     fn notice(&self, by: &UserKey, notice: Notice, extension: &str, cid: MessageId) -> (UserKey, Request) {
-        const CLASS: &str = "RC:DizNtf";
         // SDKs read the user who made the change from `operation` or `operator`.
         let content = serde_json::json!({
             "type": notice as u8,
@@ -269,23 +212,70 @@ impl Discussion {
             "operation": by.id(),
             "operator": by.id(),
         });
-        let flags = Flags::default().with(Flags::STORED, class_flags(CLASS).stored);
-        let message = Outgoing {
-            cid,
-            kind: self.key.kind,
-            to: self.key.key.id().into(),
-            class: CLASS.into(),
-            content: Content::trusted(content.to_string().into()),
-            flags,
-            push: None,
-            only: Arc::default(),
-            marks: Marks { origin: Some(Origin::Server), ..Marks::default() },
-            check_allowed: false,
-            again: false,
-            follows: None,
-        };
+        let message = Outgoing::notice(cid, &self.key, "RC:DizNtf", &content);
         (by.clone(), Request::Send(message))
     }
+}
+
+/// The requests that count invitations to a discussion or hosted group against the user `by`. They need feature level 2.
+///
+/// # Errors
+/// If `by` may not reach one of the users, has invited one of them to [`MAX_INVITATIONS`] discussions that the user has not left, or would
+/// exceed `MAX_UNREGISTERED`. Also if the store cannot be read.
+pub fn invitations(
+    view: View<'_>,
+    group: &GroupKey,
+    by: &UserKey,
+    users: &[UserKey],
+    friends_only: bool,
+    now: Timestamp,
+) -> Result<Requests, Refused> {
+    let mut requests = Vec::new();
+    for user in users.iter().filter(|user| *user != by) {
+        permissions::invitation(view, by, user, now)?.map_or(Ok(()), Err)?;
+        if friends_only && !friends::are_friends(view, by, user)? {
+            return Err(Refused::strangers(user.id()));
+        }
+        let mut set = |discussion, value| {
+            let key = FactKey::Invited(by.clone(), user.id().into(), discussion);
+            requests.push((by.clone(), Request::Set { key, value, replaces: Timestamp::ZERO }));
+        };
+        let earlier = read::invitations(view, by, user.id())?;
+        if earlier.len() >= MAX_INVITATIONS {
+            let mut count = earlier.len();
+            for discussion in earlier {
+                let member =
+                    |kind| view.store.member(ConversationId::of(kind, by.app(), "", &discussion), user.id());
+                if !member(Kind::Discussion)?.is_member() && !member(Kind::Group)?.is_member() {
+                    count -= 1;
+                    set(discussion, None);
+                }
+            }
+            if count >= MAX_INVITATIONS {
+                return Err(Refused::Full {
+                    what: "discussions to which a user has invited the same person",
+                    max: MAX_INVITATIONS,
+                });
+            }
+        }
+        set(group.key.id().into(), Some(FactValue::Time(now)));
+    }
+    let new = unregistered(view, users)?.len();
+    if new > 0 {
+        let key = FactKey::Record(Table::UNREGISTERED_INVITEES, by.clone(), "".into());
+        let known = view.store.fact(&key)?;
+        let count = new + known.as_ref().and_then(records::value::<usize>).unwrap_or(0);
+        if count > MAX_UNREGISTERED {
+            return Err(Refused::Full {
+                what: "invitations of ids that are not registered, per user",
+                max: MAX_UNREGISTERED,
+            });
+        }
+        let value = Some(FactValue::Text(count.to_string().into()));
+        let replaces = known.map_or(Timestamp::ZERO, |fact| fact.at);
+        requests.push((by.clone(), Request::Set { key, value, replaces }));
+    }
+    Ok(requests)
 }
 
 /// Those of `users` who are not registered.
@@ -308,7 +298,6 @@ fn ids(users: &[UserKey]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::model::Kind;
 
     fn user(id: &str) -> UserKey {
         UserKey::new("app", id).unwrap()

@@ -12,6 +12,7 @@
 //! | [`text`] | the forms in which searches and sensitive words compare texts |
 //! | [`store`] | the storage interface, and a store in memory |
 //! | [`read`] | history, unread counts, conversation lists, and what a returning device lacks |
+//! | [`contacts`] | profiles, friends, and groups with owners |
 //! | [`discussion`] | what members can change in a discussion |
 //! | [`files`] | where the copies of uploaded files go, and when they are repaired and deleted |
 //! | [`follow`] | durable readers of the log, for webhooks and push |
@@ -25,6 +26,7 @@ pub mod access;
 pub mod account;
 pub mod amendments;
 pub mod attributes;
+pub mod contacts;
 pub mod discussion;
 mod fault;
 pub mod files;
@@ -40,6 +42,7 @@ pub mod signature;
 pub mod store;
 pub mod text;
 pub mod token;
+mod why;
 
 #[cfg(test)]
 mod sim;

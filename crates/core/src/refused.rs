@@ -71,9 +71,20 @@ pub enum Refused {
     /// The message does not exist, was recalled, or is not for this user.
     #[error("there is no such message")]
     NoMessage,
+    /// A rule of [`contacts`](crate::contacts) refuses it, for this reason and with this sentence.
+    #[error("{1}")]
+    Rule(crate::why::Why, String),
     /// The store failed.
     #[error("the server cannot read its store")]
     Failed,
+}
+
+impl Refused {
+    /// The refusal of something that only friends of `other` may do.
+    #[must_use]
+    pub fn strangers(other: &str) -> Self {
+        crate::why::Why::NotFriends.because(format!("the user and {other} are not friends"))
+    }
 }
 
 impl From<StoreError> for Refused {

@@ -27,8 +27,8 @@ pub use adapter::{Adapter, Tap};
 pub use address::PeerAddress;
 pub use transport::poll_routes::is_poll;
 
-use hongyan_config::Config;
-use hongyan_core::model::NodeId;
+use hongyan_config::{Config, contacts::Mode};
+use hongyan_core::{contacts::Rules, model::NodeId};
 use hongyan_hub::{
     Hub,
     apps::{Apps, SharedApps},
@@ -41,6 +41,7 @@ use hongyan_interfaces::{
 use protocol::errors::Code;
 use session::{End, drain, idle, open, rate, registry::SessionRegistry};
 use std::{
+    collections::BTreeSet,
     sync::{
         Arc,
         atomic::{AtomicBool, AtomicUsize, Ordering},
@@ -103,6 +104,7 @@ pub struct Edge {
     polls: polling::PollSessions,
     /// Held while the invitations of a user are checked and counted, by a hash of the user.
     inviting: Vec<tokio::sync::Mutex<()>>,
+    directories: requests::contacts::directory::Directories,
     adapter: Arc<dyn Adapter>,
     started: Instant,
     draining: AtomicBool,
@@ -110,11 +112,20 @@ pub struct Edge {
     pub closing: AtomicUsize,
 }
 
+/// The apps whose clients can send private messages only to friends.
+fn friends_only(apps: &Apps, config: &Config) -> BTreeSet<Arc<str>> {
+    apps.iter()
+        .filter(|app| app.contacts.rules(Mode::of(config)).friends_only)
+        .map(|app| app.key.clone())
+        .collect()
+}
+
 impl Edge {
     /// An edge without sessions. Its tasks run in `tracker`.
     #[must_use]
     pub fn new(parts: Parts, config: Config, tracker: TaskTracker) -> Arc<Self> {
         let Parts { hub, apps, refusals, features, adapter, links } = parts;
+        hub.set_friends_only(friends_only(&apps.now(), &config));
         let registry = SessionRegistry::new(&config.limits);
         Arc::new(Self {
             hub,
@@ -129,6 +140,7 @@ impl Edge {
             peers: peers::Peers::new(links),
             polls: polling::PollSessions::default(),
             inviting: (0..=u8::MAX).map(|_| tokio::sync::Mutex::default()).collect(),
+            directories: requests::contacts::directory::Directories::default(),
             adapter,
             started: Instant::now(),
             draining: AtomicBool::new(false),
@@ -190,6 +202,7 @@ impl Edge {
         let old = self.apps.now();
         self.apps.replace(apps);
         let new = self.apps.now();
+        self.hub.set_friends_only(friends_only(&new, &self.config));
         for session in self.registry.all() {
             let app = session.client.user.app();
             let secret = session.secret.get().or_else(|| Some(&old.get(app)?.secret));
@@ -197,6 +210,17 @@ impl Edge {
                 session.end(End::Code(Code::BadToken), "the app has a new secret or was disabled");
             }
         }
+    }
+
+    /// The rules for the profiles, friends and hosted groups of an app. `None` if it has not turned them on.
+    fn contact_rules(&self, app: &str) -> Option<Rules> {
+        let (apps, mode) = (self.apps.now(), Mode::of(&self.config));
+        apps.get(app).filter(|app| app.contacts.is_on(mode)).map(|app| app.contacts.rules(mode))
+    }
+
+    /// Frees the memory of the apps' directories when nobody reads them. Never returns.
+    pub async fn drop_unused_directories(self: Arc<Self>) {
+        self.directories.drop_unused().await;
     }
 
     /// Ends the sessions whose tokens are signed out.

@@ -24,7 +24,8 @@ impl Hub {
     pub async fn remove_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
         let mut facts = vec![(account::removal(user), Some(FactValue::Text("true".into())))];
         facts.extend(account::sign_out(user, self.now()));
-        self.set_together(facts).await
+        self.set_together(facts).await?;
+        self.hint_groups_of(user).await
     }
 
     /// Undoes [`Self::remove_user`]. Tokens that were issued until now stay invalid, even if their node did not know of the removal.
@@ -34,7 +35,16 @@ impl Hub {
     pub async fn restore_user(&self, user: &UserKey) -> Result<(), NotRegistered> {
         let mut facts = Vec::from(account::sign_out(user, self.now()));
         facts.push((account::removal(user), None));
-        self.set_together(facts).await
+        self.set_together(facts).await?;
+        self.hint_groups_of(user).await
+    }
+
+    /// The hosted groups of the user may have another owner now.
+    async fn hint_groups_of(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        let user = user.clone();
+        let groups = self.read(move |view| hongyan_core::contacts::groups::of_user(view, &user)).await?;
+        self.hint_groups(groups.into_iter().map(|(group, _)| group).collect()).await;
+        Ok(())
     }
 
     /// Sets none of the facts if the cluster's feature level is too low for one of them.

@@ -9,6 +9,7 @@ mod appender;
 pub mod apps;
 mod calls;
 mod clock;
+mod contacts;
 mod driver;
 pub mod follow;
 mod groups;
@@ -28,6 +29,7 @@ pub mod supervisor;
 mod tests;
 mod watch;
 
+pub use contacts::Author;
 pub use driver::DriverEnd;
 pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};
 pub use reads::ReadQuota;
@@ -95,6 +97,8 @@ pub trait Port: Send + Sync + 'static {
     fn room_ended(&self, room: &str, why: RoomEnd);
     /// The user has changed a setting of a conversation.
     fn setting(&self, conversation: &Conversation, setting: ConversationSetting, on: bool);
+    /// Tells the client to read something again. Dropped if the client does not read.
+    fn hint(&self, _hint: &hongyan_core::log::Hint) {}
     /// Ends the session and sends the reason to the client.
     fn kick(&self, why: Kick);
     /// Answers the request with the number `r`.

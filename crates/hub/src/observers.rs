@@ -32,6 +32,7 @@ pub(crate) type Inspect = Box<dyn FnOnce(&Replica) + Send>;
 pub(super) struct Observers {
     node: NodeId,
     pub readers: Readers,
+    pub contacts: crate::contacts::Shared,
     pub is_suspended: AtomicBool,
     pub may_lack_erasures: AtomicBool,
     pub has_found_gap: AtomicBool,
@@ -39,10 +40,11 @@ pub(super) struct Observers {
 }
 
 impl Observers {
-    pub const fn new(node: NodeId, readers: Readers) -> Self {
+    pub fn new(node: NodeId, readers: Readers) -> Self {
         Self {
             node,
             readers,
+            contacts: crate::contacts::Shared::new(),
             is_suspended: AtomicBool::new(false),
             may_lack_erasures: AtomicBool::new(false),
             has_found_gap: AtomicBool::new(false),

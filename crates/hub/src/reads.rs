@@ -14,7 +14,7 @@ use std::{
     sync::Arc,
     time::{Duration, Instant},
 };
-use tokio::sync::Semaphore;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// After a pause, the reads of a payer can take this long before they have to wait.
 const BURST: Duration = Duration::from_secs(1);
@@ -60,6 +60,24 @@ impl ReadQuota {
     }
 }
 
+/// The right of a payer to start one read.
+pub(super) struct Admission(Option<(OwnedSemaphorePermit, Arc<ReadQuota>)>);
+
+impl Admission {
+    /// Waits until the quota allows a read.
+    pub async fn of(quota: Option<&Arc<ReadQuota>>) -> Self {
+        let Some(quota) = quota else { return Self(None) };
+        // The semaphore is never closed.
+        let own = quota.running.clone().acquire_owned().await.ok();
+        // A timer takes up to a millisecond, even if its time has passed.
+        let next = quota.next();
+        if next > Instant::now() {
+            tokio::time::sleep_until(next.into()).await;
+        }
+        Self(own.map(|own| (own, quota.clone())))
+    }
+}
+
 type Read = Box<dyn FnOnce(View<'_>) -> Result<Box<dyn Any + Send>, StoreError> + Send>;
 
 /// Runs reads on the blocking thread pool.
@@ -91,34 +109,40 @@ impl Reads {
         T: Send + 'static,
         F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
     {
+        self.run_admitted(Admission::of(quota).await, read).await
+    }
+
+    /// The same for a caller who has waited for its quota earlier, because it now holds a lock.
+    ///
+    /// # Errors
+    /// If `read` fails or panics.
+    pub async fn run_admitted<T, F>(&self, admission: Admission, read: F) -> Result<T, StoreError>
+    where
+        T: Send + 'static,
+        F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
+    {
         let read: Read = Box::new(|view| Ok(Box::new(read(view)?)));
-        Ok(*self.start(quota, read).await?.downcast().expect("`read` returns this type"))
+        Ok(*self.start(admission, read).await?.downcast().expect("`read` returns this type"))
     }
 
     /// Not generic, because a copy of the task for each read would add megabytes to the program.
-    fn start<'a>(
-        &'a self,
-        quota: Option<&'a Arc<ReadQuota>>,
+    fn start(
+        &self,
+        admission: Admission,
         read: Read,
-    ) -> BoxFuture<'a, Result<Box<dyn Any + Send>, StoreError>> {
-        Box::pin(self.wait_and_read(quota, read))
+    ) -> BoxFuture<'_, Result<Box<dyn Any + Send>, StoreError>> {
+        Box::pin(self.wait_and_read(admission, read))
     }
 
     async fn wait_and_read(
         &self,
-        quota: Option<&Arc<ReadQuota>>,
+        admission: Admission,
         read: Read,
     ) -> Result<Box<dyn Any + Send>, StoreError> {
         let mut permits = None;
-        if let Some(quota) = quota {
-            // The semaphores are never closed.
-            let own = quota.running.clone().acquire_owned().await;
-            // A timer takes up to a millisecond, even if its time has passed.
-            let next = quota.next();
-            if next > Instant::now() {
-                tokio::time::sleep_until(next.into()).await;
-            }
-            permits = Some((own, self.running.clone().acquire_owned().await, quota.clone()));
+        if let Some((own, quota)) = admission.0 {
+            // The semaphore is never closed.
+            permits = Some((own, self.running.clone().acquire_owned().await, quota));
         }
         let (store, end) = (self.store.clone(), self.position.read().clone());
         let run = tokio::task::spawn_blocking(move || {

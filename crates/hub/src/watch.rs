@@ -131,6 +131,7 @@ impl Watch {
 enum Watched {
     Table(Table),
     Registrations,
+    Names,
     GroupReads,
 }
 
@@ -152,7 +153,9 @@ impl Watchers {
                 }
                 Body::Fact(FactKey::Registered(user), _) => {
                     self.announce(Watched::Registrations, user, Arc::default());
+                    self.announce(Watched::Names, user, Arc::default());
                 }
+                Body::Fact(FactKey::Name(user), _) => self.announce(Watched::Names, user, Arc::default()),
                 Body::Read(mark) if mark.conversation.kind == Kind::Group => {
                     self.announce(Watched::GroupReads, &mark.user, mark.conversation.target.clone());
                 }
@@ -180,6 +183,12 @@ impl Hub {
     #[must_use]
     pub fn registrations(&self) -> Changes {
         self.inner.watchers.subscribe(Watched::Registrations)
+    }
+
+    /// The same, and the changes of users' names.
+    #[must_use]
+    pub fn names(&self) -> Changes {
+        self.inner.watchers.subscribe(Watched::Names)
     }
 
     /// The read marks of groups from now on. Each change has the reader as its owner, and the group as its name.

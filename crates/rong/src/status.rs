@@ -32,7 +32,7 @@ impl Failure {
     /// The status for an error in a conversation of this kind.
     pub const fn of(error: &ClientError, kind: Kind) -> Self {
         Self(match (error.code, kind) {
-            (Code::Blocked, _) => 405,
+            (Code::Blocked | Code::NotFriends, _) => 405,
             (Code::Sensitive, _) => Self::SENSITIVE.0,
             (Code::NotMember, Kind::Chatroom) => Self::NOT_IN_ROOM.0,
             (Code::NotMember, _) => 22_406,

@@ -1,13 +1,14 @@
 //! Erases users, and removes their items from the store in the background. `crates/core/src/log/erasure.rs` says what an erasure covers.
 
 use hongyan_core::{
+    contacts::{Rules, groups as hosted},
     log::{Amend, FactKey, FactValue, GroupKey, GroupSetting, Table},
     model::{Conversation, MessageId, Timestamp, UserId, UserKey},
     read::{self, View, names, records},
     replica::{Refused, Request},
     store::{GroupOf, Note, Result as StoreResult, Seq, StoreError},
 };
-use hongyan_hub::{Hub, NotRegistered, follow};
+use hongyan_hub::{Author, Hub, NotRegistered, follow};
 use hongyan_interfaces::files::FileStore;
 use serde::de::IgnoredAny;
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
@@ -80,6 +81,9 @@ impl Erasure {
 
     /// Removes what the erasure does not hide by itself.
     async fn remove_data(&self, user: &UserKey) -> Result<(), NotRegistered> {
+        // The records of the user's friends are not among the user's own.
+        let (author, erased) = (Author::back_end(user.app(), Rules::default()), user.clone());
+        self.hub.change_contacts(&author, vec![], move |plan| plan.clear_friends(&erased)).await?;
         let (hub, key) = (&self.hub, user.clone());
         let found = hub.read(move |view| {
             Ok((
@@ -103,7 +107,10 @@ impl Erasure {
             requests.push(Request::Amend { conversation: conversation.clone(), id, change: Amend::Clear });
             requests.push(Request::Read { conversation, upto: upto.clone(), newest: None, removed: true });
         }
+        let key = user.clone();
+        let hosted = hub.read(move |view| hosted::of_user(view, &key)).await?;
         self.call_all(user, &requests).await?;
+        hub.hint_groups(hosted.into_iter().map(|(group, _)| group).collect()).await;
         self.files.delete_all_of(user).await.map_err(|error| {
             tracing::error!(%error, "cannot delete the files of an erased user. Erase the user again");
             Refused::Failed

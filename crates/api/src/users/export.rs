@@ -117,6 +117,8 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
             .collect();
         others.extend((!all.is_empty()).then(|| (name.to_owned(), all.into())));
     }
+    let texts = hongyan_core::contacts::groups::texts_by(view, user)?.into_iter();
+    let texts = texts.map(|(group, name, text)| json!({"groupId": group, "name": name, "text": text.text, "time": text.at.millis()}));
     Ok(json!({
         "type": "account",
         "userId": user.id(),
@@ -124,6 +126,7 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
         "portraitUri": profile.portrait,
         "registered": profile.registered.map(hongyan_core::model::Timestamp::millis),
         "groups": groups.collect::<Vec<_>>(),
+        "groupTexts": texts.collect::<Vec<_>>(),
         "blocked": read::blocks(view, user)?,
         "pinned": settings.pinned.iter().map(named).collect::<Vec<_>>(),
         "doNotDisturb": settings.do_not_disturb.iter().map(named).collect::<Vec<_>>(),

@@ -4,6 +4,7 @@ use super::{Call, check_length, end_millis, page_size};
 use crate::error::{Code, Error, Result};
 use hongyan_core::{
     account::Account,
+    contacts::groups::{Group, MemberDetails},
     log::{FactKey, FactValue, GroupKey, GroupSetting, MemberSetting},
     model::{Conversation, Kind, UserKey},
     read::{self, Named, View},
@@ -99,7 +100,7 @@ pub(super) async fn list(call: &Call, list: List) -> Result {
 
 impl Call {
     /// The group or discussion with this id, if it has a name or members.
-    async fn known_group(&self, id: &str) -> Result<GroupKey> {
+    pub(super) async fn known_group(&self, id: &str) -> Result<GroupKey> {
         let key = self.id("group", id)?;
         let read = self.hub.read(move |view| {
             let group = read::group_or_discussion(view, key)?;
@@ -113,7 +114,7 @@ impl Call {
     }
 
     /// The member of a group with this id.
-    async fn member(&self, group: &GroupKey, id: &str) -> Result<UserKey> {
+    pub(super) async fn member(&self, group: &GroupKey, id: &str) -> Result<UserKey> {
         let (user, conversation) = (self.id("user", id)?, group.conversation());
         let key = user.clone();
         if self.hub.read(move |view| view.store.member(conversation, key.id())).await?.is_member() {
@@ -133,7 +134,9 @@ pub(super) struct Show {
 
 pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Result {
     let (group, limit, now) = (call.known_group(&group).await?, page_size(limit)?, call.hub.now());
+    let role = call.by.role.clone();
     let read = call.hub.read(move |view| {
+        let hosted = if group.kind == Kind::Group { Group::read(view, &group)? } else { None };
         let (page, has_more) = read::members(view, &group, &after.unwrap_or_default(), limit)?;
         let mut members = Vec::new();
         for (id, joined) in &page {
@@ -143,6 +146,8 @@ pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Res
             members.push(json!({
                 "id": id,
                 "name": read::profile(view, &user)?.name,
+                "role": hosted.as_ref().map(|hosted| hosted.role_of_member(id)),
+                "nickname": MemberDetails::read(view, &group, &user)?.nickname,
                 "joined": joined.millis(),
                 "mutedUntil": mute.filter(|until| *until > now).map(end_millis),
                 "isRemoved": Account::read(view, &user)?.is_removed,
@@ -150,6 +155,7 @@ pub(super) async fn show(call: &Call, Show { group, after, limit }: Show) -> Res
         }
         Ok(json!({
             "group": describe(&group.named(), &read::group_name(view, &group)?.unwrap_or_default()),
+            "hosted": hosted.map(|hosted| super::hosted::describe(&hosted, &role)),
             "isMuted": read::group_setting(view, &group, GroupSetting::Muted)?.is_some(),
             "members": members,
             "next": page.last().filter(|_| has_more).map(|(id, _)| id),
@@ -181,7 +187,7 @@ pub(super) async fn add(call: &Call, Members { group, users, name }: Members) ->
         &json!({ "groupId": group, "userId": users, "groupName": name.unwrap_or_default() }),
     )
     .await?;
-    Ok(json!({}))
+    call.hint_if_hosted(&group).await
 }
 
 pub(super) async fn remove(call: &Call, Members { group, users, .. }: Members) -> Result {
@@ -191,7 +197,7 @@ pub(super) async fn remove(call: &Call, Members { group, users, .. }: Members) -
         call.member(&key, user).await?;
     }
     call.server_api("group/quit", &json!({ "groupId": group, "userId": users })).await?;
-    Ok(json!({}))
+    call.hint_if_hosted(&group).await
 }
 
 #[derive(Deserialize)]

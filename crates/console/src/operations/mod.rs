@@ -5,6 +5,7 @@ mod apps;
 mod calls;
 mod cluster;
 mod groups;
+mod hosted;
 mod invitations;
 mod messages;
 mod table;

@@ -1,8 +1,8 @@
 //! The table of operations.
 
 use super::{
-    Administrator, Call, access, apps, arguments, calls, cluster, groups, invitations, messages, users,
-    webhooks,
+    Administrator, Call, access, apps, arguments, calls, cluster, groups, hosted, invitations, messages,
+    users, webhooks,
 };
 use crate::error::Result;
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -98,6 +98,7 @@ operations! {
     "history": Observer, Node, No, cluster::history;
     "users.list": Anybody, App, Read, users::list;
     "users.show": Anybody, App, Read, users::show;
+    "users.friends": Anybody, App, Read, hosted::friends;
     "users.invite": Manager, App, Change, invitations::invite;
     "users.ban": Manager, App, Change, users::ban;
     "users.unban": Manager, App, Change, users::unban;
@@ -113,6 +114,10 @@ operations! {
     "groups.remove": Manager, App, Change, groups::remove;
     "groups.mute": Manager, App, Change, groups::mute;
     "groups.unmute": Manager, App, Change, groups::unmute;
+    "groups.transfer": Manager, App, Change, hosted::transfer;
+    "groups.managers": Manager, App, Change, hosted::managers;
+    "groups.dismiss": Manager, App, Change, hosted::dismiss;
+    "groups.clear-texts": Manager, App, Change, hosted::clear_texts;
     "messages.find": Anybody, App, Read, messages::find;
     "messages.why": Anybody, App, Read, messages::why;
     "messages.content": Manager, App, Read, messages::content;

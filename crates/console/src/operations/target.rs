@@ -8,8 +8,10 @@ use hongyan_support::text::shorten;
 use serde_json::Value;
 
 /// The arguments of operations that are ids.
-const IDS: [&str; 12] =
-    ["user", "users", "device", "group", "from", "to", "id", "key", "webhook", "role", "state", "seconds"];
+const IDS: [&str; 13] = [
+    "user", "users", "device", "group", "from", "to", "id", "key", "webhook", "role", "state", "seconds",
+    "on",
+];
 /// Longest target in bytes: of a change, which has at most 1,000 ids, and of anything else.
 const MAX_CHANGE: usize = 70_000;
 const MAX_OTHER: usize = 1_000;
@@ -71,7 +73,7 @@ impl Target {
                     self.0.push((plain.clone(), text(&ids.collect())));
                 }
                 "audience" => self.add_parameters(value),
-                "date" | "tag" | "tag_or" => self.0.push((name.clone(), text(value))),
+                "date" | "tag" | "tag_or" | "owner" | "newowner" => self.0.push((name.clone(), text(value))),
                 _ if plain.ends_with("id") || plain.ends_with("ids") => {
                     self.0.push((name.clone(), text(value)));
                 }

@@ -9,6 +9,7 @@ use hongyan_api::users::export::{self, NotExported, Place};
 use hongyan_config::{BaseUrl, console::Role};
 use hongyan_core::{
     account::Account,
+    contacts::profiles::Details,
     log::{FactKey, FactValue, Table},
     model::{Timestamp, UserId, UserKey},
     read::{self, FindFrom, View},
@@ -201,7 +202,13 @@ pub(super) async fn show(call: &Call, Which { user }: Which) -> Result {
     let push: Vec<_> =
         call.parts.push.services_of(&user).await?.into_iter().map(hongyan_push::Service::word).collect();
     let presence = call.presence(&user).await;
+    let key = user.clone();
+    let read =
+        call.hub.read(move |view| Ok((read::friends::all(view, &key)?.len(), Details::read(view, &key)?)));
+    let (friends, details) = read.await?;
     Ok(json!({
+        "friends": friends,
+        "profile": (call.by.role != Role::Read).then(|| details.json()),
         "user": call.user_json(&user).await?,
         "tokensFrom": account.valid_from.map(Timestamp::millis),
         "erased": call.hub.erasing().erased_at(UserId::of(&user)).map(Timestamp::millis),

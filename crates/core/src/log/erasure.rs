@@ -36,7 +36,7 @@ impl FactKey {
             ) => Some(UserId::of(user)),
             (Self::Record(table, user, _), _) if table.is_personal() => Some(UserId::of(user)),
             (Self::Member(MemberSetting::Remark, _, id), _)
-            | (Self::Attribute(..), FactValue::Attribute { by: id, .. }) => in_app(id),
+            | (Self::Attribute(..) | Self::Record(..), FactValue::Attribute { by: id, .. }) => in_app(id),
             _ => None,
         }
     }

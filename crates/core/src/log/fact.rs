@@ -153,6 +153,7 @@ impl FactKey {
                 | Table::AUDIT,
                 ..,
             ) => 3,
+            Self::Record(table, ..) if table.is_of_contacts() => 3,
             Self::Record(..) => 2,
             Self::Banned(_)
             | Self::TokensBefore(_)

@@ -81,6 +81,15 @@ impl Changes {
         self.0.last().is_some_and(|(_, joined)| *joined)
     }
 
+    /// Identifies the latest membership by the time of the leave before it. Unlike the time of the join, a repeated join does not change it.
+    ///
+    /// The leaves that an import writes do not count.
+    #[must_use]
+    pub fn term(&self) -> Timestamp {
+        let leave = self.0.iter().rfind(|(at, joined)| !joined && *at > super::Fact::IMPORTED_UNTIL);
+        leave.map_or(Timestamp::ZERO, |(at, _)| *at)
+    }
+
     /// When the user last joined. `None` if the user is not a member.
     #[must_use]
     pub fn joined(&self) -> Option<Timestamp> {

@@ -3,6 +3,7 @@
 mod amendment;
 mod erasure;
 mod fact;
+mod hint;
 mod item;
 mod membership;
 mod reactions;
@@ -15,6 +16,7 @@ pub use fact::{
     ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, MAX_RECORD_NAME, MemberSetting,
     Priority,
 };
+pub use hint::{Audience, Hint};
 pub use item::{BadItem, Body, Concerned, Draft, Item, MAX_ITEM, ReadMark, Recall, RecallKey, RecallMarks};
 pub use membership::{Changes, Membership};
 pub use tables::Table;

@@ -105,6 +105,26 @@ tables! {
     CONSOLE_LOGINS = 142, Data::Shared;
     /// The audit log. The owner is the cluster, and the names sort from the newest entry to the oldest.
     AUDIT = 143, Data::Shared;
+    /// A user's [profile and choices](crate::contacts::profiles).
+    PROFILES = 150, Data::Personal("profile");
+    /// Who has last claimed each handle. The owner is the app, and the name is the hash of the handle.
+    HANDLES = 151, Data::Shared;
+    /// A user's halves of [friendships](crate::contacts::friends), by the id of the other user.
+    FRIENDS = 152, Data::Personal("friends");
+    /// The [requests](crate::contacts::requests) that a user has sent, by their subjects.
+    REQUESTS = 153, Data::Personal("requests");
+    /// The entries of a user's lists of requests.
+    REQUEST_LISTS = 154, Data::Personal("requestLists");
+    /// The entries of a group's list of requests, and of an app's lists of hosted groups.
+    GROUP_LISTS = 155, Data::Shared;
+    /// The state of a [hosted group](crate::contacts::groups), which is the owner. Texts name their authors, so an erasure covers them.
+    HOSTED_GROUPS = 156, Data::ErasedByFeature;
+    /// A user's nicknames, by the id of the group.
+    GROUP_MEMBERS = 157, Data::Personal("groupMembers");
+    /// The members whom a user follows, by the id of the group.
+    GROUP_FOLLOWS = 158, Data::Personal("groupFollows");
+    /// [Hints](super::Hint) for connected devices. The owner is a user or a group.
+    HINTS = 159, Data::Shared;
 }
 
 impl Table {
@@ -126,6 +146,12 @@ impl Table {
             Data::Personal(name) => Some((*table, *name)),
             Data::Shared | Data::ErasedByFeature => None,
         })
+    }
+
+    /// Whether it belongs to [`contacts`](crate::contacts).
+    #[must_use]
+    pub const fn is_of_contacts(self) -> bool {
+        Self::PROFILES.0 <= self.0 && self.0 <= Self::HINTS.0
     }
 
     /// Whether its records belong to users.

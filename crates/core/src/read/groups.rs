@@ -8,6 +8,7 @@ use super::{
 use crate::{
     log::{
         ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting, Priority,
+        Table,
     },
     model::{Conversation, Kind, Timestamp, UserKey},
     store::Result,
@@ -92,6 +93,10 @@ pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
     ] {
         let key = FactKey::Group(which, group.clone());
         keys.extend(setting(view, key.clone())?.map(|_| key));
+    }
+    if group.kind == Kind::Group {
+        let hosted = super::records::facts(view, Table::HOSTED_GROUPS, &group.key)?.into_iter();
+        keys.extend(hosted.map(|(name, _)| FactKey::Record(Table::HOSTED_GROUPS, group.key.clone(), name)));
     }
     Ok(keys)
 }
@@ -222,16 +227,21 @@ pub fn muted_in_all(view: View<'_>, app: &str, kind: Kind, now: Timestamp) -> Re
 /// # Errors
 /// If the store cannot be read.
 pub fn is_muted(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<bool> {
+    Ok(is_muted_alone(view, group, user, now)?
+        || group_setting(view, group, GroupSetting::Muted)?.is_some()
+            && member_setting(view, group, MemberSetting::MuteExempt, user.id())?.is_none())
+}
+
+/// Whether a user is muted in a group, apart from a mute of the whole group.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn is_muted_alone(view: View<'_>, group: &GroupKey, user: &UserKey, now: Timestamp) -> Result<bool> {
     let is_later = |fact: Option<Fact>| fact.and_then(|fact| fact.time()).is_some_and(|until| until > now);
     // A mute in all groups includes those that their members manage.
     let kind = if group.kind == Kind::Discussion { Kind::Group } else { group.kind };
-    if is_later(member_setting(view, group, MemberSetting::Muted, user.id())?)
-        || is_later(setting(view, FactKey::MutedInAll(kind, user.clone()))?)
-    {
-        return Ok(true);
-    }
-    Ok(group_setting(view, group, GroupSetting::Muted)?.is_some()
-        && member_setting(view, group, MemberSetting::MuteExempt, user.id())?.is_none())
+    Ok(is_later(member_setting(view, group, MemberSetting::Muted, user.id())?)
+        || is_later(setting(view, FactKey::MutedInAll(kind, user.clone()))?))
 }
 
 /// At most `limit` members of a group after the user `after`, in the order of their ids, and when they joined. Returns whether

@@ -8,6 +8,7 @@ mod directory;
 #[cfg(test)]
 mod failures;
 mod find;
+pub mod friends;
 mod groups;
 mod history;
 #[cfg(test)]
@@ -41,8 +42,8 @@ pub use directory::{Profile, banned, blocks, cluster, profile, users};
 pub use find::{FindFrom, UsersPage, find_users};
 pub use groups::{
     Attribute, Member, Readers, Settings, all_classes, all_settings, attributes, classes, dismissed,
-    group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted, member_setting,
-    members, members_with, muted_in_all, readers, settings, valid_facts,
+    group_name, group_or_discussion, group_setting, groups_with, invitations, is_muted, is_muted_alone,
+    member_setting, members, members_with, muted_in_all, readers, settings, valid_facts,
 };
 pub use history::{Direction, HistoryPage, history};
 pub use imported::{imported, imported_anywhere, message_id};

@@ -32,16 +32,33 @@ pub fn private(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> 
     Ok((is_refused, muted.and_then(|fact| fact.time()).is_some_and(|until| until > now)))
 }
 
-/// Why `from` cannot add `to` to a discussion. Whatever stops private messages or all messages to groups also stops this.
+/// Whether `user` has blocked the user with the id `other`.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn has_blocked(view: View<'_>, user: &UserKey, other: &str) -> Result<bool> {
+    Ok(view
+        .store
+        .fact(&FactKey::Blocked(user.clone(), other.into()))?
+        .is_some_and(|fact| fact.value.is_some()))
+}
+
+/// Whether a user is muted in private conversations or in all groups at `now`. Such a user cannot reach others in new ways either.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn is_muted_widely(view: View<'_>, user: &UserKey, now: Timestamp) -> Result<bool> {
+    let keys = [Kind::Private, Kind::Group].map(|kind| FactKey::MutedInAll(kind, user.clone()));
+    Ok(view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.time().is_some_and(|until| until > now)))
+}
+
+/// Why `from` cannot add `to` to a discussion or group. Whatever stops private messages or all messages to groups also stops this.
 ///
 /// # Errors
 /// If the store cannot be read.
 pub fn invitation(view: View<'_>, from: &UserKey, to: &UserKey, now: Timestamp) -> Result<Option<Refused>> {
-    let (is_blocked, is_muted) = private(view, from, to, now)?;
-    if is_blocked {
+    if private(view, from, to, now)?.0 {
         return Ok(Some(Refused::Blocked { to: to.id().into() }));
     }
-    let in_groups = view.store.fact(&FactKey::MutedInAll(Kind::Group, from.clone()))?;
-    let is_muted = is_muted || in_groups.and_then(|fact| fact.time()).is_some_and(|until| until > now);
-    Ok(is_muted.then(|| Refused::Muted { group: "new conversations".into() }))
+    Ok(is_muted_widely(view, from, now)?.then(|| Refused::Muted { group: "new conversations".into() }))
 }

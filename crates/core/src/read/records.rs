@@ -103,3 +103,30 @@ pub fn page<T: DeserializeOwned>(
     }
     Ok(records)
 }
+
+/// The facts of one owner's records that have a name, in the order of their names.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn facts(view: View<'_>, table: Table, owner: &UserKey) -> Result<Vec<(Arc<str>, Fact)>> {
+    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, _) if *of == table && by == owner);
+    let found = list(view, FactKey::Record(table, owner.clone(), "".into()), ALL, same)?;
+    Ok(found.into_iter().filter_map(|(key, fact)| Some((key.other()?.clone(), fact))).collect())
+}
+
+/// Up to `limit` names of one owner's records after the name `after`. Stops at the first name that is not wanted.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn names(
+    view: View<'_>,
+    table: Table,
+    owner: &UserKey,
+    after: &str,
+    limit: usize,
+    is_wanted: impl Fn(&str) -> bool,
+) -> Result<Vec<Arc<str>>> {
+    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, name) if *of == table && by == owner && is_wanted(name));
+    let found = list(view, FactKey::Record(table, owner.clone(), after.into()), limit, same)?;
+    Ok(found.into_iter().filter_map(|(key, _)| key.other().cloned()).collect())
+}

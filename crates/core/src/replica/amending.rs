@@ -204,6 +204,7 @@ impl Replica {
                 return Ok(Attempt::Retry);
             }
             let Some(mut state) = state else {
+                let friends_only = self.needs_friendship(caller, by);
                 let (by, conversation) = (by.clone(), conversation.clone());
                 return Ok(Attempt::NeedsLookup(Query::Amend {
                     caller,
@@ -211,6 +212,7 @@ impl Replica {
                     conversation,
                     id,
                     now: turn.now,
+                    friends_only,
                 }));
             };
             if matches!(caller, Caller::Session(..)) {

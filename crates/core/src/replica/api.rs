@@ -84,6 +84,8 @@ pub enum Input {
     Found(Found),
     /// The changes of apps up to this position are in effect. Until then, the users of an app that another node has changed get nothing.
     AppsApplied(crate::store::Seq),
+    /// The apps whose clients can send private messages only to friends.
+    FriendsOnly(std::collections::BTreeSet<Arc<str>>),
     /// Another node supports this feature level. Follows [`Self::LinkUp`]; without it, the level is 0.
     Level(NodeId, u32),
     /// A link to another node is up.
@@ -152,6 +154,8 @@ pub enum Effect {
     RoomEnded(Vec<SessionId>, Arc<str>, RoomEnd),
     /// The user has changed a setting of a conversation.
     Setting(SessionId, Conversation, ConversationSetting, bool),
+    /// Tell these sessions to read something again.
+    Hint(Vec<SessionId>, crate::log::Hint),
     /// The session has caught up. From now on, it gets new entries at once.
     Live(SessionId),
     /// End the session.

@@ -8,7 +8,7 @@
 
 use super::{Effect, Fault, Kick, Query, Replica, Turn};
 use crate::{
-    log::{Fact, FactKey, GroupSetting, MemberSetting, Table},
+    log::{Fact, FactKey, GroupSetting, Hint, MemberSetting, Table},
     model::{Conversation, NodeId, Timestamp, UserId, UserKey},
     store::{Result, Seq},
 };
@@ -75,6 +75,11 @@ impl Replica {
             }
             FactKey::Record(Table::APPS, owner, name) if author != self.options.node => {
                 self.app_changed(if *owner == UserKey::of_cluster() { name } else { owner.app() });
+            }
+            FactKey::Record(Table::HINTS, owner, name) => {
+                if let Some((audience, hint)) = Hint::of(owner, name, fact) {
+                    turn.push(Effect::Hint(self.sessions.audience(&audience, fact.at), hint));
+                }
             }
             _ if !self.has_effect(key) => {}
             FactKey::TokensBefore(user) => {

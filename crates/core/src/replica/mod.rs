@@ -185,6 +185,8 @@ pub struct Replica {
     cluster: Cluster,
     unconfirmed: Unconfirmed,
     samples: Samples,
+    /// See [`Input::FriendsOnly`].
+    friends_only: std::collections::BTreeSet<Arc<str>>,
     /// Which part of the chatrooms is checked next, see [`Self::check_rooms`].
     rooms_checked: (Timestamp, Option<GroupKey>),
     /// Who has left which chatroom and when. `true`: from a node that is lost. Some of their attributes may have to be removed.
@@ -209,6 +211,7 @@ impl Replica {
         clock.observe(state.latest, state.latest);
         Self {
             writer: Writer::new(&options, state, now),
+            friends_only: std::collections::BTreeSet::new(),
             options,
             clock,
             recent: Recent::new(state.seq, state.vector.clone()),
@@ -263,6 +266,10 @@ impl Replica {
                 self.streams.link_up(peer);
             }
             Input::Level(peer, level) => self.cluster.announced(turn, peer, level),
+            Input::FriendsOnly(apps) => {
+                self.friends_only = apps;
+                self.sessions.check_all_again();
+            }
             Input::Founders(count) => self.replication.set_founders(turn, count, &mut self.writer),
             Input::LinkDown(peer) => {
                 self.cluster.link_down(peer);

@@ -61,6 +61,8 @@ pub enum Query {
         id: MessageId,
         /// The time.
         now: Timestamp,
+        /// Whether a private message needs friendship.
+        friends_only: bool,
     },
     /// The same before a message is amended, with [`MessageState::target`].
     Amend {
@@ -74,6 +76,8 @@ pub enum Query {
         id: MessageId,
         /// The time.
         now: Timestamp,
+        /// Whether a private message needs friendship.
+        friends_only: bool,
     },
     /// The next items of the log, for a stream to another node.
     Stream {
@@ -188,6 +192,8 @@ pub struct Opened {
 pub struct MessageState {
     /// The receiver has blocked the sender, has a white list without the sender, or is deactivated.
     pub blocked: bool,
+    /// The app allows private messages only between friends, and the two users are not.
+    pub is_stranger: bool,
     /// The sender is muted in the group, or in private conversations.
     pub muted: bool,
     /// Messages of the chatroom's members are discarded.
@@ -263,17 +269,18 @@ impl Query {
             Self::Page { session, from, limit, bytes } => {
                 Found::Page(session, page(view, from, limit, bytes, limits))
             }
-            Self::Message { caller, from, kind, to, id, now } => {
-                Found::Message(caller, message(view, &from, kind, &to, id, now))
+            Self::Message { caller, from, kind, to, id, now, friends_only } => {
+                Found::Message(caller, message(view, &from, kind, &to, id, now, friends_only))
             }
-            Self::Amend { caller, by, conversation, id, now } => {
+            Self::Amend { caller, by, conversation, id, now, friends_only } => {
                 let state =
-                    message(view, &by, conversation.kind, &conversation.target, id, now).and_then(|state| {
-                        Ok(MessageState {
-                            target: super::target(view, caller, &by, &conversation, id)?.map(Box::new),
-                            ..state
-                        })
-                    });
+                    message(view, &by, conversation.kind, &conversation.target, id, now, friends_only)
+                        .and_then(|state| {
+                            Ok(MessageState {
+                                target: super::target(view, caller, &by, &conversation, id)?.map(Box::new),
+                                ..state
+                            })
+                        });
                 Found::Message(caller, state)
             }
             Self::Stream { to, source, number, after } => {
@@ -337,11 +344,16 @@ fn message(
     to: &str,
     id: MessageId,
     now: Timestamp,
+    friends_only: bool,
 ) -> Result<MessageState> {
     let (mut blocked, mut muted, mut stopped) = (false, false, false);
+    let mut is_stranger = false;
     if let Ok(to) = from.sibling(to) {
         match kind {
-            Kind::Private => (blocked, muted) = read::permissions::private(view, from, &to, now)?,
+            Kind::Private => {
+                (blocked, muted) = read::permissions::private(view, from, &to, now)?;
+                is_stranger = friends_only && *from != to && !read::friends::are_friends(view, from, &to)?;
+            }
             Kind::System => {
                 let fact = view.store.fact(&FactKey::Blocked(to, from.id().into()))?;
                 blocked = fact.is_some_and(|fact| fact.value.is_some());
@@ -356,7 +368,7 @@ fn message(
     }
     let conversation = ConversationId::of(kind, from.app(), from.id(), to);
     let sender = UserId::of(from);
-    let mut state = MessageState { blocked, muted, stopped, ..MessageState::default() };
+    let mut state = MessageState { blocked, is_stranger, muted, stopped, ..MessageState::default() };
     if let Some(item) = read::message(view, conversation, id, |item| item.concerned().user == sender)?
         && let Some(message) = item.message()
     {

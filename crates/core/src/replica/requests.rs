@@ -220,7 +220,7 @@ impl Replica {
                         return self.serve(turn, id);
                     }
                 };
-                let is_allowed = !state.blocked && !state.muted && !state.stopped;
+                let is_allowed = !state.blocked && !state.is_stranger && !state.muted && !state.stopped;
                 let asked = std::mem::replace(&mut session.lookup, Lookup::Done(state));
                 if let Some((of, request)) = session.requests.front()
                     && let Some((kind, to)) = request.receiver()

@@ -56,7 +56,11 @@ fn claim_of_fact(key: &FactKey, fact: &Fact) -> Claim {
         | FactKey::Group(GroupSetting::Muted | GroupSetting::Stopped | GroupSetting::Dismissed, _)
         | FactKey::Level(_)
         | FactKey::Forgotten(_) => Claim::Always,
-        FactKey::Record(table, ..) if *table != Table::PUSH_ADDRESSES && !is_personal() => Claim::Always,
+        FactKey::Record(table, ..)
+            if *table != Table::PUSH_ADDRESSES && !table.is_of_contacts() && !is_personal() =>
+        {
+            Claim::Always
+        }
         // Only an erasure sets an empty name.
         FactKey::Group(GroupSetting::Name, _) if fact.text().is_some_and(|name| name.is_empty()) => {
             Claim::Always

@@ -6,12 +6,34 @@ use super::{
 };
 use crate::{
     access::MAX_ID_AHEAD,
-    log::{Body, Concerned, Draft, ReadMark, Recall},
-    model::{ConversationId, Flags, INTERRUPTED, Kind, Message, MessageId, UserId, UserKey, check_id},
+    log::{Body, Concerned, Draft, GroupKey, ReadMark, Recall},
+    model::{
+        Content, ConversationId, Flags, INTERRUPTED, Kind, Marks, Message, MessageId, Origin, UserId,
+        UserKey, check_id,
+    },
 };
 use std::{collections::BTreeSet, sync::Arc, time::Duration};
 
 impl Outgoing {
+    /// A notice of the server to a group, which is not counted as unread.
+    #[must_use]
+    pub fn notice(cid: MessageId, group: &GroupKey, class: &str, content: &serde_json::Value) -> Self {
+        Self {
+            cid,
+            kind: group.kind,
+            to: group.key.id().into(),
+            class: class.into(),
+            content: Content::trusted(content.to_string().into()),
+            flags: Flags::STORED,
+            push: None,
+            only: Arc::default(),
+            marks: Marks { origin: Some(Origin::Server), ..Marks::default() },
+            check_allowed: false,
+            again: false,
+            follows: None,
+        }
+    }
+
     /// Whether it can be the finished form of a stream in its conversation. Readers and checks have seen the class and the receivers, so
     /// these cannot change.
     pub(super) fn completes(&self, head: &Message) -> bool {
@@ -22,6 +44,32 @@ impl Outgoing {
 }
 
 impl Replica {
+    /// Whether the private messages of a caller need friendship.
+    pub(super) fn needs_friendship(&self, caller: Caller, user: &UserKey) -> bool {
+        matches!(caller, Caller::Session(..)) && self.friends_only.contains(user.app())
+    }
+
+    /// Reads what has to be known before a user writes to a conversation.
+    pub(super) fn look_up(
+        &self,
+        turn: &Turn,
+        caller: Caller,
+        from: &UserKey,
+        (kind, to): (Kind, &Arc<str>),
+        id: MessageId,
+    ) -> Attempt {
+        let friends_only = self.needs_friendship(caller, from);
+        Attempt::NeedsLookup(Query::Message {
+            caller,
+            from: from.clone(),
+            kind,
+            to: to.clone(),
+            id,
+            now: turn.now,
+            friends_only,
+        })
+    }
+
     /// Why the user cannot write to a conversation. Without `state`, blocks and mutes are not considered.
     pub(super) fn refusal(
         &self,
@@ -49,6 +97,7 @@ impl Replica {
         }
         match state? {
             MessageState { blocked: true, .. } => Some(Refused::Blocked { to: to.clone() }),
+            MessageState { is_stranger: true, .. } => Some(Refused::strangers(to)),
             // A back end that asks for blocks does not ask for private mutes.
             MessageState { muted: true, .. }
                 if kind != Kind::Private || matches!(caller, Caller::Session(..)) =>
@@ -71,10 +120,7 @@ impl Replica {
         check_id(&out.to).map_err(|bad| Refused::Invalid(format!("the receiver {bad}")))?;
         self.streams.check_writer(caller, id)?;
         let mut ends_stream = self.streams.check_end(id, out)?;
-        let look = || {
-            let (from, kind, to, now) = (user.clone(), out.kind, out.to.clone(), turn.now);
-            Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now }))
-        };
+        let look = || Ok(self.look_up(turn, caller, user, (out.kind, &out.to), id));
         let is_status = out.flags.has(Flags::STATUS);
         // A message that is stored is acknowledged again, even if its sender may no longer write.
         if out.again && !is_status {
@@ -158,10 +204,9 @@ impl Replica {
             && self.sessions.caller(caller).is_some_and(|user| !user.is_allowed(kind, &to))
         {
             let Some(state) = state else {
-                let (from, now) = (mark.user, turn.now);
-                return Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now });
+                return self.look_up(turn, caller, &mark.user, (kind, &to), id);
             };
-            mark.newest.take_if(|_| state.blocked);
+            mark.newest.take_if(|_| state.blocked || state.is_stranger);
         }
         // The client can send any cursor. Nodes that do not exist would only take space.
         mark.upto.retain_known(self.writer.accepted());
@@ -192,7 +237,7 @@ impl Replica {
             return Ok(Attempt::Retry);
         }
         let Some(state) = state else {
-            return Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id, now: turn.now }));
+            return Ok(self.look_up(turn, caller, &from, (kind, &to), id));
         };
         if state.recalled {
             turn.push(Effect::Reply(caller, Ok(Answer::Done)));

@@ -6,7 +6,7 @@
 //! A node sends all its streams to a peer whose link comes up, so they survive a rolling restart.
 
 use super::{
-    Answer, Caller, Effect, Frame, MessageState, Outgoing, Query, Refused, Replica, SessionId, Turn,
+    Answer, Caller, Effect, Frame, MessageState, Outgoing, Refused, Replica, SessionId, Turn,
     requests::Attempt,
 };
 use crate::{
@@ -297,8 +297,7 @@ impl Replica {
         let is_allowed =
             !is_session || self.sessions.caller(caller).is_some_and(|of| of.is_allowed(head.kind, &head.to));
         if state.is_none() && (known.is_none() || !is_allowed) {
-            let (from, kind, to, now) = (user.clone(), head.kind, head.to.clone(), turn.now);
-            return Ok(Attempt::NeedsLookup(Query::Message { caller, from, kind, to, id: new.id, now }));
+            return Ok(self.look_up(turn, caller, user, (head.kind, &head.to), new.id));
         }
         self.refusal(caller, user, head.kind, &head.to, state.as_ref().filter(|_| is_session))
             .map_or(Ok(()), Err)?;

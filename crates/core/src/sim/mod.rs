@@ -5,12 +5,13 @@
 //!
 //! Each seed has a plain run. Every third seed also has a *moderated* one, with more groups and the events of `moderation`.
 //! Every fourth seed also has one with `readers` of the log, and every fifth a *troubled* one, with the events of `trouble`.
-//! Every seventh has one with `imports`.
+//! Every seventh has one with `imports`, and every sixth one with `contacts`.
 //!
 //! * `SIM_SEED=n` replays one run.
 //! * `SIM_RUNS=n` sets the number of runs, 2,000 by default. `SIM_FIRST=n` sets the first seed.
 
 mod amendments;
+mod contacts;
 mod device;
 mod files;
 mod imports;
@@ -61,6 +62,12 @@ fn run_with_imports(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
     run_in(world).map_err(|why| format!("with imports: {why}"))
 }
 
+fn run_with_contacts(seed: u64, fault: Option<Fault>) -> Result<(), Failure> {
+    let mut world = World::new(seed, fault);
+    world.has_contacts = true;
+    run_in(world).map_err(|why| format!("with contacts: {why}"))
+}
+
 fn run_in(mut world: World) -> Result<(), Failure> {
     let steps = [150, 300, 500][world.rng.below(3)];
     for _ in 0..steps {
@@ -80,6 +87,9 @@ fn run_in(mut world: World) -> Result<(), Failure> {
         world.refill()?;
     }
     verify::verify(&world)?;
+    if world.has_contacts {
+        world.verify_contacts()?;
+    }
     if world.readers.is_some() { world.verify_readers() } else { Ok(()) }
 }
 
@@ -117,6 +127,11 @@ fn clusters_satisfy_the_invariants_in_trouble() {
 #[test]
 fn clusters_satisfy_the_invariants_with_imports() {
     check_seeds(run_with_imports, 7, &[]);
+}
+
+#[test]
+fn clusters_satisfy_the_invariants_with_contacts() {
+    check_seeds(run_with_contacts, 6, &[]);
 }
 
 #[test]

@@ -67,13 +67,13 @@ impl World {
     }
 
     /// Sets a fact as the server API does.
-    fn set(&mut self, node: usize, key: FactKey, value: Option<FactValue>) {
+    pub fn set(&mut self, node: usize, key: FactKey, value: Option<FactValue>) {
         let replaces = self.nodes[node].store.fact(&key).unwrap().map_or(Timestamp::ZERO, |fact| fact.at);
         let user = key.user().clone();
         self.feed(node, [Input::Request(Caller::Api(0), user, Request::Set { key, value, replaces })]);
     }
 
-    fn dismiss(&mut self, node: usize, group: &GroupKey) {
+    pub fn dismiss(&mut self, node: usize, group: &GroupKey) {
         for user in self.users.clone() {
             if self.nodes[node].store.member(group.conversation(), user.id()).unwrap().is_member() {
                 let leave = Request::Member { kind: group.kind, group: group.key.id().into(), joined: false };

@@ -180,6 +180,7 @@ impl Node {
             | Effect::RoomAttribute(..)
             | Effect::RoomEnded(..)
             | Effect::Setting(..)
+            | Effect::Hint(..)
             | Effect::Live(_)
             | Effect::Status(..)
             | Effect::Piece(..)

@@ -72,6 +72,8 @@ pub struct World {
     pub moderated: bool,
     /// Whether the events of `imports` happen.
     pub importing: bool,
+    /// Whether the events of `contacts` happen.
+    pub has_contacts: bool,
     /// Whether the events of `trouble` happen.
     pub troubled: bool,
     /// The readers of the log, in runs that have them.
@@ -130,6 +132,7 @@ impl World {
             limits,
             moderated: false,
             importing: false,
+            has_contacts: false,
             troubled: false,
             readers: None,
             known: map(),
@@ -459,6 +462,7 @@ impl World {
         }
         if !calm {
             match self.rng.below(100) {
+                0..35 | 78.. if self.has_contacts => self.use_contacts()?,
                 0..45 => self.compose(device),
                 45..55 => self.mark(device),
                 55..58 => self.recall(device),

@@ -1,6 +1,6 @@
 //! Errors that clients see: words, close codes and HTTP statuses (`docs/protocol.md`, section 5).
 
-use hongyan_core::{model::Timestamp, replica::Refused, store::StoreError};
+use hongyan_core::{contacts::Why, model::Timestamp, replica::Refused, store::StoreError};
 use hongyan_hub::NotRegistered;
 use serde::{Deserialize, Serialize};
 use std::fmt;
@@ -54,6 +54,8 @@ pub enum Code {
     OutOfOrder,
     /// The message contains a word that the app does not allow.
     Sensitive,
+    /// Only friends may do this.
+    NotFriends,
 }
 
 impl Code {
@@ -81,6 +83,7 @@ impl Code {
         Self::TooMany,
         Self::Internal,
         Self::OutOfOrder,
+        Self::NotFriends,
     ];
 
     /// The word in frames, logs and metrics.
@@ -99,6 +102,34 @@ impl Code {
     #[must_use]
     pub const fn status(self) -> u16 {
         self.row().2
+    }
+
+    const fn of_rule(why: Why) -> Self {
+        match why {
+            Why::UnknownField
+            | Why::UnknownKey
+            | Why::UnknownGroupKey
+            | Why::TooLong
+            | Why::GroupTextTooLong
+            | Why::TooManyUsers
+            | Why::NotNumber
+            | Why::OutOfRange
+            | Why::BadToken => Self::BadFrame,
+            Why::NoUser | Why::NoGroup | Why::NotHosted | Why::NoRequest => Self::NotFound,
+            Why::GroupFull | Why::TooMany | Why::OwnListFull | Why::OtherListFull => Self::Full,
+            Why::BlockedByOther | Why::BlockedByUser => Self::Blocked,
+            Why::NotMember => Self::NotMember,
+            Why::NotFriends => Self::NotFriends,
+            Why::NotAllowed
+            | Why::GroupExists
+            | Why::Closed
+            | Why::OwnerStays
+            | Why::OwnerAsManager
+            | Why::Decided
+            | Why::AlreadyFriends
+            | Why::AddsNobody
+            | Why::Oneself => Self::NotAllowed,
+        }
     }
 
     const fn row(self) -> (&'static str, u16, u16) {
@@ -126,6 +157,7 @@ impl Code {
             Self::Internal => ("internal", 1011, 500),
             Self::OutOfOrder => ("out_of_order", 4400, 400),
             Self::Sensitive => ("sensitive_word", 4403, 403),
+            Self::NotFriends => ("not_friends", 4403, 403),
         }
     }
 }
@@ -180,6 +212,7 @@ impl From<&Refused> for ClientError {
             Refused::OutOfOrder => Code::OutOfOrder,
             Refused::NoMessage => Code::NotFound,
             Refused::Outdated(_) => Code::NotSupported,
+            Refused::Rule(why, _) => Code::of_rule(*why),
             _ => Code::Internal,
         };
         let error = Self::new(code, why.to_string());

@@ -3,6 +3,7 @@
 //! A [`Codec`](codec::Codec) decodes what clients send into [`ClientFrame`]s and encodes [`ServerFrame`]s.
 
 pub mod codec;
+pub mod contacts;
 pub mod errors;
 pub mod polling;
 
@@ -227,6 +228,8 @@ pub enum ClientRequest {
     SetProfile(Option<Arc<str>>, Option<Arc<str>>),
     /// Find users by name.
     Find(Arc<str>, FindFrom, Option<u64>),
+    /// About profiles, friends or hosted groups.
+    Contacts(Box<contacts::ContactRequest>),
     /// Find messages.
     Search(Box<SearchRequest>),
     /// Enter a chatroom.
@@ -339,6 +342,8 @@ pub enum ServerFrame<'a> {
     RoomMissed(&'a str),
     /// The user has changed a setting of a conversation.
     Setting(&'a Conversation, ConversationSetting, bool),
+    /// The client should read something again.
+    Changed(&'a hongyan_core::log::Hint),
     /// A push service has declared a registration of the user dead.
     PushEnded(&'a Ended),
     /// The client should connect to another node after this many milliseconds.
@@ -378,6 +383,8 @@ pub struct Welcome<'a> {
     pub window: u32,
     /// The nodes to which the client can connect. Empty if there is only this one.
     pub nodes: &'a [Node],
+    /// The rules for profiles, friends and hosted groups. `None` if the app does not have them.
+    pub contacts: Option<&'a hongyan_core::contacts::Rules>,
 }
 
 /// The response to a request.
@@ -391,6 +398,8 @@ pub enum Response {
     PushKey(String),
     /// To [`ClientRequest::Profile`] and [`ClientRequest::SetProfile`], and what the user may change.
     Profile(Profile, hongyan_config::sign_in::Editable),
+    /// To [`ClientRequest::Contacts`]: an object with the fields of the frame.
+    Fields(serde_json::Value),
     /// To [`ClientRequest::Blocks`].
     Blocks(Vec<Arc<str>>),
     /// To [`ClientRequest::IsBlocked`].

@@ -137,7 +137,10 @@ async fn invite(
     let conversation = Conversation { kind: Kind::Discussion, target: discussion.key.key.id().into() };
     texts::check_ids(session, &conversation, unregistered.iter().map(UserKey::id).collect()).await?;
     let _alone = locks[UserId::of(&by).short() as usize % locks.len()].lock().await;
-    let requests = hub.read(move |view| Ok(discussion.invitations(view, &by, &users, now))).await?;
+    let friends_only = session.edge.contact_rules(by.app()).is_some_and(|rules| rules.friends_only);
+    let requests = hub
+        .read(move |view| Ok(discussion::invitations(view, &discussion.key, &by, &users, friends_only, now)))
+        .await?;
     for answer in hub.call_all(requests.map_err(|why| ClientError::from(&why))?).await {
         match answer {
             // During an upgrade, invitations are not counted.
@@ -216,7 +219,7 @@ pub(crate) async fn join(
 }
 
 /// The application can allow users to join and leave its groups themselves.
-async fn join_or_leave(session: &Session, key: &GroupKey, users: &[UserKey], joined: bool) -> Result {
+async fn join_or_leave(session: &Arc<Session>, key: &GroupKey, users: &[UserKey], joined: bool) -> Result {
     let user = &session.client.user;
     if users != [user.clone()] {
         return Err(managed_by_application());
@@ -224,6 +227,9 @@ async fn join_or_leave(session: &Session, key: &GroupKey, users: &[UserKey], joi
     if !session.edge.config.groups.client_join {
         let why = "users cannot join or leave groups themselves (groups.client_join)";
         return Err(ClientError::new(Code::NotAllowed, why));
+    }
+    if let Some(response) = super::contacts::hosted::join_or_leave(session, key, joined).await? {
+        return Ok(response);
     }
     if joined {
         call(session, vec![(user.clone(), Request::MayJoin)]).await?;

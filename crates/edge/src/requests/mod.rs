@@ -5,6 +5,7 @@
 
 mod amending;
 pub(crate) mod checks;
+pub(crate) mod contacts;
 mod groups;
 mod profile;
 mod push;
@@ -167,6 +168,7 @@ fn cost(frame: &Decoded) -> Cost {
         | Of::Unblock(_) => ITEM,
         Of::Push(PushRequest::Register(new)) => ITEM * 4 + new.address.len(),
         Of::Push(PushRequest::Unregister(_)) => ITEM,
+        Of::Contacts(request) => return contacts::cost(request),
         Of::Read { .. } => return Cost { written: ITEM, ..Cost::default() },
         Of::Users(ids) | Of::Watch(ids) => return Cost { lookups: ids.len(), ..Cost::default() },
         Of::Piece { .. } => return Cost { is_open_ended: true, ..Cost::default() },
@@ -349,6 +351,10 @@ fn convert(session: &Arc<Session>, r: u64, request: ClientRequest) -> Result<Opt
                 return Err(ClientError::field("text", format_args!("must be 1 to {MAX_SEARCH} bytes")));
             }
             return read(session, r, groups::find(session.clone(), text, from, page_size(limit, 20, 50)?));
+        }
+        ClientRequest::Contacts(request) => {
+            let asker = contacts::Asker::new(session).ok_or_else(contacts::off)?;
+            return read(session, r, contacts::answer(asker, *request));
         }
         ClientRequest::Search(request) => {
             request.conversation.clone().map(supported).transpose()?;

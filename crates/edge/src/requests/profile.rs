@@ -8,7 +8,7 @@ use crate::{
     session::Session,
 };
 use hongyan_config::{BaseUrl, sign_in::Editable};
-use hongyan_core::read;
+use hongyan_core::{contacts::groups, model::UserKey, read};
 use hongyan_interfaces::{
     files::{self, FileError, FileId},
     sign_in::MAX_NAME,
@@ -38,7 +38,7 @@ pub(crate) async fn set(
     name: Option<Arc<str>>,
     portrait: Option<Arc<str>>,
 ) -> Result<Response, ClientError> {
-    let (may, user, files) = (editable(&session), &session.client.user, &session.edge.features.files);
+    let (may, user) = (editable(&session), &session.client.user);
     for (field, is_refused) in
         [("name", name.is_some() && !may.name), ("portrait", portrait.is_some() && !may.portrait)]
     {
@@ -48,6 +48,12 @@ pub(crate) async fn set(
         }
     }
     let name = name.map(|name| checked_name(&name)).transpose()?;
+    if name.is_some() && session.edge.contact_rules(user.app()).is_some() {
+        let (user, now) = (user.clone(), session.hub.now());
+        if session.hub.read(move |view| read::permissions::is_muted_widely(view, &user, now)).await? {
+            return Err(ClientError::new(Code::Muted, "a muted user cannot change his or her name"));
+        }
+    }
     let portrait = match portrait {
         Some(link) if !link.is_empty() => Some(keep_picture(&session, &link).await?),
         other => other,
@@ -56,8 +62,7 @@ pub(crate) async fn set(
     let replaced = old.filter(|old| portrait.as_ref().is_some_and(|new| FileId::in_link(new) != Some(*old)));
     session.hub.register(user, name, portrait).await?;
     if let Some(old) = replaced {
-        // An error usually means that the file is deleted, or not one of the user's.
-        let _ = files.keep(old, user, false).await;
+        release_picture(&session, old, user.clone()).await?;
     }
     get(session.clone()).await
 }
@@ -74,7 +79,7 @@ fn checked_name(name: &str) -> Result<Arc<str>, ClientError> {
 }
 
 /// Checks an uploaded picture, and exempts it from `files.retention`. Returns its link.
-async fn keep_picture(session: &Session, link: &str) -> Result<Arc<str>, ClientError> {
+pub(super) async fn keep_picture(session: &Session, link: &str) -> Result<Arc<str>, ClientError> {
     let (user, files) = (&session.client.user, &session.edge.features.files);
     let foreign = || ClientError::field("portrait", "must be the link to a file that this user has uploaded");
     let refusal = |error: FileError| match error.code {
@@ -97,4 +102,24 @@ async fn keep_picture(session: &Session, link: &str) -> Result<Arc<str>, ClientE
     }
     files.keep(id, user, true).await.map_err(refusal)?;
     Ok(files.link(id, base.as_str()).into())
+}
+
+/// Lets a picture expire again, unless it is still that of its uploader or of one of the uploader's groups.
+pub(super) async fn release_picture(
+    session: &Session,
+    id: FileId,
+    uploader: UserKey,
+) -> Result<(), ClientError> {
+    let user = uploader.clone();
+    let is_used = session.hub.read(move |view| {
+        let of_groups = groups::texts_by(view, &user)?.into_iter().map(|(.., text)| text.text);
+        Ok(of_groups
+            .chain([read::profile(view, &user)?.portrait])
+            .any(|link| FileId::in_link(&link) == Some(id)))
+    });
+    if !is_used.await? {
+        // An error usually means that the file is deleted, or not one of the user's.
+        let _ = session.edge.features.files.keep(id, &uploader, false).await;
+    }
+    Ok(())
 }

@@ -6,6 +6,7 @@ use super::checks;
 use crate::{
     protocol::{
         ClientRequest, NewMessage,
+        contacts::{ContactRequest, GroupEdit},
         errors::{ClientError, Code},
     },
     session::Session,
@@ -44,6 +45,7 @@ fn texts(request: &mut ClientRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
         Of::AddMembers { group, name, .. } | Of::SetGroup { group, name, .. } => {
             (Some(group.clone()), name.iter_mut().map(group_name).collect())
         }
+        Of::Contacts(request) => of_contacts(request),
         Of::SetProfile(name, _) => {
             (None, name.iter_mut().map(|name| Text::Plain("hongyan:user_name", name)).collect())
         }
@@ -76,6 +78,62 @@ fn texts(request: &mut ClientRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
         | Of::EnterRoom { .. }
         | Of::LeaveRoom(_)
         | Of::RoomInfo { .. } => (None, Vec::new()),
+    }
+}
+
+fn of_contacts(request: &mut ContactRequest) -> (Option<Conversation>, Vec<Text<'_>>) {
+    use ContactRequest as Of;
+    fn all<'a>(class: &'static str, texts: impl IntoIterator<Item = &'a mut Arc<str>>) -> Vec<Text<'a>> {
+        texts.into_iter().map(|text| Text::Plain(class, text)).collect()
+    }
+    fn of_group(edit: &mut GroupEdit) -> Vec<Text<'_>> {
+        let GroupEdit { name, introduction, announcement, attributes, portrait: _, permissions: _ } = edit;
+        let mut texts = all("hongyan:group_name", name);
+        texts.extend(all(
+            "hongyan:group_profile",
+            introduction.iter_mut().chain(announcement).chain(attributes.values_mut()),
+        ));
+        texts
+    }
+    let within = |kind, target: &Arc<str>| Some(Conversation { kind, target: target.clone() });
+    match request {
+        Of::CardSet { set } => {
+            let fields = [&mut set.birthday, &mut set.location, &mut set.email].into_iter().flatten();
+            (None, all("hongyan:profile", fields.chain(set.attributes.values_mut())))
+        }
+        Of::FriendAdd { user, text } => (within(Kind::Private, user), all("hongyan:request", text)),
+        Of::HostedJoin { target, text, .. } => (within(Kind::Group, target), all("hongyan:request", text)),
+        Of::HostedCreate { name, set, .. } => {
+            let mut texts = all("hongyan:group_name", [name]);
+            texts.extend(set.iter_mut().flat_map(of_group));
+            (within(Kind::Group, &Arc::default()), texts)
+        }
+        Of::HostedSet { target, set } => (within(Kind::Group, target), of_group(set)),
+        Of::HostedMemberSet { target, set, .. } => (
+            within(Kind::Group, target),
+            all("hongyan:nickname", set.nickname.iter_mut().chain(&mut set.extra)),
+        ),
+        // Only their writer reads remarks.
+        Of::FriendSet { .. }
+        | Of::HostedRemark { .. }
+        | Of::Card { .. }
+        | Of::Contacts { .. }
+        | Of::Directory { .. }
+        | Of::FriendRemove { .. }
+        | Of::Requests { .. }
+        | Of::RequestAnswer { .. }
+        | Of::Hosted { .. }
+        | Of::HostedMembers { .. }
+        | Of::HostedInvite { .. }
+        | Of::HostedRemove { .. }
+        | Of::HostedLeave { .. }
+        | Of::HostedDismiss { .. }
+        | Of::HostedTransfer { .. }
+        | Of::HostedManagers { .. }
+        | Of::HostedFollow { .. }
+        | Of::HostedPin { .. }
+        | Of::HostedPins { .. }
+        | Of::HostedLink { .. } => (None, Vec::new()),
     }
 }
 

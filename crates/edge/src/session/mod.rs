@@ -519,6 +519,7 @@ impl Port for Session {
     fn welcome(&self, welcome: &Welcome) {
         let config = &self.edge.config;
         let nodes = if self.edge.peers.exist() { nodes::list(&self.edge) } else { Vec::new() };
+        let contacts = self.edge.contact_rules(self.client.user.app());
         let mut state = self.state.lock();
         state.welcomed = true;
         // Under the lock, so that the end of the session cannot come first.
@@ -537,6 +538,7 @@ impl Port for Session {
             max_frame: config.limits.frame,
             window: self.client.window,
             nodes: &nodes,
+            contacts: contacts.as_ref(),
         };
         self.push(&mut state, &ServerFrame::Welcome(welcome));
         drop(state);
@@ -613,6 +615,12 @@ impl Port for Session {
 
     fn room_ended(&self, room: &str, why: RoomEnd) {
         self.queue(&ServerFrame::RoomEnded(room, why));
+    }
+
+    fn hint(&self, hint: &hongyan_core::log::Hint) {
+        if self.is_welcomed() {
+            self.queue_unless_busy(&ServerFrame::Changed(hint));
+        }
     }
 
     fn setting(&self, conversation: &Conversation, setting: ConversationSetting, on: bool) {

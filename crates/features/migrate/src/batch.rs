@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use std::collections::BTreeMap;
 
 /// The route on the admin address. The number changes with the encoding.
-pub const PATH: &str = "/migrate/1";
+pub const PATH: &str = "/migrate/2";
 /// Largest encoded batch, in bytes.
 pub const MAX_BYTES: usize = 16 << 20;
 
@@ -43,6 +43,12 @@ pub enum Rows {
     Members(Vec<Member>),
     /// Messages and recalls.
     Messages(Vec<Sent>),
+    /// Profiles of users.
+    Profiles(Vec<Profile>),
+    /// Friendships.
+    Friends(Vec<Friend>),
+    /// Owners and settings of groups.
+    Owners(Vec<Owner>),
 }
 
 /// A row of any kind.
@@ -97,6 +103,8 @@ pub struct Member {
     pub name: String,
     /// When the user joined. `None`: before all messages.
     pub joined: Option<Timestamp>,
+    /// The user's name in a hosted group. Can be empty.
+    pub nickname: String,
 }
 
 impl Row for Member {
@@ -107,7 +115,92 @@ impl Row for Member {
     }
 
     fn size(&self) -> usize {
-        self.group.len() + self.user.len() + self.name.len()
+        self.group.len() + self.user.len() + self.name.len() + self.nickname.len()
+    }
+}
+
+/// The profile of a user. JSON texts are those of the server API, and can be empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Profile {
+    /// The id of the user.
+    pub user: String,
+    /// `userProfile`.
+    pub profile: String,
+    /// `userExtProfile`.
+    pub attributes: String,
+}
+
+impl Row for Profile {
+    const NAME: &'static str = "profiles";
+
+    fn batch(rows: Vec<Self>) -> Rows {
+        Rows::Profiles(rows)
+    }
+
+    fn size(&self) -> usize {
+        [&self.user, &self.profile, &self.attributes].into_iter().map(String::len).sum()
+    }
+}
+
+/// A friendship, with what one of the two users has attached to it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Friend {
+    /// The id of that user.
+    pub user: String,
+    /// The id of the friend.
+    pub other: String,
+    /// The user's own name for the friend. Can be empty.
+    pub remark: String,
+    /// `friendExtProfile`. Can be empty.
+    pub attributes: String,
+    /// When it began.
+    pub since: Option<Timestamp>,
+}
+
+impl Row for Friend {
+    const NAME: &'static str = "friends";
+
+    fn batch(rows: Vec<Self>) -> Rows {
+        Rows::Friends(rows)
+    }
+
+    fn size(&self) -> usize {
+        [&self.user, &self.other, &self.remark, &self.attributes].into_iter().map(String::len).sum()
+    }
+}
+
+/// What makes a group hosted. JSON texts are those of the server API, and can be empty.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Owner {
+    /// The id of the group.
+    pub group: String,
+    /// The id of its owner.
+    pub owner: String,
+    /// The ids of its managers.
+    pub managers: Vec<String>,
+    /// `groupProfile`.
+    pub profile: String,
+    /// `groupExtProfile`.
+    pub attributes: String,
+    /// `permissions`.
+    pub permissions: String,
+    /// When it was created.
+    pub created: Option<Timestamp>,
+}
+
+impl Row for Owner {
+    const NAME: &'static str = "owners";
+
+    fn batch(rows: Vec<Self>) -> Rows {
+        Rows::Owners(rows)
+    }
+
+    fn size(&self) -> usize {
+        [&self.group, &self.owner, &self.profile, &self.attributes, &self.permissions]
+            .into_iter()
+            .chain(&self.managers)
+            .map(String::len)
+            .sum()
     }
 }
 
@@ -203,6 +296,9 @@ pub enum Reason {
     /// Its sender has asked that it be deleted once it is read.
     #[error("to be burnt after reading")]
     Burnt,
+    /// One of the users has ended the friendship.
+    #[error("whose friendship has ended")]
+    Unfriended,
 }
 
 /// The answer to a batch.

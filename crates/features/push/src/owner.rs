@@ -112,7 +112,9 @@ impl Push {
             return Ok(Err(Outcome::Seen));
         };
         let limits = Restrictions::read(view, user, Some(&conversation), (self.hub.now(), self.utc_offset))?;
-        if let Err(outcome) = limits.retain(&mut digests, |digest| digest.mention(user.id())) {
+        if let Err(outcome) =
+            limits.retain(&mut digests, |digest| (digest.message.from.id(), digest.mention(user.id())))
+        {
             return Ok(Err(outcome));
         }
         let registrations = registrations::active(view, user)?;
@@ -180,7 +182,7 @@ impl Push {
         of: &Announcement,
     ) -> Result<Decision, StoreError> {
         let limits = Restrictions::read(view, user, None, (self.hub.now(), self.utc_offset))?;
-        if let Some(outcome) = limits.refusal(Mention::default()) {
+        if let Some(outcome) = limits.refusal("", Mention::default()) {
             return Ok(Err(outcome));
         }
         let job = |to: Record<Registration>| {
@@ -211,6 +213,7 @@ impl Push {
             return Ok(Some(Outcome::Seen));
         }
         let (sent, hid_preview, now) = (job.notification.at, job.to.value.hide_preview, self.hub.now());
+        let sender_id = job.notification.sender.clone();
         let (mentioned, utc_offset) = (job.notification.mentioned, self.utc_offset);
         let _permit = self.reads.acquire().await;
         let found = self.hub.read(move |view| {
@@ -222,7 +225,9 @@ impl Push {
             let limits =
                 Restrictions::read(view, &user, message.as_ref().map(|(_, of)| of), (now, utc_offset))?;
             // A notification does not say whom its message mentions.
-            if let Some(outcome) = limits.refusal(Mention { user: mentioned, everybody: mentioned }) {
+            if let Some(outcome) =
+                limits.refusal(&sender_id, Mention { user: mentioned, everybody: mentioned })
+            {
                 return Ok(Some(outcome));
             }
             let Some((item, conversation)) = message else { return Ok(None) };

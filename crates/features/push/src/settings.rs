@@ -3,11 +3,13 @@
 use super::{Outcome, QuietHours};
 use hongyan_core::{
     account::Account,
-    model::{Conversation, Timestamp, UserKey},
+    contacts::groups,
+    model::{Conversation, Kind, Timestamp, UserKey},
     notification::{Level, Levels, Mention},
     read::View,
     store::StoreError,
 };
+use std::{collections::BTreeMap, sync::Arc};
 
 /// What restricts a user's notifications at one time.
 pub(super) struct Restrictions {
@@ -17,6 +19,8 @@ pub(super) struct Restrictions {
     quiet: Level,
     /// The level of the conversation, or that of its kind.
     level: Level,
+    /// The members of the group to whose messages that level does not apply.
+    followed: BTreeMap<Arc<str>, Timestamp>,
 }
 
 impl Restrictions {
@@ -28,33 +32,45 @@ impl Restrictions {
     ) -> Result<Self, StoreError> {
         let quiet = QuietHours::read(view, user)?;
         let levels = conversation.map(|of| Levels::read(view, user, of)).transpose()?;
+        let level = levels.map(Levels::effective).unwrap_or_default();
+        let group = conversation.filter(|of| of.kind == Kind::Group && level.is_muted());
+        let group = group.and_then(|of| super::owner::group(user, of));
         Ok(Self {
+            followed: group.map(|group| groups::follows(view, &group, user)).transpose()?.unwrap_or_default(),
             banned: Account::read(view, user)?.denies(now).is_some(),
             quiet: quiet
                 .filter(|quiet| quiet.contains(now, utc_offset))
                 .map(|quiet| quiet.level)
                 .unwrap_or_default(),
-            level: levels.map(Levels::effective).unwrap_or_default(),
+            level,
         })
     }
 
     /// Keeps the messages that may cause a notification. If none is left, returns the reason.
-    pub fn retain<T>(&self, messages: &mut Vec<T>, mention: impl Fn(&T) -> Mention) -> Result<(), Outcome> {
+    ///
+    /// * `describe`: the id of a message's sender, and whom it mentions.
+    pub fn retain<T>(
+        &self,
+        messages: &mut Vec<T>,
+        describe: impl Fn(&T) -> (&str, Mention),
+    ) -> Result<(), Outcome> {
         if self.banned {
             return Err(Outcome::Banned);
         }
-        for (level, outcome) in [(self.level, Outcome::Muted), (self.quiet, Outcome::Quiet)] {
-            messages.retain(|message| level.notifies(mention(message)));
-            if messages.is_empty() {
-                return Err(outcome);
-            }
+        messages.retain(|message| {
+            let (sender, mention) = describe(message);
+            self.level.notifies(mention) || self.followed.contains_key(sender)
+        });
+        if messages.is_empty() {
+            return Err(Outcome::Muted);
         }
-        Ok(())
+        messages.retain(|message| self.quiet.notifies(describe(message).1));
+        if messages.is_empty() { Err(Outcome::Quiet) } else { Ok(()) }
     }
 
-    /// Why a message with this mention causes no notification. `None` if it may cause one.
-    pub fn refusal(&self, mention: Mention) -> Option<Outcome> {
-        self.retain(&mut vec![mention], |mention| *mention).err()
+    /// Why a message of this sender and with this mention causes no notification. `None` if it may cause one.
+    pub fn refusal(&self, sender: &str, mention: Mention) -> Option<Outcome> {
+        self.retain(&mut vec![sender], |sender| (sender, mention)).err()
     }
 }
 
@@ -68,7 +84,9 @@ mod tests {
 
     #[test]
     fn a_ban_is_reported_before_a_mute_and_a_mute_before_quiet_hours() {
-        let refusal = |banned, level, quiet| Restrictions { banned, quiet, level }.refusal(USER);
+        let refusal = |banned, level, quiet| {
+            Restrictions { banned, quiet, level, followed: BTreeMap::new() }.refusal("ann", USER)
+        };
         assert_eq!(refusal(true, Level::Never, Level::Never), Some(Outcome::Banned));
         assert_eq!(refusal(false, Level::Never, Level::Never), Some(Outcome::Muted));
         assert_eq!(refusal(false, Level::Always, Level::Never), Some(Outcome::Quiet));
@@ -77,9 +95,14 @@ mod tests {
 
     #[test]
     fn a_message_has_to_pass_both_the_conversations_level_and_that_of_quiet_hours() {
-        let restrictions = Restrictions { banned: false, quiet: Level::UserMentions, level: Level::Mentions };
+        let restrictions = Restrictions {
+            banned: false,
+            quiet: Level::UserMentions,
+            level: Level::Mentions,
+            followed: BTreeMap::new(),
+        };
         let mut messages = vec![NOBODY, EVERYBODY, USER];
-        assert_eq!(restrictions.retain(&mut messages, |mention| *mention), Ok(()));
+        assert_eq!(restrictions.retain(&mut messages, |mention| ("ann", *mention)), Ok(()));
         assert_eq!(messages, [USER]);
     }
 }

@@ -141,7 +141,7 @@ impl Push {
         let to = registrations::active(view, &user)?.into_iter().find(|to| to.name == registration);
         let Some(to) = to else { return Ok(None) };
         let limits = Restrictions::read(view, &user, Some(&conversation), (self.hub.now(), self.utc_offset))?;
-        let refusal = limits.refusal(Mention::default());
+        let refusal = limits.refusal(&sender, Mention::default());
         let may_show = refusal.is_none() && self.preview;
         let Some((title, body)) =
             texts(&to.value, why, may_show).filter(|_| refusal != Some(Outcome::Banned))

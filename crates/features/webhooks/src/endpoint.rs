@@ -33,7 +33,7 @@ use tokio::{
 /// The number of events in the window, and their size in bytes.
 pub(super) const WINDOW: usize = 4_096;
 const WINDOW_BYTES: usize = 16 << 20;
-/// Further events of `presence` or `rooms` that can wait. Beyond that, new ones are dropped.
+/// Further events of `presence`, `rooms` or `contacts` that can wait. Beyond that, new ones are dropped.
 const QUEUE: usize = 100_000;
 /// A webhook counts as failing for this time after its last failure, unless a request succeeds.
 const FAILING: Duration = Duration::from_secs(30);
@@ -143,7 +143,7 @@ impl Webhooks {
                     self.retry_set_aside(endpoint),
                 );
             }
-            Hook::Presence | Hook::Rooms => self.deliver(endpoint, inbox).await,
+            Hook::Presence | Hook::Rooms | Hook::Contacts => self.deliver(endpoint, inbox).await,
             Hook::BeforeSend => {}
         }
     }

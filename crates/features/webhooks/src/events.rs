@@ -4,12 +4,13 @@ use super::request::Payload;
 use bytes::Bytes;
 use hongyan_config::webhooks::{Lists, Settings};
 use hongyan_core::{
+    contacts,
     log::Item,
-    model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserKey},
+    model::{Content, ConversationId, Flags, Kind, Message, MessageId, Timestamp, UserId, UserKey},
     replica::{Outgoing, RoomEvent, RoomEventKind},
     store::Erasing,
 };
-use hongyan_hub::follow::Ticket;
+use hongyan_hub::{Author, follow::Ticket};
 use serde_json::{Value, json};
 use sha2::{Digest as _, Sha256};
 use std::{
@@ -60,6 +61,19 @@ impl Event {
         let (room, users) = (event.room.key.id(), event.user.as_slice());
         let entry = json!({ "chatRoomId": room, "userIds": users, "status": status, "type": kind, "time": now.millis() });
         Self::json(event.room.conversation().0, &entry, now)
+    }
+
+    pub fn of_contacts(author: &Author, event: &contacts::Event, now: Timestamp) -> Self {
+        let entry = json!({
+            "event": event.name,
+            "operatorId": author.user.as_ref().map(UserKey::id),
+            "userIds": event.users,
+            "groupId": event.group,
+            "time": now.millis(),
+        });
+        // The events of two users keep their order, whoever of them is named first.
+        let subject = event.group.as_ref().or_else(|| event.users.iter().min());
+        Self::json(UserId::in_app(&author.app, subject.map_or("", |id| id)).0, &entry, now)
     }
 
     /// Its size in memory, approximately.

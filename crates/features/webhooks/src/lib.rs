@@ -101,6 +101,12 @@ impl Webhooks {
                 this.emit(event.room.key.app(), Hook::Rooms, || Event::of_room(&event, this.hub.now()));
             }
         });
+        let weak = Arc::downgrade(&this);
+        hub.on_contact_event(move |author, event| {
+            if let Some(this) = weak.upgrade() {
+                this.emit(&author.app, Hook::Contacts, || Event::of_contacts(author, event, this.hub.now()));
+            }
+        });
         this
     }
 

@@ -24,7 +24,9 @@ impl Webhooks {
         let conversation = Conversation { kind: Kind::Private, target: USER.into() };
         let text = self.text_message(Some(&conversation), "RC:TxtMsg", "This is a test.");
         match hook {
-            Hook::Presence | Hook::Rooms => self.post(key, hook, &events::of_json(text.cid, "[]")).await,
+            Hook::Presence | Hook::Rooms | Hook::Contacts => {
+                self.post(key, hook, &events::of_json(text.cid, "[]")).await
+            }
             Hook::BeforeSend => {
                 let payload = events::check(&from, Ipv4Addr::LOCALHOST.into(), &text, now, &app.webhooks);
                 self.ask(app, &payload).await.map(drop)

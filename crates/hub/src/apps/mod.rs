@@ -58,6 +58,8 @@ pub struct App {
     pub oidc: Oidc,
     /// What its users may change.
     pub profile: Editable,
+    /// Its profiles, friends and hosted groups.
+    pub contacts: config::contacts::Settings,
 }
 
 impl From<&config::App> for App {
@@ -67,6 +69,7 @@ impl From<&config::App> for App {
             webhooks: app.webhooks.clone(),
             oidc: app.oidc.clone(),
             profile: app.profile,
+            contacts: app.contacts.clone(),
             ..Self::new(&app.key, &app.secret)
         }
     }
@@ -84,6 +87,7 @@ impl App {
             webhooks: webhooks::Settings::default(),
             oidc: Oidc::default(),
             profile: Editable::default(),
+            contacts: config::contacts::Settings::default(),
         }
     }
 

@@ -184,6 +184,9 @@ impl Driver {
                 None => {}
             }
             self.check_store(&mut turn);
+            if let Some(apps) = self.observers.contacts.take_friends_only() {
+                self.replica.handle(&mut turn, Input::FriendsOnly(apps));
+            }
             self.metrics.hub_batch_inputs.observe(batch.len() as u64);
             for job in batch.drain(..) {
                 stopping |= self.job(&mut turn, job);
@@ -418,6 +421,7 @@ impl Driver {
             Effect::RoomEnded(sessions, room, why) => {
                 self.tell_all(sessions, 0, move |port| port.room_ended(&room, why));
             }
+            Effect::Hint(sessions, hint) => self.tell_all(sessions, 0, move |port| port.hint(&hint)),
             Effect::Setting(session, conversation, setting, on) => {
                 self.tell(session, |port| port.setting(&conversation, setting, on));
             }

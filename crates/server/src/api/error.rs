@@ -1,6 +1,6 @@
 //! Errors of calls, with the numbers that callers see.
 
-use hongyan_core::{model::BadId, replica::Refused, store::StoreError};
+use hongyan_core::{contacts::Why, model::BadId, replica::Refused, store::StoreError};
 use hongyan_hub::NotRegistered;
 
 /// Kinds of errors.
@@ -32,10 +32,12 @@ pub enum Code {
     NotKeptOpen,
     /// The app would have too many sensitive words.
     TooManyWords,
+    /// A rule of profiles, friends or hosted groups refuses the call.
+    Rule(Why),
 }
 
 impl Code {
-    /// All codes that callers can see.
+    /// All codes that callers can see, except [`Self::Rule`].
     pub const ALL: [Self; 12] = [
         Self::NotFound,
         Self::Internal,
@@ -50,6 +52,11 @@ impl Code {
         Self::NotKeptOpen,
         Self::TooManyWords,
     ];
+
+    /// All codes that callers can see.
+    pub fn all() -> impl Iterator<Item = Self> {
+        Self::ALL.into_iter().chain(Why::ALL.iter().copied().map(Self::Rule))
+    }
 
     /// The `code` of the response, its HTTP status, and the code as a text for metrics.
     #[must_use]
@@ -67,6 +74,7 @@ impl Code {
             Self::BodyTooLarge => (1508, 400, "1508"),
             Self::NotKeptOpen => (1015, 200, "1015"),
             Self::TooManyWords => (1019, 400, "1019"),
+            Self::Rule(why) => (why as u16, 400, why.label()),
         }
     }
 
@@ -94,6 +102,7 @@ impl Code {
             }
             Self::NotKeptOpen => "The chatroom is not in the list of `chatroom/keepalive/query`.",
             Self::TooManyWords => "The app would have more sensitive words than `api.max_words` allows.",
+            Self::Rule(why) => why.meaning(),
         }
     }
 }
@@ -168,6 +177,7 @@ impl From<Refused> for ApiError {
             Refused::Busy(_) => Self::new(Code::Internal, "the server is busy, try again."),
             Refused::Invalid(what) => Self::new(Code::Parameter, format!("{what}.")),
             Refused::Failed => Self::internal(),
+            Refused::Rule(why, sentence) => Self::new(Code::Rule(why), format!("{sentence}.")),
             refused => Self::new(Code::Parameter, format!("{refused}.")),
         }
     }
@@ -196,7 +206,7 @@ mod tests {
 
     #[test]
     fn only_faults_of_the_server_are_5xx() {
-        for code in Code::ALL.into_iter().filter(|code| *code != Code::Internal) {
+        for code in Code::all().filter(|code| *code != Code::Internal) {
             let (number, status, label) = code.numbers();
             // RongCloud returns 200 for one of its errors.
             assert!((400..500).contains(&status) || (code, status) == (Code::NotKeptOpen, 200), "{code:?}");

@@ -42,7 +42,7 @@ use bytes::{Bytes, BytesMut};
 use call::{Call, Context};
 use error::{ApiError, Code};
 use futures_util::future::BoxFuture;
-use hongyan_config::{ApiConfig, Config, TokenConfig};
+use hongyan_config::{ApiConfig, Config, TokenConfig, contacts::Mode};
 use hongyan_core::{model::Timestamp, replica::Refused};
 use hongyan_hub::{
     Hub, ReadQuota,
@@ -83,6 +83,8 @@ pub struct Options {
     pub max_content: usize,
     /// Largest number of members of a group. Default: 100,000.
     pub max_members: usize,
+    /// What the node adds to the apps' settings of contacts. Default: they are off unless an app turns them on.
+    pub contacts: Mode,
 }
 
 impl Default for Options {
@@ -95,6 +97,7 @@ impl Default for Options {
             body_timeout: Duration::from_secs(30),
             max_content: params::MAX_CONTENT,
             max_members: 100_000,
+            contacts: Mode::of(&Config::default()),
         }
     }
 }
@@ -106,6 +109,7 @@ impl Options {
         Self {
             max_content: config.limits.content,
             max_members: config.groups.max_members,
+            contacts: Mode::of(config),
             ..Self::of(&config.api, &config.tokens)
         }
     }

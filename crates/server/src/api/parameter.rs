@@ -45,6 +45,8 @@ pub enum Schema {
     Map,
     /// At most this many ids of users or groups.
     Users(usize),
+    /// At most this many ids, with commas between them.
+    Joined(usize),
     /// At most this many texts.
     Texts(usize),
     /// At most this many JSON objects.

@@ -103,8 +103,8 @@ pub fn page(reference: &Reference, root: &str) -> String {
     paragraphs(
         &mut out,
         "Your back end uses this API to register users, get tokens for them and send messages. The calls on this page are compatible with \
-         RongCloud's. Its calls for ultra groups, hosted groups, friends, profiles, bots, agents and SMS are not supported, and return \
-         the error 404.\n\nOpenAPI document: `/docs/openapi.json`.",
+         RongCloud's. Its calls for ultra groups, bots, agents and SMS are not supported, and return the error 404. So do those for \
+         profiles, friends and hosted groups until the app's setting `contacts.enabled` is on.\n\nOpenAPI document: `/docs/openapi.json`.",
     );
     out.push_str("<h2 id=\"requests\">Requests</h2>");
     paragraphs(
@@ -129,7 +129,7 @@ pub fn page(reference: &Reference, root: &str) -> String {
          `msgRandom` can arrive twice.",
     );
     out.push_str("<table><tr><th>code<th>HTTP status<th>meaning");
-    for code in Code::ALL {
+    for code in Code::all() {
         let (number, status, _) = code.numbers();
         write(&mut out, format_args!("<tr><td>{number}<td>{status}<td>{}", inline(code.meaning())));
     }
@@ -210,6 +210,7 @@ fn values(schema: Schema) -> String {
         Schema::OneOf([]) => String::new(),
         Schema::Map => "names, by id".into(),
         Schema::Users(max) => format!("up to {} ids", grouped(max as u64)),
+        Schema::Joined(max) => format!("up to {} ids, with commas between them", grouped(max as u64)),
         Schema::Texts(max) => format!("up to {} texts", grouped(max as u64)),
         Schema::Objects(max) => format!("up to {} objects", grouped(max as u64)),
     }
@@ -277,7 +278,7 @@ fn open_api(calls: &Calls) -> Value {
                 "required": ["url", "code", "errorMessage"],
                 "properties": {
                     "url": {"type": "string"},
-                    "code": {"type": "integer", "enum": Code::ALL.map(|code| code.numbers().0)},
+                    "code": {"type": "integer", "enum": Code::all().map(|code| code.numbers().0).collect::<Vec<_>>()},
                     "errorMessage": {"type": "string"},
                 },
             }},
@@ -300,6 +301,7 @@ fn operation(subject: &str, path: &str, call: &Call) -> Value {
             Schema::Objects(max) => {
                 json!({"type": "array", "items": {"type": "object"}, "minItems": 1, "maxItems": max})
             }
+            Schema::Joined(_) => json!({"type": "string", "minLength": 1}),
             Schema::Users(max) | Schema::Texts(max) => {
                 json!({"type": "array", "items": {"type": "string"}, "minItems": 1, "maxItems": max})
             }

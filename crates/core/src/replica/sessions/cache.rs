@@ -4,11 +4,14 @@
 
 use super::Sessions;
 use crate::{
-    log::{Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership, Table},
-    model::{Kind, UserId},
+    log::{Audience, Body, Fact, FactKey, GroupKey, GroupSetting, Item, MemberSetting, Membership, Table},
+    model::{Kind, Timestamp, UserId},
     read::Memberships,
-    replica::{Fault, Kick, Turn, rooms::Rooms},
+    replica::{Fault, Kick, SessionId, Turn, rooms::Rooms},
 };
+
+/// A user who has left a group gets its hints for this time, in microseconds. The hint of the change follows the leave.
+const JUST_LEFT: u64 = 5_000_000;
 
 impl Sessions {
     /// Adds the groups that were read for a new session. Returns `false` if the user's sessions have to begin again.
@@ -60,6 +63,10 @@ impl Sessions {
         match key {
             FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
             FactKey::Record(Table::DEACTIVATED, ..) => self.receiver_changes += 1,
+            FactKey::Record(Table::FRIENDS, owner, other) => {
+                self.check_again(sibling(other), Kind::Private, Some(owner.id()));
+                self.check_again(UserId::of(owner), Kind::Private, Some(other));
+            }
             FactKey::Blocked(owner, other) | FactKey::Record(Table::WHITE_LISTS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
             }
@@ -93,6 +100,31 @@ impl Sessions {
     fn connected(&self, group: &GroupKey, rooms: &Rooms) -> Vec<UserId> {
         let id = group.conversation();
         rooms.users(id).map(|user| UserId::in_app(group.key.app(), user)).chain(self.members(id)).collect()
+    }
+
+    /// Drops the cached permissions of all users to send private messages.
+    pub const fn check_all_again(&mut self) {
+        self.receiver_changes += 1;
+    }
+
+    /// The sessions that get a hint which was written at this time.
+    pub fn audience(&self, audience: &Audience, at: Timestamp) -> Vec<SessionId> {
+        let users = match audience {
+            Audience::User(user) => vec![UserId::of(user)],
+            Audience::Members(group) => {
+                let id = GroupKey::new(Kind::Group, group.clone()).conversation();
+                let is_concerned = |user: &UserId| {
+                    let access = self.users.get(user).and_then(|user| user.groups.get(&id));
+                    access.is_some_and(|access| access.left().is_none_or(|left| at.since(left) < JUST_LEFT))
+                };
+                self.members(id).filter(is_concerned).collect()
+            }
+        };
+        users
+            .iter()
+            .filter_map(|user| self.users.get(user))
+            .flat_map(|user| user.sessions.iter().copied())
+            .collect()
     }
 
     /// Drops the cached permission of a user to send messages to `to`, or to all of this kind.

@@ -1,12 +1,12 @@
-//! The tables of users, members and conversations.
+//! The tables of users, members, profiles, friends, owners and conversations.
 
 use super::{
     Entry, Sink, Stopped,
     table::{self, Cell, Column},
     time,
 };
-use crate::batch::{Member, User};
-use hongyan_core::model::{Kind, check_id};
+use crate::batch::{Friend, Member, Owner, Profile, User};
+use hongyan_core::model::{Kind, Timestamp, check_id};
 use std::path::Path;
 
 const fn required(names: &'static [&'static str]) -> Column {
@@ -23,11 +23,30 @@ pub(super) const USERS: [Column; 4] = [
     optional(&["portraitUri", "portraitUrl", "portrait"]),
     optional(&["token"]),
 ];
-const MEMBERS: [Column; 4] = [
+const MEMBERS: [Column; 5] = [
     required(&["groupId"]),
     required(&["userId"]),
     optional(&["groupName"]),
     optional(&["joinTime", "joinedAt", "joined"]),
+    optional(&["nickname"]),
+];
+const PROFILES: [Column; 3] =
+    [required(&["userId"]), optional(&["userProfile"]), optional(&["userExtProfile"])];
+const FRIENDS: [Column; 5] = [
+    required(&["userId"]),
+    required(&["targetId", "friendId"]),
+    optional(&["remarkName", "remark"]),
+    optional(&["friendExtProfile"]),
+    optional(&["time"]),
+];
+const OWNERS: [Column; 7] = [
+    required(&["groupId"]),
+    required(&["owner"]),
+    optional(&["managers"]),
+    optional(&["groupProfile"]),
+    optional(&["groupExtProfile"]),
+    optional(&["permissions"]),
+    optional(&["createTime"]),
 ];
 const CONVERSATIONS: [Column; 3] =
     [required(&["conversationType", "type"]), required(&["userId"]), required(&["targetId"])];
@@ -103,12 +122,59 @@ pub fn users(path: &Path, sink: Sink<'_, User>) -> Result<(), Stopped> {
 /// # Errors
 /// If `sink` has stopped.
 pub fn members(path: &Path, zone: i32, sink: Sink<'_, Member>) -> Result<(), Stopped> {
-    read(path, &MEMBERS, sink, |[group, user, name, joined]| {
-        let is_missing = matches!(&*joined.text, "" | "0")
-            || ["0000-00-00", "1970-01-01"].iter().any(|zero| joined.text.starts_with(zero));
-        let joined = (!is_missing).then(|| time::parse(&joined.text, zone));
-        let joined = joined.transpose().map_err(|why| format!("joinTime {why}"))?;
-        Ok(Member { group: id("groupId", group)?, user: id("userId", user)?, name: name.text, joined })
+    read(path, &MEMBERS, sink, |[group, user, name, joined, nickname]| {
+        let (group, user, joined) =
+            (id("groupId", group)?, id("userId", user)?, optional_time("joinTime", &joined, zone)?);
+        Ok(Member { group, user, name: name.text, joined, nickname: nickname.text })
+    })
+}
+
+fn optional_time(name: &str, cell: &Cell, zone: i32) -> Result<Option<Timestamp>, String> {
+    let is_missing = matches!(&*cell.text, "" | "0")
+        || ["0000-00-00", "1970-01-01"].iter().any(|zero| cell.text.starts_with(zero));
+    (!is_missing).then(|| time::parse(&cell.text, zone)).transpose().map_err(|why| format!("{name} {why}"))
+}
+
+/// Reads a table of profiles.
+///
+/// # Errors
+/// If `sink` has stopped.
+pub fn profiles(path: &Path, sink: Sink<'_, Profile>) -> Result<(), Stopped> {
+    read(path, &PROFILES, sink, |[user, profile, attributes]| {
+        Ok(Profile { user: id("userId", user)?, profile: profile.text, attributes: attributes.text })
+    })
+}
+
+/// Reads a table of friends. `zone` is as for [`members`].
+///
+/// # Errors
+/// If `sink` has stopped.
+pub fn friends(path: &Path, zone: i32, sink: Sink<'_, Friend>) -> Result<(), Stopped> {
+    read(path, &FRIENDS, sink, |[user, other, remark, attributes, since]| {
+        let (user, other, since) =
+            (id("userId", user)?, id("targetId", other)?, optional_time("time", &since, zone)?);
+        Ok(Friend { user, other, remark: remark.text, attributes: attributes.text, since })
+    })
+}
+
+/// Reads a table of hosted groups. `zone` is as for [`members`].
+///
+/// # Errors
+/// If `sink` has stopped.
+pub fn owners(path: &Path, zone: i32, sink: Sink<'_, Owner>) -> Result<(), Stopped> {
+    read(path, &OWNERS, sink, |[group, owner, managers, profile, attributes, permissions, created]| {
+        let split = |_| {
+            managers.text.split(',').map(str::trim).filter(|id| !id.is_empty()).map(String::from).collect()
+        };
+        Ok(Owner {
+            group: id("groupId", group)?,
+            owner: id("owner", owner)?,
+            managers: serde_json::from_str(&managers.text).unwrap_or_else(split),
+            profile: profile.text,
+            attributes: attributes.text,
+            permissions: permissions.text,
+            created: optional_time("createTime", &created, zone)?,
+        })
     })
 }
 

@@ -185,7 +185,11 @@ fn json_row<const N: usize>(
         if let Some(value) =
             found.or_else(|| object.iter().find(|(name, _)| column.is_called(name)).map(|(_, value)| value))
         {
+            // The columns that the server API has as JSON texts can also be objects, and managers can be a list.
+            let is_document =
+                column.names[0].ends_with("Profile") || matches!(column.names[0], "permissions" | "managers");
             *cell = Cell::of_extended_json(value)
+                .or_else(|| is_document.then(|| Cell { text: value.get().into(), is_string: true }))
                 .ok_or_else(|| format!("{} must be a string or a number", column.names[0]))?;
         }
     }

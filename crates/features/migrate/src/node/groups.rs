@@ -5,6 +5,7 @@
 use super::{Plan, Rules, check_length};
 use crate::batch::{Member, Outcome, Reason};
 use hongyan_core::{
+    contacts::groups::MemberDetails,
     log::{Changes, FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, Timestamp, UserId, UserKey},
     read::{self, View},
@@ -52,6 +53,12 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
         if !group.changes.contains_key(&user) {
             group.changes.insert(user.clone(), view.store.member(key.conversation(), user.id())?);
         }
+        if !row.nickname.is_empty() {
+            let key = MemberDetails::key(&key, &user);
+            if !plan.facts.contains_key(&key) {
+                plan.facts.extend(view.store.fact(&key)?.map(|fact| (key, fact)));
+            }
+        }
         let is_erased = view.store.erasure(UserId::of(&user))?.is_some();
         plan.add(|plan| match is_erased {
             true => Err(Outcome::LeftOut(Reason::Erased)),
@@ -61,8 +68,13 @@ pub(super) fn plan(view: View<'_>, rules: &Rules, rows: &[Member]) -> StoreResul
     Ok(Plan { groups: groups.into_keys().collect(), ..plan })
 }
 
+fn details(row: &Member) -> MemberDetails {
+    MemberDetails { nickname: row.nickname.as_str().into(), ..MemberDetails::default() }
+}
+
 fn check(rules: &Rules, row: &Member) -> Result<(GroupKey, UserKey), String> {
     check_length("groupName", &row.name, MAX_GROUP_NAME)?;
+    details(row).check().map_err(|why| why.to_string())?;
     if row.joined.is_some_and(|joined| joined > rules.now) {
         return Err("joinTime is in the future. Check its time zone, see --timezone".into());
     }
@@ -114,6 +126,9 @@ fn add_member(
     }
     if has_left {
         return Err(Outcome::LeftOut(Reason::Left));
+    }
+    if !row.nickname.is_empty() {
+        plan.set(MemberDetails::key(&key, &user), super::contacts::record(&details(row)));
     }
     if !row.name.is_empty() {
         plan.set(FactKey::Group(GroupSetting::Name, key), FactValue::Text(row.name.as_str().into()));

@@ -2,6 +2,7 @@
 //!
 //! Invariant: an import replaces nothing that users, back ends or operators have changed, and undoes no removal.
 
+mod contacts;
 mod files;
 mod groups;
 mod messages;
@@ -76,7 +77,7 @@ impl Rules {
     }
 }
 
-/// What has to be written for a batch of users or members.
+/// What has to be written for a batch of rows other than messages.
 #[derive(Default)]
 struct Plan {
     outcomes: Vec<Outcome>,
@@ -189,6 +190,13 @@ impl Importer {
         let plan = match rows {
             Rows::Users(rows) => self.hub.read(move |view| users::plan(view, &rules, &rows)).await?,
             Rows::Members(rows) => self.hub.read(move |view| groups::plan(view, &rules, &rows)).await?,
+            Rows::Profiles(rows) => {
+                self.hub.read(move |view| contacts::of_profiles(view, &rules, &rows)).await?
+            }
+            Rows::Friends(rows) => {
+                self.hub.read(move |view| contacts::of_friends(view, &rules, &rows)).await?
+            }
+            Rows::Owners(rows) => self.hub.read(move |view| contacts::of_owners(view, &rules, &rows)).await?,
             Rows::Messages(rows) => return self.import_messages(settings, rules, rows).await,
         };
         if !settings.dry_run {

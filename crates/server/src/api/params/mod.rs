@@ -87,6 +87,26 @@ impl<'a> Params<'a> {
         Ok(values)
     }
 
+    /// Whether a parameter is given as a JSON list.
+    #[must_use]
+    pub fn is_list(&self, name: &str) -> bool {
+        self.values(name).unwrap_or_default().iter().any(|value| match value {
+            Value::Text(text) => text.starts_with('[') && elements(text).is_some(),
+            Value::Json(raw) => raw.get().starts_with('['),
+            Value::NotUtf8 => false,
+        })
+    }
+
+    /// Whether a parameter is given as an empty text.
+    #[must_use]
+    pub fn is_empty_text(&self, name: &str) -> bool {
+        self.values(name).unwrap_or_default().iter().any(|value| match value {
+            Value::Text(text) => text.is_empty(),
+            Value::Json(raw) => raw.get() == r#""""#,
+            Value::NotUtf8 => false,
+        })
+    }
+
     /// Checks a parameter whose absence has a wide effect, such as a message to all members.
     ///
     /// # Errors

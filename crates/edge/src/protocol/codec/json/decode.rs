@@ -5,6 +5,7 @@
 use super::former::Place;
 use crate::protocol::{
     ClientFrame, ClientRequest, Decoded, Hello, InvalidFrame, NewMessage, PushRequest,
+    contacts::ContactRequest,
     errors::{ClientError, Code},
 };
 use bytes::Bytes;
@@ -22,7 +23,7 @@ use serde::{
     de::{Error as _, MapAccess, SeqAccess, Visitor, value::MapAccessDeserializer},
 };
 use serde_json::value::RawValue;
-use std::{borrow::Cow, collections::BTreeMap, fmt, sync::Arc};
+use std::{borrow::Cow, cell::Cell, collections::BTreeMap, fmt, sync::Arc};
 
 /// Maximum number of frames in a message.
 pub const MAX_FRAMES: usize = 1_024;
@@ -211,10 +212,16 @@ pub(super) fn hello(message: &Bytes) -> Result<Hello, ClientError> {
 
 /// Decodes a later message.
 pub(super) fn frames(message: &Bytes, max_content: usize) -> Result<Vec<Decoded>, ClientError> {
-    raw_frames(text(message)?, |frame| {
+    let (text, has_contacts) = (text(message)?, Cell::new(false));
+    let mut frames = raw_frames(text, |frame| {
         let r = frame.r;
+        has_contacts.set(has_contacts.get() || ContactRequest::has_type(&frame.t));
         decode(frame, max_content).map_err(|error| InvalidFrame { r, error })
-    })
+    })?;
+    if has_contacts.get() {
+        super::contacts::decode(text, &mut frames);
+    }
+    Ok(frames)
 }
 
 fn text(message: &[u8]) -> Result<&str, ClientError> {

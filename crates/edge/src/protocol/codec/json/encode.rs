@@ -6,7 +6,7 @@ use super::{
 };
 use crate::protocol::{Node, Response, ServerFrame, Welcome, errors::ClientError};
 use hongyan_core::{
-    log::{Body, ConversationSetting, Item},
+    log::{Body, ConversationSetting, Hint, Item},
     model::{Conversation, Flags, Kind, Message, MessageId, Origin, Push, PushOptions, UserKey},
     read::{Attribute, Entry, Gap, Listed, NotResumed, Profile},
     replica::{Answer, RoomEnd},
@@ -75,6 +75,14 @@ pub(super) fn frame(out: &mut Vec<u8>, user: &UserKey, frame: &ServerFrame<'_>) 
             };
             Object::frame(out, "setting").conversation(conversation).bool(key, *on).end();
         }
+        ServerFrame::Changed(hint) => {
+            let mut object = Object::frame(out, "changed");
+            object.text("what", hint.word());
+            if let Hint::Group(target) = hint {
+                object.text("target", target);
+            }
+            object.end();
+        }
         ServerFrame::PushEnded(ended) => {
             let mut object = Object::frame(out, "push_ended");
             object.text("service", ended.service.word()).text(ended.service.field(), &ended.address).end();
@@ -126,6 +134,13 @@ fn welcome(out: &mut Vec<u8>, user: &UserKey, start: &Welcome<'_>) {
         .number("frame", start.max_frame as u64)
         .number("window", start.window.into())
         .end();
+    if let Some(rules) = start.contacts {
+        Object::begin(object.key("contacts"))
+            .bool("directory", rules.directory)
+            .bool("create_groups", rules.create_groups)
+            .bool("friends_only", rules.friends_only)
+            .end();
+    }
     nodes(object.key("nodes"), start.nodes);
     object.end();
 }
@@ -174,6 +189,11 @@ fn fields(object: &mut Object<'_>, user: &UserKey, response: &Response) {
                 .text("name", &profile.name)
                 .text("portrait", &profile.portrait)
                 .texts("editable", &editable);
+        }
+        Response::Fields(all) => {
+            for (key, value) in all.as_object().into_iter().flatten() {
+                object.key(key).extend_from_slice(value.to_string().as_bytes());
+            }
         }
         Response::Blocks(users) => {
             object.texts("users", users);

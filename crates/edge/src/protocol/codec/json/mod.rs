@@ -1,6 +1,7 @@
 //! The native encoding (`docs/protocol.md`): frames are JSON objects, messages are arrays of frames.
 
 mod amendments;
+mod contacts;
 mod decode;
 mod encode;
 mod former;

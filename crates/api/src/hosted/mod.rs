@@ -1,0 +1,148 @@
+//! The calls for profiles, friends and hosted groups. [`hongyan_core::contacts`] has their rules.
+
+pub(crate) mod friends;
+pub(crate) mod groups;
+pub(crate) mod members;
+pub(crate) mod profiles;
+pub(crate) mod roles;
+
+use crate::context::Context;
+use hongyan_core::{
+    contacts::{Plan, Rules, paging::Wanted},
+    model::UserKey,
+    read::View,
+    replica::Refused,
+};
+use hongyan_hub::{Author, NotRegistered};
+use hongyan_server::api::{
+    call::{Outcome, parameters},
+    error::{ApiError, Code},
+    parameter::{Number, Parameter, Schema, Text},
+    params::Params,
+    reply::Fields,
+};
+use serde_json::Value;
+use std::{collections::HashSet, sync::Arc};
+
+/// Longest JSON object in a parameter, in characters. Escapes can take twelve for one character of a value.
+const MAX_JSON: usize = 100_000;
+
+/// A JSON object in a text.
+type Json = Text<MAX_JSON>;
+
+fn text<const MAX: usize>(text: Option<&Text<MAX>>) -> &str {
+    text.map_or("", |text| &text.0)
+}
+
+/// At most `MAX` ids with commas between them, without duplicates. The items of a JSON list are not split.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Ids<const MAX: usize>(Vec<UserKey>);
+
+impl<const MAX: usize> Parameter for Ids<MAX> {
+    fn schema() -> Schema {
+        Schema::Joined(MAX)
+    }
+
+    fn find(params: &Params<'_>, app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let (items, is_list) = (params.list(name, MAX)?, params.is_list(name));
+        let ids = items.iter().flat_map(|item| item.split(move |c| c == ',' && !is_list));
+        let mut seen = HashSet::new();
+        let ids: Vec<_> = ids
+            .map(|id| if is_list { id } else { id.trim() })
+            .filter(|id| !id.is_empty() && seen.insert(*id))
+            .collect();
+        if ids.len() > MAX {
+            return Err(ApiError::parameter(name, format!("has {} ids, the limit is {MAX}", ids.len())));
+        }
+        let keys = ids.iter().map(|id| UserKey::new(app, id).map_err(|why| ApiError::bad_id(name, why)));
+        Ok(Some(Self(keys.collect::<Result<_, _>>()?)).filter(|ids| !ids.0.is_empty()))
+    }
+}
+
+parameters! {
+    /// Which page of a list is wanted.
+    pub(crate) Paging {
+        /// `pageToken` of the previous page. Default: the first page. The last page has an empty one.
+        token: Option<Text<1_024>> = "pageToken",
+        /// Rows per page. Default: 50.
+        size: Option<Number<0, 1_000>> = "size",
+        /// 0: oldest first. 1: newest first. Default: 0.
+        newest_first: Option<bool> = "order",
+    }
+}
+
+impl Paging {
+    fn wanted(&self) -> Result<Wanted, Refused> {
+        let size = self.size.map(|size| size.0 as usize).filter(|size| *size > 0);
+        Wanted::new(text(self.token.as_ref()), size.unwrap_or(50), self.newest_first == Some(true))
+    }
+}
+
+/// The fields of a response that is one object.
+fn fields(pairs: impl IntoIterator<Item = (&'static str, Value)>) -> Fields {
+    pairs.into_iter().fold(Fields::none(), |all, (name, value)| all.with(name, value))
+}
+
+impl Context {
+    /// The rules of the app. Fails like an unknown call while the functions are off.
+    fn contact_rules(&self) -> Result<Rules, ApiError> {
+        let (settings, mode) = (&self.app.contacts, self.options.contacts);
+        if !settings.is_on(mode) {
+            let hint = "this app has not turned on profiles, friends and hosted groups. Set contacts.enabled of the app to true.";
+            return Err(ApiError::new(Code::NotFound, hint));
+        }
+        Ok(settings.rules(mode))
+    }
+
+    async fn read_contacts<T: Send + 'static>(
+        &self,
+        read: impl FnOnce(View<'_>, &Rules) -> Result<T, Refused> + Send + 'static,
+    ) -> Result<T, ApiError> {
+        let rules = self.contact_rules()?;
+        Ok(self.hub.read(move |view| Ok(read(view, &rules))).await??)
+    }
+
+    /// Makes a change of the users or groups in `concerned`, and returns its result.
+    async fn change_with<T: Send + 'static>(
+        &self,
+        concerned: Vec<UserKey>,
+        change: impl Fn(&mut Plan<'_>) -> Result<T, Refused> + Send + Sync + 'static,
+    ) -> Result<T, ApiError> {
+        let (author, change) = (Author::back_end(&self.app.key, self.contact_rules()?), Arc::new(change));
+        let attempt = || async {
+            let change = change.clone();
+            self.hub
+                .change_contacts(&author, concerned.clone(), move |plan| change(plan))
+                .await
+                .map_err(NotRegistered::from)
+        };
+        Ok(self.retry(attempt).await?)
+    }
+
+    /// The same for a change of one user or group whose response has no fields.
+    async fn change(
+        &self,
+        concerned: UserKey,
+        change: impl Fn(&mut Plan<'_>) -> Result<(), Refused> + Send + Sync + 'static,
+    ) -> Outcome {
+        self.change_with(vec![concerned], change).await.map(|()| Fields::none())
+    }
+}
+
+/// An optional text of at most `MAX` characters. Unlike with `Option`, an empty one differs from a missing one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Clearable<const MAX: usize>(Option<Arc<str>>);
+
+impl<const MAX: usize> Parameter for Clearable<MAX> {
+    const REQUIRED: bool = false;
+
+    fn schema() -> Schema {
+        Schema::Characters(MAX)
+    }
+
+    /// The rules check the length, because RongCloud has its own codes for that.
+    fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
+        let text = params.document(name)?.map(Arc::from);
+        Ok(Some(Self(text.or_else(|| params.is_empty_text(name).then(Arc::default)))))
+    }
+}

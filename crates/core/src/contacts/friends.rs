@@ -1,0 +1,167 @@
+//! Begins and ends friendships. [`read::friends`](crate::read::friends) reads them.
+
+use super::{
+    Adding, Attributes, Plan, Why,
+    plan::ids,
+    profiles::Choices,
+    requests::{State, Subject},
+    texts,
+};
+use crate::{
+    log::{Hint, Table},
+    model::{UserId, UserKey},
+    read::{
+        friends::{Friend, all, are_friends, get, key, remark_key},
+        permissions, records,
+    },
+    refused::Refused,
+};
+
+/// Maximum number of friends.
+pub const MAX_FRIENDS: usize = crate::small_in_tests(3_000, 3);
+/// Longest remark, in characters.
+const MAX_REMARK: usize = 64;
+
+/// Checks what a user attaches to a friend.
+///
+/// # Errors
+/// If a text is too long, or the app has not declared a custom key.
+pub fn check_notes(rules: &super::Rules, remark: &str, attributes: &Attributes) -> Result<(), Refused> {
+    texts::line("the remark", remark, MAX_REMARK, Why::TooLong)?;
+    texts::attributes(attributes, ("friend_keys", &rules.friend_keys), (Why::UnknownKey, Why::TooLong))
+}
+
+#[expect(
+    clippy::missing_errors_doc,
+    reason = "every change fails if a rule refuses it, or the store cannot be read"
+)]
+impl Plan<'_> {
+    /// Asks `other` to be a friend of `user`. They become friends at once if `other` allows that, or has asked for it, too.
+    pub fn ask_friend(&mut self, user: &UserKey, other: &UserKey, text: &str) -> Result<State, Refused> {
+        self.check_strangers(user, other)?;
+        self.check_known(other)?;
+        self.check_unmuted()?;
+        super::requests::check_text(text)?;
+        if permissions::has_blocked(self.view, user, other.id())? {
+            return Err(Why::BlockedByUser.because(format!("the user has blocked {}", other.id())));
+        }
+        if permissions::private(self.view, user, other, self.now)?.0 {
+            return Err(Why::BlockedByOther.because(format!("{} has blocked the user", other.id())));
+        }
+        let is_mutual = self.open_request(&Subject::friend(other, user))?.is_some();
+        match Choices::read(self.view, other)?.adding.unwrap_or(self.rules.adding) {
+            Adding::Consent if !is_mutual => {
+                self.check_room(user, other)?;
+                self.ask(&[Subject::friend(user, other)], None, State::Consent, text)?;
+                Ok(State::Consent)
+            }
+            Adding::Nobody if !is_mutual => {
+                Err(Why::AddsNobody.because(format!("{} does not accept friend requests", other.id())))
+            }
+            Adding::Anybody | Adding::Consent | Adding::Nobody => {
+                self.add_friend(user, other).map(|()| State::Accepted)
+            }
+        }
+    }
+
+    /// Makes two users friends, without asking them.
+    pub fn add_friend(&mut self, user: &UserKey, other: &UserKey) -> Result<(), Refused> {
+        self.check_strangers(user, other)?;
+        self.check_room(user, other)?;
+        for (one, another) in [(user, other), (other, user)] {
+            // A remark from before an erasure is about an earlier user with the same id.
+            let erased = self.view.store.erasure(UserId::of(another))?;
+            if self
+                .view
+                .store
+                .fact(&remark_key(one, another))?
+                .is_some_and(|remark| Some(remark.at) <= erased)
+            {
+                self.remove(remark_key(one, another))?;
+            }
+            self.put(key(one, another), &Friend { since: self.now, attributes: Attributes::new() })?;
+            self.hint(one, Hint::Contacts);
+        }
+        // An open request would let one of them renew the friendship after the other has ended it.
+        for subject in [Subject::friend(user, other), Subject::friend(other, user)] {
+            if let Some(request) = self.undecided(&subject)? {
+                self.decide(&request, State::Accepted);
+            }
+        }
+        self.event("friend.added", None, ids([user, other]));
+        Ok(())
+    }
+
+    /// Ends friendships of a user, and removes the remarks of both sides. Other users among `others` are ignored.
+    pub fn remove_friends(&mut self, user: &UserKey, others: &[UserKey]) -> Result<(), Refused> {
+        for other in others {
+            if are_friends(self.view, user, other)? {
+                self.end_friendship(user, other)?;
+                self.event("friend.removed", None, ids([user, other]));
+            }
+        }
+        Ok(())
+    }
+
+    /// Ends all friendships of a user.
+    pub fn clear_friends(&mut self, user: &UserKey) -> Result<(), Refused> {
+        let others: Vec<_> = all(self.view, user)?.into_iter().map(|(other, _)| other).collect();
+        self.remove_friends(user, &others)
+    }
+
+    /// Changes what a user has attached to a friend.
+    pub fn edit_friend(
+        &mut self,
+        user: &UserKey,
+        other: &UserKey,
+        remark: Option<&str>,
+        attributes: &Attributes,
+    ) -> Result<(), Refused> {
+        check_notes(self.rules, remark.unwrap_or_default(), attributes)?;
+        let strangers = || Refused::strangers(other.id());
+        let mut friend = get(self.view, user, other)?.ok_or_else(strangers)?;
+        if !attributes.is_empty() {
+            texts::merge(&mut friend.attributes, attributes);
+            let known = self.view.store.fact(&key(user, other))?.ok_or_else(strangers)?;
+            self.revise(key(user, other), &friend, known.at);
+        }
+        match remark {
+            Some("") => self.remove(remark_key(user, other))?,
+            Some(remark) => self.put(remark_key(user, other), &remark)?,
+            None => {}
+        }
+        self.hint(user, Hint::Contacts);
+        Ok(())
+    }
+
+    fn end_friendship(&mut self, user: &UserKey, other: &UserKey) -> Result<(), Refused> {
+        for (one, another) in [(other, user), (user, other)] {
+            self.remove(key(one, another))?;
+            self.remove(remark_key(one, another))?;
+            self.hint(one, Hint::Contacts);
+        }
+        Ok(())
+    }
+
+    fn check_strangers(&self, user: &UserKey, other: &UserKey) -> Result<(), Refused> {
+        if user == other {
+            return Err(Why::Oneself.because("users cannot be their own friends"));
+        }
+        if are_friends(self.view, user, other)? {
+            return Err(Why::AlreadyFriends.because("the users are friends already"));
+        }
+        Ok(())
+    }
+
+    fn check_room(&self, user: &UserKey, other: &UserKey) -> Result<(), Refused> {
+        for (one, why) in [(user, Why::OwnListFull), (other, Why::OtherListFull)] {
+            // Counting the user's own records is cheaper, and usually enough.
+            if records::facts(self.view, Table::FRIENDS, one)?.len() >= MAX_FRIENDS
+                && all(self.view, one)?.len() >= MAX_FRIENDS
+            {
+                return Err(why.because(format!("{} has {MAX_FRIENDS} friends already", one.id())));
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,234 @@
+//! Creates, changes and dismisses hosted groups.
+
+use super::{
+    ATTRIBUTE, CREATED, Created, Group, OWNER, PERMISSIONS, PermissionsEdit, Who, exists, lists, named,
+    text_value,
+};
+use crate::{
+    contacts::{
+        Attributes, Plan, Rules, Why,
+        plan::{encode, ids},
+        requests::State,
+        texts,
+    },
+    log::{FactKey, FactValue, GroupKey, GroupSetting},
+    model::UserKey,
+    read::{self, names},
+    replica::{Refused, Request},
+};
+use serde_json::json;
+use std::{collections::BTreeMap, sync::Arc};
+
+/// Longest name, in characters.
+const MAX_NAME: usize = 64;
+
+/// A text of a group besides its name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum TextField {
+    /// Users see it before they join.
+    Introduction,
+    /// Only members see it.
+    Announcement,
+    /// The address of the picture.
+    Portrait,
+}
+
+impl TextField {
+    /// All fields.
+    pub const ALL: [Self; 3] = [Self::Introduction, Self::Announcement, Self::Portrait];
+
+    /// Its name in the client protocol, and that of its record.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        match self {
+            Self::Introduction => "introduction",
+            Self::Announcement => "announcement",
+            Self::Portrait => "portrait",
+        }
+    }
+
+    fn check(self, text: &str) -> Result<(), Refused> {
+        match self {
+            Self::Introduction => texts::text(self.name(), text, 512, Why::GroupTextTooLong),
+            Self::Announcement => texts::text(self.name(), text, 1_024, Why::GroupTextTooLong),
+            Self::Portrait => texts::line(self.name(), text, 1_024, Why::GroupTextTooLong),
+        }
+    }
+}
+
+/// A change of a group. What it does not name stays as it is, and an empty text is removed.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Edit {
+    /// The name. It cannot be empty.
+    pub name: Option<Arc<str>>,
+    /// The other texts.
+    pub texts: BTreeMap<TextField, Arc<str>>,
+    /// The app's custom keys.
+    pub attributes: Attributes,
+    /// The permissions.
+    pub permissions: PermissionsEdit,
+}
+
+impl Edit {
+    pub(super) fn check(&self, rules: &Rules) -> Result<(), Refused> {
+        if let Some(name) = &self.name {
+            texts::line("name", name, MAX_NAME, Why::GroupTextTooLong)?;
+            if name.trim().is_empty() {
+                return Err(Refused::Invalid("name must not be empty".into()));
+            }
+        }
+        self.texts.iter().try_for_each(|(field, text)| field.check(text))?;
+        let reasons = (Why::UnknownGroupKey, Why::GroupTextTooLong);
+        texts::attributes(&self.attributes, ("group_keys", &rules.group_keys), reasons)
+    }
+
+    /// The names of the records that it sets, and their texts.
+    pub(super) fn records(&self) -> impl Iterator<Item = (String, &Arc<str>)> {
+        let texts = self.texts.iter().map(|(field, text)| (field.name().to_owned(), text));
+        texts.chain(self.attributes.iter().map(|(key, value)| (named(ATTRIBUTE, key), value)))
+    }
+
+    /// Drops what a group has already.
+    fn without_unchanged(&self, group: &Group) -> Self {
+        let (mut edit, attributes) = (self.clone(), group.attributes());
+        edit.name.take_if(|name| *name == group.name);
+        edit.texts.retain(|field, text| group.text(*field).text != *text);
+        edit.attributes.retain(|key, value| attributes.get(key).map_or("", |known| known) != &**value);
+        edit
+    }
+}
+
+#[expect(
+    clippy::missing_errors_doc,
+    reason = "every change fails if a rule refuses it, or the store cannot be read"
+)]
+impl Plan<'_> {
+    /// Creates a group, and invites users like [`Self::invite`].
+    pub fn create_group(
+        &mut self,
+        key: &GroupKey,
+        owner: &UserKey,
+        users: &[UserKey],
+        edit: &Edit,
+    ) -> Result<Vec<(UserKey, State)>, Refused> {
+        if self.by.is_some() && !self.rules.create_groups {
+            return Err(
+                Why::NotAllowed.because("this app does not let users create groups (contacts.create_groups)")
+            );
+        }
+        if exists(self.view, key)? || read::group_or_discussion(self.view, key.key.clone())? != *key {
+            return Err(Why::GroupExists.because("there is a group with this id"));
+        }
+        self.check_unmuted()?;
+        let group = self.host(key, owner, edit)?;
+        self.notice(key, "Create", &json!({ "targetGroupName": group.name }));
+        let others: Vec<_> = users.iter().filter(|user| *user != owner).cloned().collect();
+        self.invite_as(&group, super::Role::Owner, &others)
+    }
+
+    /// Gives an owner to a group that has none. The owner joins if he or she is not a member.
+    pub fn host_group(&mut self, key: &GroupKey, owner: &UserKey, edit: &Edit) -> Result<(), Refused> {
+        if Group::read(self.view, key)?.is_some() {
+            return Err(Why::GroupExists.because("the group has an owner already"));
+        }
+        if !exists(self.view, key)? {
+            return Err(Why::NoGroup.because("there is no group with this id"));
+        }
+        self.host(key, owner, edit).map(drop)
+    }
+
+    /// Writes the records of a new hosted group, and returns it as it will be.
+    fn host(&mut self, key: &GroupKey, owner: &UserKey, edit: &Edit) -> Result<Group, Refused> {
+        edit.check(self.rules)?;
+        let created = Created { creator: owner.id().into(), time: self.now, needs_link: self.by.is_some() };
+        let earlier = self.view.store.fact(&super::key_of(key, CREATED))?.map(|fact| fact.at);
+        let begin = read::dismissed(self.view, key)?.max(earlier.unwrap_or_default());
+        let mut group = Group::new(key, Arc::default(), created, begin);
+        for entry in lists::entries(key, self.now) {
+            self.put(entry, &true)?;
+        }
+        self.set_in(&group, CREATED, Some(encode(&group.created)))?;
+        self.set_in(&group, OWNER, Some(encode(&self.appointment(&group, owner.id())?)))?;
+        if group.role(self.view, owner.id())?.is_none() {
+            self.check_room_in(&group, 1)?;
+            self.enter(&group, owner);
+        }
+        self.write(&group, edit)?;
+        self.group_event("group.created", &group, ids([owner]));
+        group.owner = Some(owner.id().into());
+        group.name = edit.name.clone().unwrap_or_default();
+        group.permissions = group.permissions.with(edit.permissions);
+        Ok(group)
+    }
+
+    /// Changes a group.
+    pub fn edit_group(&mut self, key: &GroupKey, edit: &Edit) -> Result<(), Refused> {
+        let group = self.open_group(key)?;
+        self.role(&group)?;
+        edit.check(self.rules)?;
+        if edit.permissions != PermissionsEdit::default() {
+            self.require(&group, Who::Owner, "change the permissions")?;
+        }
+        if edit.name.is_some() || edit.records().next().is_some() {
+            self.require(&group, group.permissions.edit, "change the group")?;
+        }
+        let edit = edit.without_unchanged(&group);
+        let has_texts = edit.name.is_some() || edit.records().next().is_some();
+        if has_texts {
+            self.check_unmuted_in(&group)?;
+        } else if group.permissions.with(edit.permissions) == group.permissions {
+            return Ok(());
+        }
+        self.write(&group, &edit)?;
+        if let Some(name) = &edit.name {
+            self.notice(key, "Rename", &json!({ "targetGroupName": name }));
+        }
+        if let Some(text) = edit.texts.get(&TextField::Announcement) {
+            self.notice(key, "Bulletin", &json!({ "bulletin": text }));
+        }
+        self.group_event("group.changed", &group, Vec::new());
+        Ok(())
+    }
+
+    fn write(&mut self, group: &Group, edit: &Edit) -> Result<(), Refused> {
+        if let Some(name) = &edit.name {
+            if let Some((key, value)) = self.by.map(|by| names::authorship(by, &group.key, name)) {
+                self.set_after(key, value, group.begin)?;
+            }
+            let key = FactKey::Group(GroupSetting::Name, group.key.clone());
+            self.set_after(key, Some(FactValue::Text(name.clone())), group.begin)?;
+            self.hint_members(&group.key);
+        }
+        for (name, text) in edit.records() {
+            if !text.is_empty() || group.records.contains_key(&*name) {
+                self.set_in(group, &name, text_value(text, self.by.map_or("", UserKey::id)))?;
+            }
+        }
+        let permissions = group.permissions.with(edit.permissions);
+        if permissions != group.permissions {
+            self.set_in(group, PERMISSIONS, Some(encode(&permissions)))?;
+        }
+        Ok(())
+    }
+
+    /// Dismisses a group.
+    pub fn dismiss_group(&mut self, key: &GroupKey) -> Result<(), Refused> {
+        let group = Group::require(self.view, key)?;
+        self.require(&group, Who::Owner, "dismiss the group")?;
+        self.notice(key, "Dismiss", &json!({}));
+        self.decision.dismissed = Some(key.clone());
+        self.hint_members(key);
+        self.group_event("group.dismissed", &group, Vec::new());
+        Ok(())
+    }
+
+    /// Makes a user a member.
+    pub(super) fn enter(&mut self, group: &Group, user: &UserKey) {
+        if self.by == Some(user) {
+            self.decision.checks.push((user.clone(), Request::MayJoin));
+        }
+        let join = Request::Member { kind: group.key.kind, group: group.key.key.id().into(), joined: true };
+        self.decision.requests.push((user.clone(), join));
+        self.hint_members(&group.key);
+    }
+}

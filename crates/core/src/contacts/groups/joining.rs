@@ -1,0 +1,230 @@
+//! How users become members: by themselves, with the link, or by an invitation.
+
+use super::{Group, Joining, LINK, Role, Who};
+use crate::{
+    contacts::{
+        Plan, Why,
+        plan::{encode, ids},
+        requests::{self, State, Subject},
+    },
+    discussion,
+    log::GroupKey,
+    model::{Timestamp, UserKey},
+    read::View,
+    replica::{Refused, Request},
+    store::Result as StoreResult,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use sha2::{Digest as _, Sha256};
+use std::{collections::BTreeSet, sync::Arc};
+
+/// How long a link is valid, in microseconds.
+const LINK_TIME: u64 = 7 * 86_400_000_000;
+/// A link that has less time left is not handed out again, in microseconds.
+const LINK_MARGIN: u64 = 86_400_000_000;
+
+/// The secret with which users see a group and ask to join it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Link {
+    /// The secret.
+    pub code: Arc<str>,
+    /// When it ends.
+    pub expires: Timestamp,
+}
+
+/// What to do with the link of a group.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum LinkAction {
+    /// Return it, or a new one if it ends within a day.
+    #[default]
+    Get,
+    /// End it, and return a new one.
+    Reset,
+    /// End it.
+    Remove,
+}
+
+impl Group {
+    /// The valid links, newest first. There are two during the last day of the older one.
+    fn links(&self, now: Timestamp) -> Vec<Link> {
+        self.value::<Vec<Link>>(LINK)
+            .unwrap_or_default()
+            .into_iter()
+            .filter(|link| link.expires > now)
+            .collect()
+    }
+
+    /// Whether a user who is not a member can find the group with this code, which can be empty.
+    #[must_use]
+    pub fn is_found_with(&self, code: &str, now: Timestamp) -> bool {
+        // The time that it takes to compare hashes tells nothing about the code.
+        let matches = |link: &Link| Sha256::digest(&*link.code) == Sha256::digest(code);
+        self.owner.is_some() && (!self.created.needs_link || self.links(now).iter().any(matches))
+    }
+
+    /// Whether a user who is not a member sees its name, picture, introduction and size.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn is_shown_to(
+        &self,
+        view: View<'_>,
+        user: &UserKey,
+        code: &str,
+        now: Timestamp,
+    ) -> StoreResult<bool> {
+        Ok(self.is_found_with(code, now) || requests::is_invited(view, user, self, now)?)
+    }
+}
+
+#[expect(
+    clippy::missing_errors_doc,
+    reason = "every change fails if a rule refuses it, or the store cannot be read"
+)]
+impl Plan<'_> {
+    /// Lets a user join a group, or ask for approval. `code` is that of the link, or empty.
+    pub fn join(&mut self, key: &GroupKey, user: &UserKey, code: &str, text: &str) -> Result<State, Refused> {
+        requests::check_text(text)?;
+        let group = self.open_group(key)?;
+        if group.role(self.view, user.id())?.is_some() {
+            return Ok(State::Accepted);
+        }
+        if !group.is_found_with(code, self.now) {
+            return Err(Group::unknown());
+        }
+        match group.permissions.join {
+            Joining::Open => self.admit(&group, std::slice::from_ref(user)).map(|()| State::Accepted),
+            Joining::Closed => Err(Why::Closed.because("users can join this group only by invitation")),
+            Joining::Owner | Joining::Managers => {
+                self.check_unmuted()?;
+                if crate::read::is_muted_alone(self.view, key, user, self.now)? {
+                    return Err(Refused::Muted { group: key.key.id().into() });
+                }
+                self.check_room_in(&group, 1)?;
+                self.ask(&[Subject::member(user, user, key)], Some(&group), State::Approval, text)?;
+                Ok(State::Approval)
+            }
+        }
+    }
+
+    /// Invites users, and returns the state of each. Those whom the back end invites join at once.
+    pub fn invite(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<Vec<(UserKey, State)>, Refused> {
+        let group = self.open_group(key)?;
+        let role = self.require(&group, group.permissions.invite, "invite users")?;
+        self.check_unmuted_in(&group)?;
+        self.invite_as(&group, role, users)
+    }
+
+    pub(super) fn invite_as(
+        &mut self,
+        group: &Group,
+        role: Role,
+        users: &[UserKey],
+    ) -> Result<Vec<(UserKey, State)>, Refused> {
+        let (mut states, mut new) = (Vec::new(), Vec::new());
+        for user in BTreeSet::from_iter(users) {
+            match group.role(self.view, user.id())? {
+                Some(_) => states.push((user.clone(), State::Accepted)),
+                None => new.push(user.clone()),
+            }
+        }
+        let state = match self.by {
+            Some(_) if group.needs_approval(role) => State::Approval,
+            Some(_) if group.permissions.consent => State::Consent,
+            _ => State::Accepted,
+        };
+        if let Some(by) = self.by {
+            new.iter().try_for_each(|user| self.check_known(user))?;
+            let counts =
+                discussion::invitations(self.view, &group.key, by, &new, self.rules.friends_only, self.now)?;
+            self.decision.requests.extend(counts);
+        }
+        let subjects: Vec<_> = self
+            .by
+            .iter()
+            .flat_map(|by| new.iter().map(|user| Subject::member(by, user, &group.key)))
+            .collect();
+        if state == State::Accepted {
+            self.admit(group, &new)?;
+            states.extend(new.into_iter().map(|user| (user, state)));
+            return Ok(states);
+        }
+        self.check_room_in(group, new.len())?;
+        self.ask(&subjects, Some(group), state, "")?;
+        for subject in subjects {
+            states.push((
+                subject.user.clone(),
+                self.open_request(&subject)?.map_or(state, |open| open.max(state)),
+            ));
+        }
+        Ok(states)
+    }
+
+    /// What has become of the invitations of `by`. Users who are neither members nor invited are left out.
+    pub fn invitation_states(
+        &self,
+        key: &GroupKey,
+        by: &UserKey,
+        users: &[UserKey],
+    ) -> Result<Vec<(UserKey, State)>, Refused> {
+        let group = Group::require(self.view, key)?;
+        group.require_member(self.view, by.id())?;
+        let mut states = Vec::new();
+        for user in users.iter().filter(|user| *user != by) {
+            let state = match group.role(self.view, user.id())? {
+                Some(_) => Some(State::Accepted),
+                None => self.open_request(&Subject::member(by, user, key))?,
+            };
+            states.extend(state.map(|state| (user.clone(), state)));
+        }
+        Ok(states)
+    }
+
+    /// Adds users who are not members. The caller has checked that they may join.
+    pub(in crate::contacts) fn admit(&mut self, group: &Group, users: &[UserKey]) -> Result<(), Refused> {
+        if users.is_empty() {
+            return Ok(());
+        }
+        self.check_room_in(group, users.len())?;
+        users.iter().for_each(|user| self.enter(group, user));
+        match users {
+            [user] if self.by == Some(user) => self.notice(&group.key, "Join", &json!({})),
+            _ => self.notice(&group.key, "Add", &json!({ "targetUserIds": ids(users) })),
+        }
+        self.group_event("group.joined", group, ids(users));
+        Ok(())
+    }
+
+    pub(super) fn check_room_in(&self, group: &Group, count: usize) -> Result<(), Refused> {
+        let is_join = |(_, request): &&(_, Request)| matches!(request, Request::Member { joined: true, .. });
+        let (joining, max) = (self.decision.requests.iter().filter(is_join).count(), self.rules.max_members);
+        if count > 0 && group.size(self.view)? + joining + count > max {
+            return Err(
+                Why::GroupFull.because(format!("a group can have {max} members (groups.max_members)"))
+            );
+        }
+        Ok(())
+    }
+
+    /// Returns, replaces or removes the link of a group. `code` is a new secret.
+    pub fn link(&mut self, key: &GroupKey, action: LinkAction, code: &str) -> Result<Option<Link>, Refused> {
+        let group = self.open_group(key)?;
+        let mut links = group.links(self.now);
+        if action != LinkAction::Get {
+            self.require(&group, Who::Managers, "end the link")?;
+            links.clear();
+        }
+        if action != LinkAction::Remove {
+            self.require(&group, group.permissions.invite, "invite users")?;
+            if let Some(link) = links.first().filter(|link| link.expires > self.now.plus(LINK_MARGIN)) {
+                return Ok(Some(link.clone()));
+            }
+            links.insert(0, Link { code: code.into(), expires: self.now.plus(LINK_TIME) });
+        }
+        let (key, value) = (super::key_of(key, LINK), (!links.is_empty()).then(|| encode(&links)));
+        self.set_after(key, value, group.begin)?;
+        Ok(links.into_iter().next())
+    }
+}

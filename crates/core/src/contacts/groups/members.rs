@@ -1,0 +1,286 @@
+//! What members have in a group, and how they leave it.
+
+use super::{CREATED, Group, MemberEditing, Role, Who, key_of, lists};
+use crate::{
+    contacts::{
+        Plan, Why,
+        plan::{ids, record},
+        texts,
+    },
+    log::{FactKey, FactValue, GroupKey, Hint, MemberSetting, Table},
+    model::{Timestamp, UserKey},
+    read::{self, View, records},
+    replica::{Refused, Request},
+    store::Result as StoreResult,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::Arc,
+};
+
+/// Longest nickname and remark, and longest `extra`, in characters.
+const MAX_NICKNAME: usize = 64;
+const MAX_EXTRA: usize = 128;
+/// Maximum number of members whom a user follows in a group.
+const MAX_FOLLOWED: usize = 200;
+
+/// What a user keeps after leaving a group.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct Keep {
+    /// The user's mute.
+    pub mute: bool,
+    /// The exemption from the group's mute.
+    pub exemption: bool,
+    /// The members whom the user follows.
+    pub follows: bool,
+}
+
+impl Keep {
+    /// For the changes of clients, which must not lift a mute.
+    pub const MUTE: Self = Self { mute: true, exemption: false, follows: false };
+}
+
+/// What the other members see of a member.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct MemberDetails {
+    /// Shown instead of the user's name. Can be empty.
+    pub nickname: Arc<str>,
+    /// A text for the app.
+    pub extra: Arc<str>,
+    /// The [term](crate::log::Changes::term) of the membership to which they belong.
+    pub term: Timestamp,
+}
+
+impl MemberDetails {
+    /// The key of a member's record.
+    #[must_use]
+    pub fn key(group: &GroupKey, user: &UserKey) -> FactKey {
+        record(Table::GROUP_MEMBERS, user, group.key.id())
+    }
+
+    /// The details of a member.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, group: &GroupKey, user: &UserKey) -> StoreResult<Self> {
+        let Some(details) = records::get::<Self>(view, Table::GROUP_MEMBERS, user, group.key.id())? else {
+            return Ok(Self::default());
+        };
+        let term = view.store.member(group.conversation(), user.id())?.term();
+        Ok(if details.term == term { details } else { Self::default() })
+    }
+
+    /// Checks the texts.
+    ///
+    /// # Errors
+    /// If one is too long.
+    pub fn check(&self) -> Result<(), Refused> {
+        texts::line("nickname", &self.nickname, MAX_NICKNAME, Why::GroupTextTooLong)?;
+        texts::text("extra", &self.extra, MAX_EXTRA, Why::GroupTextTooLong)
+    }
+}
+
+fn follows_key(group: &GroupKey, user: &UserKey) -> FactKey {
+    record(Table::GROUP_FOLLOWS, user, group.key.id())
+}
+
+/// The members whose messages notify a user in spite of do-not-disturb, and since when.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn follows(
+    view: View<'_>,
+    group: &GroupKey,
+    user: &UserKey,
+) -> StoreResult<BTreeMap<Arc<str>, Timestamp>> {
+    match view.store.fact(&follows_key(group, user))? {
+        Some(fact) if fact.at >= read::dismissed(view, group)? => {
+            Ok(records::value(&fact).unwrap_or_default())
+        }
+        _ => Ok(BTreeMap::new()),
+    }
+}
+
+pub(super) fn owner_stays() -> Refused {
+    Why::OwnerStays.because("the owner cannot leave or be removed. Transfer or dismiss the group")
+}
+
+#[expect(
+    clippy::missing_errors_doc,
+    reason = "every change fails if a rule refuses it, or the store cannot be read"
+)]
+impl Plan<'_> {
+    /// Lets members leave. Other users are ignored.
+    pub fn leave(&mut self, key: &GroupKey, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
+        if let Some(by) = self.by
+            && self.is_stranded(key, by)?
+        {
+            self.exit(key, by);
+            return Ok(());
+        }
+        let group = self.open_group(key)?;
+        self.role(&group)?;
+        let members = self.removable(&group, users, Role::Owner)?;
+        self.expel(&group, &members, keep, false)
+    }
+
+    /// Removes members. Other users are ignored.
+    pub fn remove_members(&mut self, key: &GroupKey, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
+        let group = self.open_group(key)?;
+        let role = self.require(&group, group.permissions.remove, "remove members")?;
+        let members = self.removable(&group, users, role)?;
+        self.expel(&group, &members, keep, true)
+    }
+
+    /// Removes a user from all hosted groups. Those that the user owns pass to a successor.
+    pub fn leave_all(&mut self, user: &UserKey, keep: Keep) -> Result<(), Refused> {
+        for (key, _) in lists::of_user(self.view, user)? {
+            let group = Group::require(self.view, &key)?;
+            self.expel(&group, std::slice::from_ref(user), keep, true)?;
+        }
+        Ok(())
+    }
+
+    /// Whether a user has joined a hosted group while another node dismissed it.
+    fn is_stranded(&self, key: &GroupKey, user: &UserKey) -> StoreResult<bool> {
+        Ok(self.view.store.fact(&key_of(key, CREATED))?.is_some()
+            && Group::read(self.view, key)?.is_none()
+            && read::group_name(self.view, key)?.is_none()
+            && self.view.store.member(key.conversation(), user.id())?.is_member())
+    }
+
+    /// The members among `users`. Fails if somebody with the role `by` cannot remove one of them.
+    fn removable(&self, group: &Group, users: &[UserKey], by: Role) -> Result<Vec<UserKey>, Refused> {
+        let mut members = Vec::new();
+        for user in BTreeSet::from_iter(users) {
+            match group.role(self.view, user.id())? {
+                Some(Role::Owner) => return Err(owner_stays()),
+                Some(Role::Manager) if by != Role::Owner => {
+                    return Err(Why::NotAllowed.because("only the owner can remove a manager"));
+                }
+                Some(Role::Manager | Role::Member) => members.push(user.clone()),
+                None => {}
+            }
+        }
+        Ok(members)
+    }
+
+    pub(super) fn expel(
+        &mut self,
+        group: &Group,
+        users: &[UserKey],
+        keep: Keep,
+        is_removal: bool,
+    ) -> Result<(), Refused> {
+        if users.is_empty() {
+            return Ok(());
+        }
+        let key = &group.key;
+        // The notice comes first, so that these users get it.
+        match is_removal {
+            true => self.notice(key, "Kicked", &json!({ "targetUserIds": ids(users) })),
+            false => self.notice(key, "Quit", &json!({})),
+        }
+        for user in users {
+            self.exit(key, user);
+            let setting = |which| FactKey::Member(which, key.clone(), user.id().into());
+            let facts = [
+                (keep.mute, setting(MemberSetting::Muted)),
+                (keep.exemption, setting(MemberSetting::MuteExempt)),
+                (keep.follows, follows_key(key, user)),
+                (false, MemberDetails::key(key, user)),
+            ];
+            facts.into_iter().filter(|(is_kept, _)| !is_kept).try_for_each(|(_, fact)| self.remove(fact))?;
+        }
+        self.group_event(if is_removal { "group.removed" } else { "group.left" }, group, ids(users));
+        Ok(())
+    }
+
+    fn exit(&mut self, key: &GroupKey, user: &UserKey) {
+        let leave = Request::Member { kind: key.kind, group: key.key.id().into(), joined: false };
+        self.decision.requests.push((user.clone(), leave));
+        self.hint_members(key);
+    }
+
+    /// Changes the details of a member, as far as they are given.
+    pub fn edit_member(
+        &mut self,
+        key: &GroupKey,
+        user: &UserKey,
+        nickname: Option<&str>,
+        extra: Option<&str>,
+    ) -> Result<(), Refused> {
+        let group = self.open_group(key)?;
+        let own = self.role(&group)?;
+        let role = group.require_member(self.view, user.id())?;
+        let may_edit = match group.permissions.member_edit {
+            _ if self.by.is_none_or(|by| by == user) => true,
+            MemberEditing::Managers => Who::Managers.admits(own) && role < own,
+            MemberEditing::Owner => own == Role::Owner,
+            MemberEditing::Oneself => false,
+        };
+        if !may_edit {
+            return Err(Why::NotAllowed.because("the user's role may not change this member"));
+        }
+        let known = MemberDetails::read(self.view, key, user)?;
+        let details = MemberDetails {
+            nickname: nickname.map_or_else(|| known.nickname.clone(), |text| text.trim().into()),
+            extra: extra.map_or_else(|| known.extra.clone(), Arc::from),
+            term: self.view.store.member(key.conversation(), user.id())?.term(),
+        };
+        details.check()?;
+        if (&details.nickname, &details.extra) == (&known.nickname, &known.extra) {
+            return Ok(());
+        }
+        self.check_unmuted_in(&group)?;
+        self.put(MemberDetails::key(key, user), &details)?;
+        self.hint_members(key);
+        self.group_event("group.member_changed", &group, ids([user]));
+        Ok(())
+    }
+
+    /// Sets a member's own name for a group. An empty text removes it.
+    pub fn set_group_remark(&mut self, key: &GroupKey, user: &UserKey, remark: &str) -> Result<(), Refused> {
+        texts::line("the remark", remark, MAX_NICKNAME, Why::GroupTextTooLong)?;
+        let group = Group::require(self.view, key)?;
+        let fact = FactKey::Member(MemberSetting::Remark, key.clone(), user.id().into());
+        self.hint(user, Hint::Group(key.key.id().into()));
+        if remark.is_empty() {
+            return self.remove(fact);
+        }
+        group.require_member(self.view, user.id())?;
+        self.set_after(fact, Some(FactValue::Text(remark.into())), group.begin)
+    }
+
+    /// Lets a member follow other members, or stop following them.
+    pub fn follow(
+        &mut self,
+        key: &GroupKey,
+        user: &UserKey,
+        others: &[UserKey],
+        on: bool,
+    ) -> Result<(), Refused> {
+        let group = Group::require(self.view, key)?;
+        group.require_member(self.view, user.id())?;
+        let mut followed = follows(self.view, key, user)?;
+        for other in others {
+            if on {
+                group.require_member(self.view, other.id())?;
+                followed.entry(other.id().into()).or_insert(self.now);
+            } else {
+                followed.remove(other.id());
+            }
+        }
+        if on && followed.len() > MAX_FOLLOWED {
+            return Err(Why::TooMany.because(format!("a user can follow {MAX_FOLLOWED} members of a group")));
+        }
+        self.hint(user, Hint::Group(key.key.id().into()));
+        if followed.is_empty() {
+            self.remove(follows_key(key, user))
+        } else {
+            self.put(follows_key(key, user), &followed)
+        }
+    }
+}

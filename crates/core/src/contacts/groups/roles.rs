@@ -1,0 +1,117 @@
+//! Appoints the owner and the managers.
+
+use super::{Group, Keep, MANAGER, OWNER, Role, Who, named};
+use crate::{
+    account::Account,
+    contacts::{
+        Plan, Why,
+        plan::{encode, ids},
+    },
+    log::{GroupKey, Hint},
+    model::UserKey,
+    refused::Refused,
+};
+use serde_json::json;
+use std::collections::BTreeSet;
+
+/// Maximum number of managers.
+pub(super) const MAX_MANAGERS: usize = crate::small_in_tests(10, 2);
+
+#[expect(
+    clippy::missing_errors_doc,
+    reason = "every change fails if a rule refuses it, or the store cannot be read"
+)]
+impl Plan<'_> {
+    /// Makes a member the owner. With `leaving`, the previous owner leaves. Otherwise, he or she becomes an ordinary member.
+    pub fn transfer(&mut self, key: &GroupKey, user: &UserKey, leaving: Option<Keep>) -> Result<(), Refused> {
+        let group = self.open_group(key)?;
+        self.role(&group)?;
+        if group.require_member(self.view, user.id())? == Role::Owner {
+            let is_own = leaving.is_some() && self.by == Some(user);
+            return if is_own { Err(super::members::owner_stays()) } else { Ok(()) };
+        }
+        self.require(&group, Who::Owner, "transfer the group")?;
+        if Account::read(self.view, user)?.is_gone() {
+            return Err(Why::NoUser.because(format!("{} is removed or deactivated", user.id())));
+        }
+        // The record of a successor can be up to one microsecond later than the stored one.
+        let floor = group.records.get(OWNER).map_or(group.begin, |fact| fact.at).plus(1);
+        self.set_after(
+            super::key_of(key, OWNER),
+            Some(encode(&self.appointment(&group, user.id())?)),
+            floor,
+        )?;
+        self.hint_members(key);
+        let previous = group.owner.as_ref().and_then(|id| user.sibling(id).ok());
+        for user in previous.iter().chain([user]) {
+            self.end_appointment(&group, user)?;
+        }
+        self.notice(key, "Transfer", &json!({ "targetUserIds": [user.id()] }));
+        self.group_event("group.transferred", &group, ids([user]));
+        match previous.zip(leaving) {
+            Some((previous, keep)) => self.expel(&group, &[previous], keep, false),
+            None => Ok(()),
+        }
+    }
+
+    /// Appoints managers. Returns those of `users` who are not members, which is an error for a client, and the number of managers.
+    pub fn add_managers(
+        &mut self,
+        key: &GroupKey,
+        users: &[UserKey],
+    ) -> Result<(Vec<UserKey>, usize), Refused> {
+        let group = self.open_group(key)?;
+        self.require(&group, Who::Owner, "appoint managers")?;
+        let (mut new, mut strangers) = (Vec::new(), Vec::new());
+        for user in BTreeSet::from_iter(users) {
+            match group.role(self.view, user.id())? {
+                Some(Role::Member) => new.push(user),
+                Some(Role::Manager) => {}
+                Some(Role::Owner) => return Err(Why::OwnerAsManager.because("the owner cannot be a manager")),
+                None if self.by.is_some() => group.require_member(self.view, user.id()).map(drop)?,
+                None => strangers.push(user.clone()),
+            }
+        }
+        let count = group.managers.len() + new.len();
+        if new.is_empty() {
+            return Ok((strangers, count));
+        }
+        if count > MAX_MANAGERS {
+            return Err(Why::TooMany.because(format!("a group can have {MAX_MANAGERS} managers")));
+        }
+        for user in &new {
+            self.set_in(
+                &group,
+                &named(MANAGER, user.id()),
+                Some(encode(&self.appointment(&group, user.id())?)),
+            )?;
+            self.hint(user, Hint::Requests);
+        }
+        self.notice(key, "SetManager", &json!({ "targetUserIds": ids(new.clone()) }));
+        self.group_event("group.managers_added", &group, ids(new));
+        Ok((strangers, count))
+    }
+
+    /// Makes managers ordinary members. Other users are ignored.
+    pub fn remove_managers(&mut self, key: &GroupKey, users: &[UserKey]) -> Result<(), Refused> {
+        let group = self.open_group(key)?;
+        self.require(&group, Who::Owner, "remove managers")?;
+        let managers: BTreeSet<_> =
+            users.iter().filter(|user| group.role_of_member(user.id()) == Role::Manager).collect();
+        if managers.is_empty() {
+            return Ok(());
+        }
+        for user in &managers {
+            self.end_appointment(&group, user)?;
+        }
+        self.notice(key, "RemoveManager", &json!({ "targetUserIds": ids(managers.clone()) }));
+        self.group_event("group.managers_removed", &group, ids(managers));
+        Ok(())
+    }
+
+    fn end_appointment(&mut self, group: &Group, user: &UserKey) -> Result<(), Refused> {
+        self.hint(user, Hint::Requests);
+        let name = named(MANAGER, user.id());
+        if group.records.contains_key(&*name) { self.set_in(group, &name, None) } else { Ok(()) }
+    }
+}

@@ -1,0 +1,186 @@
+//! Collects the writes of one change.
+//!
+//! A node can stop after any write, so each change orders them such that every prefix is a valid state.
+
+use super::{LEVEL, Rules, Why};
+use crate::{
+    account::Account,
+    discussion::Requests,
+    log::{Audience, FactKey, FactValue, GroupKey, Hint, Table},
+    model::{MessageId, Timestamp, UserKey},
+    read::{self, View, permissions},
+    replica::{Outgoing, Refused, Request},
+    store::Space,
+};
+use serde::Serialize;
+use serde_json::{Value, json};
+use std::{collections::BTreeSet, sync::Arc, time::Duration};
+
+/// What the app's back end is told. It contains no texts.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Event {
+    /// Such as `friend.added`.
+    pub name: &'static str,
+    /// The id of the group, if it concerns one.
+    pub group: Option<Arc<str>>,
+    /// The ids of the users whom it concerns.
+    pub users: Vec<Arc<str>>,
+}
+
+/// What a node has to do for a change, in the order of the fields.
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct Decision {
+    /// Requests that write nothing. If one is refused, so is the change.
+    pub checks: Requests,
+    /// The writes.
+    pub requests: Requests,
+    /// A group to dismiss.
+    pub dismissed: Option<GroupKey>,
+    /// The writes of hints. The change holds even if they are refused.
+    pub hints: Requests,
+    /// The events.
+    pub events: Vec<Event>,
+}
+
+/// One change. Its methods read the state before the change, and do not see each other's writes.
+pub struct Plan<'a> {
+    pub(super) view: View<'a>,
+    pub(super) rules: &'a Rules,
+    /// The user who makes the change. `None`: the back end or an operator, to whom roles, blocks and mutes do not apply.
+    pub(super) by: Option<&'a UserKey>,
+    pub(super) now: Timestamp,
+    /// The id of the next notice.
+    notice: MessageId,
+    hints: BTreeSet<(Audience, Hint)>,
+    pub(super) decision: Decision,
+}
+
+/// The key of a record.
+pub(super) fn record(table: Table, owner: &UserKey, name: &str) -> FactKey {
+    FactKey::Record(table, owner.clone(), name.into())
+}
+
+/// The value of a record.
+pub(super) fn encode(value: &impl Serialize) -> FactValue {
+    FactValue::Text(json!(value).to_string().into())
+}
+
+/// The ids of users.
+pub(super) fn ids<'a>(users: impl IntoIterator<Item = &'a UserKey>) -> Vec<Arc<str>> {
+    users.into_iter().map(|user| user.id().into()).collect()
+}
+
+impl<'a> Plan<'a> {
+    /// A change by the user `by`, or by the back end. `notice` is a new id for a message.
+    #[must_use]
+    pub fn new(
+        view: View<'a>,
+        rules: &'a Rules,
+        by: Option<&'a UserKey>,
+        now: Timestamp,
+        notice: MessageId,
+    ) -> Self {
+        Self { view, rules, by, now, notice, hints: BTreeSet::new(), decision: Decision::default() }
+    }
+
+    /// Ends the change.
+    ///
+    /// # Errors
+    /// If the store is full and the change adds something. It would accept only the removals among the writes.
+    pub fn finish(mut self) -> Result<Decision, Refused> {
+        let is_removal = |(_, request): &(_, Request)| {
+            matches!(request, Request::Set { value: None, .. } | Request::Member { joined: false, .. })
+        };
+        if self.is_full() && !self.decision.requests.iter().all(is_removal) {
+            return Err(Refused::Busy(Duration::from_millis(500)));
+        }
+        if !self.decision.requests.is_empty() {
+            let level = Request::Level { level: LEVEL, without: Vec::new() };
+            self.decision.checks.push((UserKey::of_cluster(), level));
+        }
+        for (audience, hint) in &self.hints {
+            let (key, value) = hint.fact(audience);
+            let request = Request::Set { key, value: Some(value), replaces: Timestamp::ZERO };
+            self.decision.hints.push((UserKey::of_cluster(), request));
+        }
+        Ok(self.decision)
+    }
+
+    pub(super) fn is_full(&self) -> bool {
+        self.view.store.space() != Space::Free
+    }
+
+    /// Sets a fact, with a time after `floor`.
+    pub(super) fn set_after(
+        &mut self,
+        key: FactKey,
+        value: Option<FactValue>,
+        floor: Timestamp,
+    ) -> Result<(), Refused> {
+        let replaces = self.view.store.fact(&key)?.map_or(floor, |known| known.at.max(floor));
+        self.decision.requests.push((key.user().clone(), Request::Set { key, value, replaces }));
+        Ok(())
+    }
+
+    /// Sets a record.
+    pub(super) fn put(&mut self, key: FactKey, value: &impl Serialize) -> Result<(), Refused> {
+        self.set_after(key, Some(encode(value)), Timestamp::ZERO)
+    }
+
+    /// Removes a fact, if it has a value.
+    pub(super) fn remove(&mut self, key: FactKey) -> Result<(), Refused> {
+        if self.view.store.fact(&key)?.is_some_and(|known| known.value.is_some()) {
+            self.set_after(key, None, Timestamp::ZERO)?;
+        }
+        Ok(())
+    }
+
+    /// Writes a record with the time just after `after`. Every ordinary write since then replaces it, even one that this node lacks.
+    pub(super) fn revise(&mut self, key: FactKey, value: &impl Serialize, after: Timestamp) {
+        self.decision.requests.push((key.user().clone(), Request::Revise(key, encode(value), after)));
+    }
+
+    pub(super) fn hint(&mut self, user: &UserKey, hint: Hint) {
+        self.hints.insert((Audience::User(user.clone()), hint));
+    }
+
+    /// Tells the members of a group to read it again.
+    pub fn hint_members(&mut self, group: &GroupKey) {
+        self.hints.insert((Audience::Members(group.key.clone()), Hint::Group(group.key.id().into())));
+    }
+
+    pub(super) fn event(&mut self, name: &'static str, group: Option<&str>, users: Vec<Arc<str>>) {
+        self.decision.events.push(Event { name, group: group.map(Arc::from), users });
+    }
+
+    /// Tells a group what a user has done. Back ends send their own notices.
+    pub(super) fn notice(&mut self, group: &GroupKey, operation: &str, data: &Value) {
+        let Some(by) = self.by.filter(|_| !self.is_full()) else { return };
+        let content = json!({ "operation": operation, "operatorUserId": by.id(), "data": data });
+        let message = Outgoing::notice(self.notice, group, "RC:GrpNtf", &content);
+        self.decision.requests.push((by.clone(), Request::Send(message)));
+        // Histories are sorted by the milliseconds of the ids.
+        self.notice = self.notice.with_time(self.notice.time().plus(1_000));
+    }
+
+    /// Fails if the change is a user's, and that user is muted in private conversations or in all groups.
+    pub(super) fn check_unmuted(&self) -> Result<(), Refused> {
+        match self.by {
+            Some(by) if permissions::is_muted_widely(self.view, by, self.now)? => {
+                Err(Refused::Muted { group: "all conversations".into() })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Fails if the change is a user's, and names somebody who is not an active user. Anybody can invent ids, and records stay forever.
+    pub(super) fn check_known(&self, user: &UserKey) -> Result<(), Refused> {
+        if self.by.is_some()
+            && (read::profile(self.view, user)?.registered.is_none()
+                || Account::read(self.view, user)?.is_gone())
+        {
+            return Err(Why::NoUser.because(format!("there is no user {}", user.id())));
+        }
+        Ok(())
+    }
+}

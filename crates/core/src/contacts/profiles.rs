@@ -1,0 +1,337 @@
+//! What users say about themselves besides name and picture, and who sees it.
+
+use super::{
+    Adding, Attributes, Plan, Rules, Visibility, Why,
+    plan::{ids, record},
+    texts,
+};
+use crate::{
+    log::{FactKey, FactValue, Table},
+    model::{Timestamp, UserKey},
+    read::{View, friends, permissions, records},
+    refused::Refused,
+    store::Result as StoreResult,
+};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+use sha2::{Digest as _, Sha256};
+use std::{collections::BTreeMap, sync::Arc};
+
+/// The names of a user's records.
+const DETAILS: &str = "details";
+const VISIBILITY: &str = "visibility";
+const ADDING: &str = "adding";
+
+/// A field of a profile.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum Field {
+    /// A unique name by which others find the user.
+    Handle,
+    /// In any format.
+    Birthday,
+    /// Where the user lives.
+    Location,
+    /// It is not verified.
+    Email,
+    /// 0 unknown, 1 male, 2 female.
+    Gender,
+    /// A number that only the app interprets.
+    Role,
+    /// A number that only the app interprets.
+    Level,
+}
+
+enum Limit {
+    Characters(usize),
+    Number(u64),
+}
+
+impl Field {
+    /// All fields.
+    pub const ALL: [Self; 7] =
+        [Self::Handle, Self::Birthday, Self::Location, Self::Email, Self::Gender, Self::Role, Self::Level];
+
+    const fn row(self) -> (&'static str, Limit) {
+        match self {
+            Self::Handle => ("handle", Limit::Characters(32)),
+            Self::Birthday => ("birthday", Limit::Characters(32)),
+            Self::Location => ("location", Limit::Characters(32)),
+            Self::Email => ("email", Limit::Characters(128)),
+            Self::Gender => ("gender", Limit::Number(2)),
+            Self::Role => ("role", Limit::Number(100)),
+            Self::Level => ("level", Limit::Number(100)),
+        }
+    }
+
+    /// Its name in the client protocol.
+    #[must_use]
+    pub const fn name(self) -> &'static str {
+        self.row().0
+    }
+
+    /// Its name in the server API.
+    #[must_use]
+    pub const fn vendor_name(self) -> &'static str {
+        if matches!(self, Self::Handle) { "uniqueId" } else { self.name() }
+    }
+
+    /// A stored value as a JSON text or number.
+    #[must_use]
+    pub fn json(self, value: &str) -> Value {
+        match self.row().1 {
+            Limit::Characters(_) => value.into(),
+            Limit::Number(_) => value.parse::<u64>().unwrap_or_default().into(),
+        }
+    }
+
+    fn check(self, value: &str) -> Result<(), Refused> {
+        let name = self.vendor_name();
+        match (self.row().1, value.parse::<i64>()) {
+            _ if value.is_empty() => Ok(()),
+            _ if self == Self::Handle
+                && !value.bytes().all(|b| b.is_ascii_alphanumeric() || b"-_".contains(&b)) =>
+            {
+                Err(Refused::Invalid(format!("{name} must consist of letters, digits, - and _")))
+            }
+            (Limit::Characters(max), _) => texts::line(name, value, max, Why::TooLong),
+            (Limit::Number(_), Err(_)) => {
+                Err(Why::NotNumber.because(format!("{name} is not a whole number")))
+            }
+            (Limit::Number(max), Ok(number)) if u64::try_from(number).is_ok_and(|number| number <= max) => {
+                Ok(())
+            }
+            (Limit::Number(max), Ok(_)) => Err(Why::OutOfRange.because(format!("{name} must be 0 to {max}"))),
+        }
+    }
+}
+
+/// A profile, or a change of one, in which an empty value removes its key.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Details {
+    /// The fields that are set. Numbers are texts here.
+    pub fields: BTreeMap<Field, Arc<str>>,
+    /// The app's custom keys.
+    pub attributes: Attributes,
+}
+
+impl Details {
+    /// The profile of a user, whoever reads it.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, user: &UserKey) -> StoreResult<Self> {
+        let mut details: Self = records::get(view, Table::PROFILES, user, DETAILS)?.unwrap_or_default();
+        // Both sides of a partition can have given a handle away. The later one holds.
+        if let Some(handle) = details.handle()
+            && claimant(view, user.app(), handle)?.as_ref() != Some(user)
+        {
+            details.fields.remove(&Field::Handle);
+        }
+        Ok(details)
+    }
+
+    /// The profile of `user`, if `reader` may see it.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn visible(
+        view: View<'_>,
+        rules: &Rules,
+        user: &UserKey,
+        reader: &UserKey,
+    ) -> StoreResult<Option<Self>> {
+        let is_visible = match Choices::read(view, user)?.visibility.unwrap_or(rules.visibility) {
+            _ if user == reader => true,
+            _ if permissions::has_blocked(view, user, reader.id())? => false,
+            Visibility::Nobody => false,
+            Visibility::Friends => friends::are_friends(view, user, reader)?,
+            Visibility::Everybody => true,
+        };
+        is_visible.then(|| Self::read(view, user)).transpose()
+    }
+
+    /// The handle, if there is one.
+    #[must_use]
+    pub fn handle(&self) -> Option<&Arc<str>> {
+        self.fields.get(&Field::Handle)
+    }
+
+    /// Whether nothing is set.
+    #[must_use]
+    pub fn is_empty(&self) -> bool {
+        self.fields.is_empty() && self.attributes.is_empty()
+    }
+
+    /// All fields by their names in the client protocol, and `attributes`.
+    #[must_use]
+    pub fn json(&self) -> Value {
+        let value = |field: Field| field.json(self.fields.get(&field).map_or("", |value| value));
+        let mut all: Value = Field::ALL.into_iter().map(|field| (field.name(), value(field))).collect();
+        all["attributes"] = serde_json::json!(self.attributes);
+        all
+    }
+
+    /// Checks the values of a change.
+    ///
+    /// # Errors
+    /// If one is invalid, or the app has not declared a custom key.
+    pub fn check(&self, rules: &Rules) -> Result<(), Refused> {
+        self.fields.iter().try_for_each(|(field, value)| field.check(value))?;
+        texts::attributes(
+            &self.attributes,
+            ("profile_keys", &rules.profile_keys),
+            (Why::UnknownKey, Why::TooLong),
+        )
+    }
+
+    /// The key of a user's profile.
+    #[must_use]
+    pub fn key(user: &UserKey) -> FactKey {
+        record(Table::PROFILES, user, DETAILS)
+    }
+}
+
+/// A user's choices. `None`: the app's setting applies.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct Choices {
+    /// Who sees the profile.
+    pub visibility: Option<Visibility>,
+    /// Who can add the user.
+    pub adding: Option<Adding>,
+}
+
+impl Choices {
+    /// The choices of a user.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, user: &UserKey) -> StoreResult<Self> {
+        Ok(Self {
+            visibility: records::get(view, Table::PROFILES, user, VISIBILITY)?,
+            adding: records::get(view, Table::PROFILES, user, ADDING)?,
+        })
+    }
+}
+
+/// When a user's name, picture or profile has last changed. `None` if the user has none of them, and is not registered.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn changed(view: View<'_>, user: &UserKey) -> StoreResult<Option<Timestamp>> {
+    let mut keys =
+        [FactKey::Name, FactKey::Portrait, FactKey::Registered].map(|key| key(user.clone())).to_vec();
+    keys.push(Details::key(user));
+    let facts: Vec<_> = view.store.facts_of(&keys)?.into_iter().flatten().collect();
+    let exists = facts.iter().any(|fact| fact.value.is_some());
+    Ok(facts.iter().map(|fact| fact.at).max().filter(|_| exists))
+}
+
+/// The key of the record that names the user of a handle. It has a hash, because keys outlast an erasure.
+#[must_use]
+pub fn handle_key(app: &str, handle: &str) -> FactKey {
+    let digest = Sha256::digest(handle.to_ascii_lowercase());
+    let name = format!("{:032x}", u128::from_be_bytes(std::array::from_fn(|i| digest[i])));
+    record(Table::HANDLES, &UserKey::of_app(app), &name)
+}
+
+fn claimant(view: View<'_>, app: &str, handle: &str) -> StoreResult<Option<UserKey>> {
+    let id = view.store.fact(&handle_key(app, handle))?.as_ref().and_then(records::value::<String>);
+    Ok(id.and_then(|id| UserKey::new(app, &id).ok()))
+}
+
+/// The user with this handle, ignoring case.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn by_handle(view: View<'_>, app: &str, handle: &str) -> StoreResult<Option<UserKey>> {
+    let Some(user) = claimant(view, app, handle)? else { return Ok(None) };
+    let details = Details::read(view, &user)?;
+    Ok(details.handle().is_some_and(|own| own.eq_ignore_ascii_case(handle)).then_some(user))
+}
+
+#[expect(
+    clippy::missing_errors_doc,
+    reason = "every change fails if a rule refuses it, or the store cannot be read"
+)]
+impl Plan<'_> {
+    /// Changes the given parts of a profile.
+    pub fn edit_profile(&mut self, user: &UserKey, change: &Details) -> Result<(), Refused> {
+        change.check(self.rules)?;
+        let known = Details::read(self.view, user)?;
+        let mut new = known.clone();
+        texts::merge(&mut new.fields, &change.fields);
+        texts::merge(&mut new.attributes, &change.attributes);
+        if new == known {
+            return Ok(());
+        }
+        if change.fields.values().chain(change.attributes.values()).any(|value| !value.is_empty()) {
+            self.check_unmuted()?;
+        }
+        // Claims are never removed: one counts only while its user's profile has the handle.
+        if let Some(handle) = new.handle() {
+            match by_handle(self.view, user.app(), handle)? {
+                Some(holder) if holder == *user => {}
+                Some(_) => return Err(Refused::Invalid("uniqueId belongs to another user".into())),
+                None => self.put(handle_key(user.app(), handle), &user.id())?,
+            }
+        }
+        match new.is_empty() {
+            true => self.remove(Details::key(user))?,
+            false => self.put(Details::key(user), &new)?,
+        }
+        self.profile_changed(user);
+        Ok(())
+    }
+
+    /// Sets a user's name and picture, as far as they are given. An empty text removes one.
+    pub fn set_name(
+        &mut self,
+        user: &UserKey,
+        name: Option<&str>,
+        portrait: Option<&str>,
+    ) -> Result<(), Refused> {
+        for (key, text) in [(FactKey::Name(user.clone()), name), (FactKey::Portrait(user.clone()), portrait)]
+        {
+            let known = self.view.store.fact(&key)?;
+            let known = known.as_ref().and_then(|fact| fact.text()).map_or("", |text| text);
+            if let Some(text) = text.filter(|text| *text != known) {
+                self.set_after(
+                    key,
+                    (!text.is_empty()).then(|| FactValue::Text(text.into())),
+                    Timestamp::ZERO,
+                )?;
+                self.profile_changed(user);
+            }
+        }
+        Ok(())
+    }
+
+    /// Removes a user's name, picture and profile.
+    pub fn clear_profile(&mut self, user: &UserKey) -> Result<(), Refused> {
+        if !Details::read(self.view, user)?.is_empty() {
+            self.remove(Details::key(user))?;
+            self.profile_changed(user);
+        }
+        self.set_name(user, Some(""), Some(""))
+    }
+
+    /// Chooses who sees a user's profile.
+    pub fn set_visibility(&mut self, user: &UserKey, choice: Option<Visibility>) -> Result<(), Refused> {
+        let value = choice.map(|choice| super::plan::encode(&choice));
+        self.set_after(record(Table::PROFILES, user, VISIBILITY), value, Timestamp::ZERO)
+    }
+
+    /// Chooses who can add a user.
+    pub fn set_adding(&mut self, user: &UserKey, choice: Option<Adding>) -> Result<(), Refused> {
+        let value = choice.map(|choice| super::plan::encode(&choice));
+        self.set_after(record(Table::PROFILES, user, ADDING), value, Timestamp::ZERO)
+    }
+
+    fn profile_changed(&mut self, user: &UserKey) {
+        let users = ids([user]);
+        if self.decision.events.last().is_none_or(|last| last.users != users) {
+            self.event("profile.changed", None, users);
+        }
+    }
+}

@@ -1,0 +1,97 @@
+//! Answers to requests.
+
+use super::{Request, State};
+use crate::{
+    contacts::{Plan, Why, groups::Group, paging, plan::ids},
+    model::UserKey,
+    refused::Refused,
+};
+
+fn no_request() -> Refused {
+    Why::NoRequest.because("there is no such request, or it has expired")
+}
+
+impl Request {
+    /// The users and the group that an answer to the request with this id can change.
+    #[must_use]
+    pub fn concerned(app: &str, id: &str) -> Vec<UserKey> {
+        let subject = paging::key_of(id).and_then(|position| super::Subject::parse(app, &position));
+        subject.map(|(of, _)| vec![of.group.map_or(of.from, |group| group.key), of.user]).unwrap_or_default()
+    }
+}
+
+impl Plan<'_> {
+    /// Answers a request as the user `by`, and returns its new state. The same answer can be given again.
+    ///
+    /// # Errors
+    /// If the user cannot answer it, somebody has decided otherwise, a limit is reached, or the store cannot be read.
+    pub fn answer(&mut self, by: &UserKey, id: &str, accepts: bool) -> Result<State, Refused> {
+        let position = paging::key_of(id).ok_or_else(no_request)?;
+        let request = Request::at(self.view, by.app(), &position)?.ok_or_else(no_request)?;
+        let group = match &request.subject.group {
+            Some(key) => Some(self.open_group(key).map_err(|why| match why {
+                Refused::Rule(..) => no_request(),
+                why => why,
+            })?),
+            None => None,
+        };
+        let state = request.state(self.view, group.as_ref(), self.now)?;
+        let is_asked = request.subject.user == *by && request.subject.from != *by;
+        let approves = group.as_ref().is_some_and(|group| group.approvers().any(|id| **id == *by.id()));
+        let has_same_result = match state {
+            State::Consent if is_asked => return self.consent(&request, group.as_ref(), accepts),
+            State::Approval | State::Refused if is_asked => return Err(no_request()),
+            State::Approval => {
+                let group = group.filter(|_| approves).ok_or_else(no_request)?;
+                return self.approve(&request, &group, accepts);
+            }
+            State::Expired => return Err(no_request()),
+            _ if !is_asked && !approves => return Err(no_request()),
+            State::Declined if is_asked => !accepts,
+            State::Refused => !accepts,
+            State::Consent | State::Declined | State::Accepted => accepts,
+        };
+        if has_same_result {
+            Ok(state)
+        } else {
+            Err(Why::Decided.because("the request was answered otherwise"))
+        }
+    }
+
+    fn consent(&mut self, request: &Request, group: Option<&Group>, accepts: bool) -> Result<State, Refused> {
+        let (from, user) = (&request.subject.from, &request.subject.user);
+        match (group, accepts) {
+            (None, true) => self.add_friend(from, user)?,
+            (Some(group), true) => {
+                self.admit(group, std::slice::from_ref(user))?;
+                self.decide(request, State::Accepted);
+            }
+            (None, false) => {
+                self.decide(request, State::Declined);
+                self.event("friend.declined", None, ids([from, user]));
+            }
+            (Some(_), false) => {
+                self.decide(request, State::Declined);
+                self.event("group.refused", request.subject.group_id(), ids([user]));
+            }
+        }
+        Ok(if accepts { State::Accepted } else { State::Declined })
+    }
+
+    fn approve(&mut self, request: &Request, group: &Group, accepts: bool) -> Result<State, Refused> {
+        let subject = &request.subject;
+        let state = if !accepts {
+            self.event("group.refused", subject.group_id(), ids([&subject.user]));
+            State::Refused
+        } else if subject.from != subject.user && group.permissions.consent {
+            self.list_for_user(subject, request.stored.made)?;
+            State::Consent
+        } else {
+            self.admit(group, std::slice::from_ref(&subject.user))?;
+            State::Accepted
+        };
+        self.decide(request, state);
+        self.hint_approvers(group);
+        Ok(state)
+    }
+}

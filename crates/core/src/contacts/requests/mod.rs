@@ -1,0 +1,311 @@
+//! Requests: to be a friend, to join a group, and invitations to a group.
+//!
+//! A request is one record of its sender, which a new request with the same subject replaces. A decision rewrites the record with a
+//! time that is later only by the rank of the new [`State`]. Of concurrent decisions, all nodes therefore keep the highest.
+
+mod answers;
+mod lists;
+
+pub(super) use lists::is_invited;
+pub use lists::{Listed, received, sent};
+
+use super::{
+    Plan, SEPARATOR, Why,
+    groups::Group,
+    paging,
+    plan::{ids, record},
+    texts,
+};
+use crate::{
+    account::Account,
+    log::{FactKey, GroupKey, Hint, Table},
+    model::{Kind, Timestamp, UserId, UserKey},
+    read::{View, friends, permissions, records},
+    refused::Refused,
+    store::Result as StoreResult,
+};
+use serde::{Deserialize, Serialize};
+use std::sync::Arc;
+
+const DAY: u64 = 86_400_000_000;
+/// How long a request can be answered, and how long it is listed, in microseconds.
+const OPEN: u64 = 7 * DAY;
+const LISTED: u64 = 30 * DAY;
+/// Maximum number of requests that a user sends in a day.
+const MAX_DAILY: usize = crate::small_in_tests(500, 12);
+/// Maximum number of invitations from one user to another that are younger than [`OPEN`], and were not accepted.
+const MAX_INVITATIONS: usize = crate::small_in_tests(10, 2);
+/// Longest text, in characters.
+const MAX_TEXT: usize = 128;
+
+/// The state of a request. It only rises.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "snake_case")]
+pub enum State {
+    /// It waits for the owner or a manager.
+    Approval,
+    /// The owner or a manager has refused it.
+    Refused,
+    /// It waits for the user who is asked.
+    Consent,
+    /// That user has declined it.
+    Declined,
+    /// The users have become friends, or the user has joined.
+    Accepted,
+    /// It can no longer be answered. Readers derive this state.
+    Expired,
+}
+
+impl State {
+    /// Whether it waits for an answer.
+    #[must_use]
+    pub const fn is_open(self) -> bool {
+        matches!(self, Self::Approval | Self::Consent)
+    }
+}
+
+/// What a request is about.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Subject {
+    /// The sender.
+    pub from: UserKey,
+    /// Who would become a friend or a member.
+    pub user: UserKey,
+    /// The group. `None` for a friend request.
+    pub group: Option<GroupKey>,
+}
+
+impl Subject {
+    pub(super) fn friend(from: &UserKey, user: &UserKey) -> Self {
+        Self { from: from.clone(), user: user.clone(), group: None }
+    }
+
+    pub(super) fn member(from: &UserKey, user: &UserKey, group: &GroupKey) -> Self {
+        Self { group: Some(group.clone()), ..Self::friend(from, user) }
+    }
+
+    /// `friend`, `join` or `invitation`.
+    #[must_use]
+    pub fn kind(&self) -> &'static str {
+        match self.group {
+            None => "friend",
+            Some(_) if self.from == self.user => "join",
+            Some(_) => "invitation",
+        }
+    }
+
+    fn group_id(&self) -> Option<&str> {
+        self.group.as_ref().map(|group| group.key.id())
+    }
+
+    fn name(&self) -> String {
+        format!("{}{SEPARATOR}{}", self.user.id(), self.group_id().unwrap_or_default())
+    }
+
+    fn key(&self) -> FactKey {
+        record(Table::REQUESTS, &self.from, &self.name())
+    }
+
+    /// The sort key in lists of the request that was made at this time.
+    fn position(&self, made: Timestamp) -> String {
+        paging::newest_first(made, &format!("{}{SEPARATOR}{}", self.from.id(), self.name()))
+    }
+
+    /// The reverse of [`Self::position`].
+    fn parse(app: &str, position: &str) -> Option<(Self, Timestamp)> {
+        let parts: Vec<_> = position.split(SEPARATOR).collect();
+        let [time, from, user, group] = parts[..] else { return None };
+        let key = |id| UserKey::new(app, id).ok();
+        let group = if group.is_empty() { None } else { Some(GroupKey::new(Kind::Group, key(group)?)) };
+        Some((
+            Self { from: key(from)?, user: key(user)?, group },
+            Timestamp(!u64::from_str_radix(time, 16).ok()?),
+        ))
+    }
+}
+
+/// The value of a request's record.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Stored {
+    /// When it was made.
+    pub made: Timestamp,
+    /// The sender's text.
+    pub text: Arc<str>,
+    /// What was decided.
+    pub state: State,
+    /// Who has last decided.
+    pub by: Option<Arc<str>>,
+    /// For a group: when it was created, and when the user last left it. The request ends if one of them changes.
+    basis: (Timestamp, Timestamp),
+}
+
+/// A request.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Request {
+    /// What it is about.
+    pub subject: Subject,
+    /// Its record.
+    pub stored: Stored,
+    /// The time of the record.
+    at: Timestamp,
+}
+
+fn basis(view: View<'_>, group: Option<&Group>, user: &UserKey) -> StoreResult<(Timestamp, Timestamp)> {
+    let Some(group) = group else { return Ok(Default::default()) };
+    Ok((group.created.time, view.store.member(group.key.conversation(), user.id())?.term()))
+}
+
+pub(super) fn check_text(text: &str) -> Result<(), Refused> {
+    texts::text("the text of the request", text, MAX_TEXT, Why::TooLong)
+}
+
+impl Request {
+    /// The latest request with a subject.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn read(view: View<'_>, subject: &Subject) -> StoreResult<Option<Self>> {
+        let Some(fact) = view.store.fact(&subject.key())? else { return Ok(None) };
+        let erased = view
+            .store
+            .erasure(UserId::of(&subject.user))?
+            .max(view.store.erasure(UserId::of(&subject.from))?);
+        let stored = records::value(&fact).filter(|_| Some(fact.at) > erased);
+        Ok(stored.map(|stored| Self { subject: subject.clone(), stored, at: fact.at }))
+    }
+
+    /// The request at a position in the lists, unless it was replaced.
+    fn at(view: View<'_>, app: &str, position: &str) -> StoreResult<Option<Self>> {
+        let Some((subject, made)) = Subject::parse(app, position) else { return Ok(None) };
+        Ok(Self::read(view, &subject)?.filter(|request| request.stored.made == made))
+    }
+
+    /// Its id for clients.
+    #[must_use]
+    pub fn id(&self) -> String {
+        paging::token(&self.subject.position(self.stored.made))
+    }
+
+    /// Its state at the time `now`. `group` is its group, if that exists.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn state(&self, view: View<'_>, group: Option<&Group>, now: Timestamp) -> StoreResult<State> {
+        let (Subject { from, user, .. }, stored) = (&self.subject, &self.stored);
+        if !stored.state.is_open() {
+            return Ok(stored.state);
+        }
+        let is_fulfilled = match group {
+            Some(group) => group.role(view, user.id())?.is_some(),
+            None => self.subject.group.is_none() && friends::are_friends(view, from, user)?,
+        };
+        if is_fulfilled {
+            return Ok(State::Accepted);
+        }
+        let is_viable = now.since(stored.made) < OPEN
+            && self.subject.group.is_some() == group.is_some()
+            && basis(view, group, user)? == stored.basis
+            && !Account::read(view, from)?.is_gone()
+            && !Account::read(view, user)?.is_gone()
+            && !permissions::has_blocked(view, user, from.id())?
+            && !permissions::has_blocked(view, from, user.id())?;
+        let is_authorised = match group.filter(|_| from != user) {
+            Some(group) => {
+                let is_approved = stored.state == State::Approval || stored.by.is_some();
+                let role = group.role(view, from.id())?.filter(|role| group.permissions.invite.admits(*role));
+                role.is_some_and(|role| is_approved || !group.needs_approval(role))
+            }
+            None => true,
+        };
+        Ok(if is_viable && is_authorised { stored.state } else { State::Expired })
+    }
+}
+
+impl Plan<'_> {
+    /// The request with this subject, if nobody has decided on it finally. It may have expired.
+    pub(super) fn undecided(&self, subject: &Subject) -> StoreResult<Option<Request>> {
+        Ok(Request::read(self.view, subject)?.filter(|request| request.stored.state.is_open()))
+    }
+
+    /// The state of the request with this subject, if it can be answered.
+    pub(super) fn open_request(&self, subject: &Subject) -> StoreResult<Option<State>> {
+        let Some(request) = self.undecided(subject)? else { return Ok(None) };
+        let group = subject.group.as_ref().map(|key| Group::read(self.view, key)).transpose()?.flatten();
+        Ok(Some(request.state(self.view, group.as_ref(), self.now)?).filter(|state| state.is_open()))
+    }
+
+    /// Makes requests of one sender. Those that are open already stay as they are, so that they do not move up in anybody's list.
+    pub(super) fn ask(
+        &mut self,
+        subjects: &[Subject],
+        group: Option<&Group>,
+        state: State,
+        text: &str,
+    ) -> Result<(), Refused> {
+        let mut new = Vec::new();
+        for subject in subjects {
+            if self.open_request(subject)?.is_none_or(|open| open < state) {
+                new.push(subject);
+            }
+        }
+        let Some(first) = new.first() else { return Ok(()) };
+        if lists::count_sent(self.view, &first.from, self.now.minus(DAY), MAX_DAILY)? + new.len() > MAX_DAILY
+        {
+            return Err(Why::TooMany.because(format!("a user can send {MAX_DAILY} requests in 24 hours")));
+        }
+        for subject in &new {
+            self.check_invitations(subject)?;
+            let known = Request::read(self.view, subject)?;
+            // The position has to be new, and the record later than all decisions on the previous request.
+            let made = known.as_ref().map_or(self.now, |known| self.now.max(known.stored.made.plus(1)));
+            let floor = known.map_or(Timestamp::ZERO, |known| known.at.plus(State::Accepted as u64));
+            let stored = Stored {
+                made,
+                text: text.into(),
+                state,
+                by: None,
+                basis: basis(self.view, group, &subject.user)?,
+            };
+            self.list(subject, &stored, group)?;
+            self.set_after(subject.key(), Some(super::plan::encode(&stored)), floor)?;
+        }
+        match group {
+            Some(group) => {
+                self.event("group.requested", Some(group.key.key.id()), ids(new.iter().map(|of| &of.user)));
+            }
+            None => self.event("friend.requested", None, ids([&first.from, &first.user])),
+        }
+        Ok(())
+    }
+
+    fn check_invitations(&self, subject: &Subject) -> Result<(), Refused> {
+        if subject.kind() != "invitation" {
+            return Ok(());
+        }
+        let prefix = format!("{}{SEPARATOR}", subject.user.id());
+        let earlier = records::below::<Stored>(self.view, Table::REQUESTS, &subject.from, &prefix)?;
+        let counts = |of: &&records::Record<Stored>| {
+            of.value.state != State::Accepted
+                && self.now.since(of.value.made) < OPEN
+                && *of.name != subject.name()
+        };
+        if earlier.iter().filter(counts).count() >= MAX_INVITATIONS {
+            let user = subject.user.id();
+            return Err(Why::TooMany.because(format!(
+                "{user} has not accepted {MAX_INVITATIONS} invitations of this user in the last 7 days"
+            )));
+        }
+        Ok(())
+    }
+
+    /// Raises the state of a request.
+    pub(super) fn decide(&mut self, request: &Request, state: State) {
+        let stored = Stored { state, by: self.by.map(|by| by.id().into()), ..request.stored.clone() };
+        let rise = state as u64 - request.stored.state as u64;
+        self.revise(request.subject.key(), &stored, request.at.plus(rise - 1));
+        self.hint(&request.subject.from, Hint::Requests);
+        if request.stored.state == State::Consent || state == State::Consent {
+            self.hint(&request.subject.user, Hint::Requests);
+        }
+    }
+}

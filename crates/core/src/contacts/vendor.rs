@@ -1,0 +1,152 @@
+//! Profiles and settings of groups in RongCloud's JSON, which the server API and imports share.
+
+use super::{
+    Attributes, Why,
+    groups::{Edit, Group, Joining, MemberEditing, PermissionsEdit, TextField, Who},
+    profiles::{Details, Field},
+};
+use crate::{model::json, refused::Refused};
+use serde_json::{Map, Value};
+use std::sync::Arc;
+
+/// The values of permissions, at the positions of their numbers.
+const JOINING: [Joining; 4] = [Joining::Owner, Joining::Open, Joining::Managers, Joining::Closed];
+const WHO: [Who; 3] = [Who::Owner, Who::Managers, Who::Members];
+const CONSENT: [bool; 2] = [false, true];
+const MEMBER_EDITING: [MemberEditing; 3] =
+    [MemberEditing::Managers, MemberEditing::Owner, MemberEditing::Oneself];
+
+/// The keys of `groupProfile`.
+const TEXTS: [(&str, TextField); 3] = [
+    ("introduction", TextField::Introduction),
+    ("announcement", TextField::Announcement),
+    ("portraitUrl", TextField::Portrait),
+];
+
+/// The members of the JSON object in the parameter `name`, as texts. `null` is an empty text.
+///
+/// # Errors
+/// If it is neither empty nor an object of texts, numbers and booleans.
+pub fn members(name: &str, text: &str) -> Result<Attributes, Refused> {
+    let invalid = || Refused::Invalid(format!("{name} must be a JSON object of texts and numbers"));
+    // PHP encodes an empty map as an empty list.
+    if matches!(text.trim(), "" | "[]" | "null") {
+        return Ok(Attributes::new());
+    }
+    let Ok(Value::Object(object)) = json::parse(text) else { return Err(invalid()) };
+    let member = |(key, value): (String, Value)| match value {
+        Value::String(text) => Ok((key.into(), text.into())),
+        Value::Null => Ok((key.into(), "".into())),
+        Value::Number(_) | Value::Bool(_) => Ok((key.into(), value.to_string().into())),
+        Value::Array(_) | Value::Object(_) => Err(invalid()),
+    };
+    object.into_iter().map(member).collect()
+}
+
+/// Custom attributes as a JSON text.
+#[must_use]
+pub fn attributes_text(attributes: &Attributes) -> String {
+    serde_json::json!(attributes).to_string()
+}
+
+/// Takes `name` and `portraitUri` out of the members of `userProfile`. `limits` are theirs, in characters.
+///
+/// # Errors
+/// If one is too long.
+pub fn take_name(fields: &mut Attributes, limits: [usize; 2]) -> Result<[Option<Arc<str>>; 2], Refused> {
+    let keys = ["name", "portraitUri"];
+    for (key, max) in keys.into_iter().zip(limits) {
+        fields.get(key).map_or(Ok(()), |text| super::texts::line(key, text, max, Why::TooLong))?;
+    }
+    Ok(keys.map(|key| fields.remove(key)))
+}
+
+/// The change that `userProfile` and `userExtProfile` describe, after [`take_name`].
+///
+/// # Errors
+/// If a field is unknown.
+pub fn details(fields: Attributes, attributes: Attributes) -> Result<Details, Refused> {
+    let known = |(name, value): (Arc<str>, _)| {
+        let field = Field::ALL.into_iter().find(|field| *field.vendor_name() == *name);
+        let all = "name, portraitUri, uniqueId, birthday, location, email, gender, role and level";
+        Ok((
+            field.ok_or_else(|| Why::UnknownField.because(format!("userProfile can only have {all}")))?,
+            value,
+        ))
+    };
+    Ok(Details { fields: fields.into_iter().map(known).collect::<Result<_, Refused>>()?, attributes })
+}
+
+/// `userProfile`, with the keys that are set.
+#[must_use]
+pub fn profile_text(name: &str, portrait: &str, details: &Details) -> String {
+    let texts = [("name", name), ("portraitUri", portrait)].into_iter().filter(|(_, text)| !text.is_empty());
+    let fields = details.fields.iter().map(|(field, value)| (field.vendor_name(), field.json(value)));
+    texts.map(|(key, text)| (key, Value::from(text))).chain(fields).collect::<Value>().to_string()
+}
+
+/// The change that `groupProfile`, `groupExtProfile` and `permissions` describe.
+///
+/// # Errors
+/// If one is not an object, or has an unknown key or number.
+pub fn group_edit(profile: &str, attributes: &str, permissions: &str) -> Result<Edit, Refused> {
+    let mut edit = Edit { attributes: members("groupExtProfile", attributes)?, ..Edit::default() };
+    for (key, text) in members("groupProfile", profile)? {
+        let unknown = || {
+            Refused::Invalid("groupProfile can only have introduction, announcement and portraitUrl".into())
+        };
+        let (_, field) = TEXTS.iter().find(|(name, _)| **name == *key).ok_or_else(unknown)?;
+        edit.texts.insert(*field, text);
+    }
+    let mut given = members("permissions", permissions)?;
+    edit.permissions = PermissionsEdit {
+        join: take(&mut given, "joinPerm", &JOINING)?,
+        remove: take(&mut given, "removePerm", &WHO)?,
+        invite: take(&mut given, "memInvitePerm", &WHO)?,
+        edit: take(&mut given, "profilePerm", &WHO)?,
+        consent: take(&mut given, "invitePerm", &CONSENT)?,
+        member_edit: take(&mut given, "memProfilePerm", &MEMBER_EDITING)?,
+    };
+    if !given.is_empty() {
+        let all = "joinPerm, removePerm, memInvitePerm, profilePerm, invitePerm and memProfilePerm";
+        return Err(Refused::Invalid(format!("permissions can only have {all}")));
+    }
+    Ok(edit)
+}
+
+fn take<T: Copy>(given: &mut Attributes, key: &str, values: &[T]) -> Result<Option<T>, Refused> {
+    let Some(text) = given.remove(key).filter(|text| !text.is_empty()) else { return Ok(None) };
+    let value = text.parse::<usize>().ok().and_then(|number| values.get(number).copied());
+    value
+        .map(Some)
+        .ok_or_else(|| Refused::Invalid(format!("permissions.{key} must be 0 to {}", values.len() - 1)))
+}
+
+fn number<T: PartialEq>(values: &[T], value: &T) -> Option<usize> {
+    values.iter().position(|known| known == value)
+}
+
+/// `groupProfile`, `groupExtProfile` and `permissions` of a group, each as a JSON text.
+#[must_use]
+pub fn group_texts(group: &Group) -> [(&'static str, String); 3] {
+    let texts = TEXTS.map(|(key, field)| (key.to_owned(), group.text(field).text));
+    let profile: Map<_, _> = texts
+        .into_iter()
+        .filter(|(_, text)| !text.is_empty())
+        .map(|(key, text)| (key, Value::from(&*text)))
+        .collect();
+    let of = &group.permissions;
+    let permissions = serde_json::json!({
+        "joinPerm": number(&JOINING, &of.join),
+        "removePerm": number(&WHO, &of.remove),
+        "memInvitePerm": number(&WHO, &of.invite),
+        "profilePerm": number(&WHO, &of.edit),
+        "invitePerm": number(&CONSENT, &of.consent),
+        "memProfilePerm": number(&MEMBER_EDITING, &of.member_edit),
+    });
+    [
+        ("groupProfile", Value::from(profile).to_string()),
+        ("groupExtProfile", attributes_text(&group.attributes())),
+        ("permissions", permissions.to_string()),
+    ]
+}

@@ -1,0 +1,61 @@
+//! Hints tell connected devices to read something again.
+//!
+//! A hint is a record that follows the facts of its change, so each node stores the change before it tells its sessions.
+
+use super::{Fact, FactKey, FactValue, Table};
+use crate::model::UserKey;
+use std::sync::Arc;
+
+/// What has changed.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Hint {
+    /// The user's friends, or their remarks.
+    Contacts,
+    /// The requests that the user has sent or can answer.
+    Requests,
+    /// The hosted group with this id.
+    Group(Arc<str>),
+}
+
+/// Who gets a hint.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Audience {
+    /// The devices of this user.
+    User(UserKey),
+    /// The members of this group, and those who have just left it.
+    Members(UserKey),
+}
+
+impl Hint {
+    /// Its name in frames.
+    #[must_use]
+    pub const fn word(&self) -> &'static str {
+        match self {
+            Self::Contacts => "contacts",
+            Self::Requests => "requests",
+            Self::Group(_) => "group",
+        }
+    }
+
+    pub(crate) fn fact(&self, audience: &Audience) -> (FactKey, FactValue) {
+        let (owner, name) = match audience {
+            Audience::User(user) => (user, self.word()),
+            Audience::Members(group) => (group, "members"),
+        };
+        let group = if let Self::Group(id) = self { id.clone() } else { Arc::default() };
+        (FactKey::Record(Table::HINTS, owner.clone(), name.into()), FactValue::Text(group))
+    }
+
+    /// The hint in a record of [`Table::HINTS`]. `None` if it is one of a later version.
+    #[must_use]
+    pub fn of(owner: &UserKey, name: &str, fact: &Fact) -> Option<(Audience, Self)> {
+        let hint = match name {
+            "contacts" => Self::Contacts,
+            "requests" => Self::Requests,
+            "group" => Self::Group(fact.text()?.clone()),
+            "members" => return Some((Audience::Members(owner.clone()), Self::Group(owner.id().into()))),
+            _ => return None,
+        };
+        Some((Audience::User(owner.clone()), hint))
+    }
+}

@@ -1,0 +1,146 @@
+//! Two nodes change the same group or request before either hears of the other.
+
+use super::{
+    Edit, FactKey, FactValue, GroupKey, Keep, Kind, Plan, Refused, State, UserKey, World, account, friends,
+};
+use std::slice;
+
+/// A cluster in which ann owns a group with bo, cy and di.
+struct Story {
+    world: World,
+    group: GroupKey,
+}
+
+fn user(id: &str) -> UserKey {
+    UserKey::new("app", id).unwrap()
+}
+
+impl Story {
+    fn new() -> Self {
+        let has_own_stores =
+            |world: &World| world.nodes.iter().all(|node| !node.shares_store && node.ahead == 0);
+        let mut world = (0..).map(|seed| World::new(seed, None)).find(has_own_stores).unwrap();
+        world.settle().unwrap();
+        for id in ["ann", "bo", "cy", "di", "ed"] {
+            world.set(0, FactKey::Registered(user(id)), Some(FactValue::Time(world.now)));
+        }
+        let mut story = Self { world, group: GroupKey::new(Kind::Group, user("club")) };
+        let edit = Edit { name: Some("Club".into()), ..Edit::default() };
+        story.on(0, "", |plan, group| {
+            plan.create_group(group, &user("ann"), &["bo", "cy", "di"].map(user), &edit)
+        });
+        story.heal();
+        story
+    }
+
+    /// A change by the user `by`, or by the back end, that the node stores but does not send yet.
+    fn on<T>(
+        &mut self,
+        node: usize,
+        by: &str,
+        change: impl FnOnce(&mut Plan<'_>, &GroupKey) -> Result<T, Refused>,
+    ) {
+        self.world.now = self.world.now.plus(1_000);
+        let by = (!by.is_empty()).then(|| user(by));
+        self.world.change(node, by.as_ref(), |plan| change(plan, &self.group)).unwrap();
+        while let Some(written) = self.world.finish_write(node) {
+            self.world.feed(node, [written]);
+        }
+    }
+
+    fn heal(&mut self) {
+        self.world.settle().unwrap();
+    }
+
+    /// The owner and then the managers, on which all nodes agree.
+    fn roles(&mut self) -> Vec<String> {
+        self.heal();
+        let groups: Vec<_> =
+            (0..self.world.nodes.len()).map(|node| self.world.hosted(node, &self.group).unwrap()).collect();
+        assert!(groups.iter().all(|group| *group == groups[0]), "{groups:?}");
+        groups[0].owner.iter().chain(&groups[0].managers).map(ToString::to_string).collect()
+    }
+
+    /// The id and state of the newest request that a user has received.
+    fn request(&mut self, to: &str) -> (String, State) {
+        self.heal();
+        let all: Vec<_> =
+            (0..self.world.nodes.len()).map(|node| self.world.received(node, &user(to)).remove(0)).collect();
+        assert!(all.iter().all(|listed| *listed == all[0]), "{all:?}");
+        (all[0].request.id(), all[0].request.stored.state)
+    }
+}
+
+#[test]
+fn of_two_transfers_the_later_one_holds() {
+    let mut story = Story::new();
+    story.on(0, "ann", |plan, group| plan.transfer(group, &user("bo"), None));
+    story.on(1, "ann", |plan, group| plan.transfer(group, &user("cy"), None));
+    assert_eq!(story.roles(), ["cy"]);
+}
+
+#[test]
+fn a_new_owner_who_has_left_elsewhere_has_a_successor_and_does_not_return_as_owner() {
+    let mut story = Story::new();
+    story.on(0, "ann", |plan, group| plan.add_managers(group, &[user("di")]));
+    story.heal();
+    story.on(1, "bo", |plan, group| plan.leave(group, &[user("bo")], Keep::MUTE));
+    story.on(0, "ann", |plan, group| plan.transfer(group, &user("bo"), Some(Keep::MUTE)));
+    assert_eq!(story.roles(), ["di"]);
+    story.on(0, "", |plan, group| plan.invite(group, &[user("bo")]));
+    assert_eq!(story.roles(), ["di"]);
+}
+
+#[test]
+fn managers_whom_either_side_has_removed_are_gone() {
+    let mut story = Story::new();
+    story.on(0, "ann", |plan, group| plan.add_managers(group, &["bo", "cy", "di"].map(user)[..2]));
+    assert_eq!(story.roles(), ["ann", "bo", "cy"]);
+    story.on(0, "ann", |plan, group| plan.remove_managers(group, &[user("bo")]));
+    story.on(1, "ann", |plan, group| plan.remove_members(group, &[user("cy")], Keep::MUTE));
+    story.on(1, "ann", |plan, group| plan.invite(group, &[user("cy")]));
+    assert_eq!(story.roles(), ["ann"]);
+}
+
+#[test]
+fn a_successor_keeps_the_group_after_a_change_but_a_concurrent_transfer_wins() {
+    for (transfers, expected) in [(false, ["bo", "di"]), (true, ["cy", "di"])] {
+        let mut story = Story::new();
+        if transfers {
+            story.on(1, "ann", |plan, group| plan.transfer(group, &user("cy"), None));
+        }
+        story.world.set(0, account::removal(&user("ann")), Some(FactValue::Text("true".into())));
+        story.on(0, "", |_, _| Ok(()));
+        story.on(0, "bo", |plan, group| plan.add_managers(group, &[user("di")]));
+        assert_eq!(story.roles(), expected);
+    }
+}
+
+#[test]
+fn an_acceptance_wins_over_an_earlier_and_a_later_refusal() {
+    for accepts_first in [true, false] {
+        let (mut story, ann, ed) = (Story::new(), user("ann"), user("ed"));
+        story.on(0, "ed", |plan, group| plan.join(group, &ed, "", "hello"));
+        let (id, _) = story.request("ann");
+        story.on(0, "ann", |plan, _| plan.answer(&ann, &id, accepts_first));
+        story.on(1, "ann", |plan, _| plan.answer(&ann, &id, !accepts_first));
+        assert_eq!(story.request("ann"), (id, State::Accepted));
+        let group = story.world.hosted(1, &story.group).unwrap();
+        assert!(story.world.view(1, |view| group.role(view, "ed").unwrap().is_some()));
+    }
+}
+
+#[test]
+fn a_note_about_a_friend_does_not_undo_the_end_of_the_friendship() {
+    let (mut story, ann, bo) = (Story::new(), user("ann"), user("bo"));
+    story.on(0, "", |plan, _| plan.add_friend(&ann, &bo));
+    story.heal();
+    story.on(0, "bo", |plan, _| plan.remove_friends(&bo, slice::from_ref(&ann)));
+    story.on(1, "ann", |plan, _| {
+        plan.edit_friend(&ann, &bo, Some("Bob"), &[("old".into(), "".into())].into())
+    });
+    story.heal();
+    for (node, user) in [(0, &ann), (0, &bo), (1, &ann), (1, &bo)] {
+        assert_eq!(story.world.view(node, |view| friends::all(view, user).unwrap()), []);
+    }
+}

@@ -1,0 +1,171 @@
+//! The registered users of an app in the order of their pinyin.
+//!
+//! The store has no such index. The first request therefore reads all names. The sorted list stays in memory while it is used, and
+//! later requests read only the users who have changed.
+
+use super::pinyin::{self, Search};
+use hongyan_core::{
+    contacts::paging::{self, Page, Wanted},
+    log::{Fact, FactKey},
+    model::UserKey,
+    read::{self, View},
+    store::StoreError,
+};
+use hongyan_hub::{Change, Changes, Hub};
+use parking_lot::Mutex;
+use std::{
+    collections::{HashMap, HashSet},
+    sync::Arc,
+    time::{Duration, Instant},
+};
+
+/// Users who are read at a time.
+const ROWS: usize = 5_000;
+/// Maximum number of users whom a search examines for one page.
+const MAX_SEARCHED: usize = 50_000;
+/// How long a list that is not used is kept, at least.
+const KEEP: Duration = Duration::from_secs(300);
+
+/// A user in a list that is sorted by pinyin.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) struct Entry {
+    /// The sort key of the shown name, and the id, which makes it unique.
+    pub key: Box<str>,
+    pub name: Arc<str>,
+    pub user: UserKey,
+}
+
+impl Entry {
+    /// An entry that is sorted by the first of `remark`, `name` and the id that is not empty.
+    pub(super) fn new(user: UserKey, name: Arc<str>, remark: &str) -> Self {
+        let shown =
+            [remark, &name].into_iter().find(|text| !text.trim().is_empty()).unwrap_or_else(|| user.id());
+        Self { key: format!("{}\t{}", pinyin::sort_key(shown), user.id()).into(), name, user }
+    }
+
+    pub(super) fn matches(&self, search: &Search) -> bool {
+        search.is_empty() || search.matches(&self.name) || search.matches(self.user.id())
+    }
+}
+
+/// All users of an app, sorted.
+pub(super) struct Users(Vec<Entry>);
+
+impl Users {
+    pub(super) const fn len(&self) -> usize {
+        self.0.len()
+    }
+
+    /// A page of the users who match a search.
+    pub(super) fn page(&self, search: &Search, wanted: &Wanted) -> Page<&Entry> {
+        let first =
+            wanted.after.as_deref().map_or(0, |after| self.0.partition_point(|entry| *entry.key <= *after));
+        let (mut rows, mut end) = (Vec::new(), first);
+        for entry in self.0[first..].iter().take(MAX_SEARCHED) {
+            if entry.matches(search) {
+                if rows.len() == wanted.limit {
+                    break;
+                }
+                rows.push(entry);
+            }
+            end += 1;
+        }
+        Page { rows, next: (end < self.0.len()).then(|| paging::token(&self.0[end - 1].key)) }
+    }
+}
+
+struct List {
+    users: Arc<Users>,
+    /// The changes that `users` may lack.
+    changes: Changes,
+}
+
+/// Empty before the first request, and after one that has failed.
+type Slot = Arc<tokio::sync::Mutex<Option<List>>>;
+
+/// The list of each app, and when it was last used.
+#[derive(Default)]
+pub(crate) struct Directories(Mutex<HashMap<Arc<str>, (Instant, Slot)>>);
+
+impl Directories {
+    /// The current list of an app. All its users share the work, so `hub` must not have the quota of one of them.
+    pub(super) async fn users(&self, hub: &Hub, app: &str) -> Result<Arc<Users>, StoreError> {
+        let slot = {
+            let mut all = self.0.lock();
+            let (used, slot) = all.entry(app.into()).or_insert_with(|| (Instant::now(), Slot::default()));
+            *used = Instant::now();
+            slot.clone()
+        };
+        let mut slot = slot.lock().await;
+        let list = match slot.take() {
+            Some(list) => update(hub, app, list).await?,
+            None => load(hub, app).await?,
+        };
+        Ok(slot.insert(list).users.clone())
+    }
+
+    /// Drops the lists that are not used. Never returns.
+    pub(crate) async fn drop_unused(&self) {
+        loop {
+            tokio::time::sleep(KEEP).await;
+            self.0.lock().retain(|_, (used, _)| used.elapsed() < KEEP);
+        }
+    }
+}
+
+/// The names of users, in their order.
+pub(super) fn names(view: View<'_>, users: &[UserKey]) -> Result<Vec<Arc<str>>, StoreError> {
+    let facts = view.store.facts_of(&users.iter().cloned().map(FactKey::Name).collect::<Vec<_>>())?;
+    Ok(facts.iter().map(|fact| fact.as_ref().and_then(Fact::text).cloned().unwrap_or_default()).collect())
+}
+
+fn entries(view: View<'_>, users: Vec<UserKey>) -> Result<Vec<Entry>, StoreError> {
+    let names = names(view, &users)?;
+    Ok(users.into_iter().zip(names).map(|(user, name)| Entry::new(user, name, "")).collect())
+}
+
+async fn load(hub: &Hub, app: &str) -> Result<List, StoreError> {
+    let (changes, mut all) = (hub.names(), Vec::<Entry>::new());
+    loop {
+        let (app, after) =
+            (app.to_owned(), all.last().map(|last| last.user.id().to_owned()).unwrap_or_default());
+        let page = hub.read(move |view| entries(view, read::users(view, &app, &after, ROWS)?)).await?;
+        let is_last = page.len() < ROWS;
+        all.extend(page);
+        if is_last {
+            break;
+        }
+    }
+    let sorted = hub.read(move |_| {
+        all.sort_unstable();
+        Ok(Arc::new(Users(all)))
+    });
+    Ok(List { users: sorted.await?, changes })
+}
+
+async fn update(hub: &Hub, app: &str, List { users, mut changes }: List) -> Result<List, StoreError> {
+    let mut changed = HashSet::new();
+    while let Some(change) = changes.try_next() {
+        match change {
+            Change::Record(user, _) => changed.extend((user.app() == app).then_some(user)),
+            Change::Unknown => return load(hub, app).await,
+        }
+    }
+    if changed.is_empty() {
+        return Ok(List { users, changes });
+    }
+    let updated = hub.read(move |view| {
+        let mut all = Arc::try_unwrap(users).map_or_else(|shared| shared.0.clone(), |users| users.0);
+        all.retain(|entry| !changed.contains(&entry.user));
+        let keys: Vec<_> = changed.into_iter().map(FactKey::Registered).collect();
+        let registered = keys
+            .iter()
+            .zip(view.store.facts_of(&keys)?)
+            .filter(|(_, fact)| fact.as_ref().is_some_and(|fact| fact.value.is_some()));
+        all.extend(entries(view, registered.map(|(key, _)| key.user().clone()).collect())?);
+        // This sort is fast for a list that is almost sorted.
+        all.sort();
+        Ok(Arc::new(Users(all)))
+    });
+    Ok(List { users: updated.await?, changes })
+}

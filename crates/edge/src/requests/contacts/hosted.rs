@@ -1,0 +1,274 @@
+//! Hosted groups.
+
+use super::{Asker, Result, listing, message_id};
+use crate::{
+    protocol::{
+        Response,
+        contacts::GroupEdit,
+        errors::{ClientError, Code},
+    },
+    requests::{profile, reads::PAGE_BYTES},
+    session::Session,
+};
+use hongyan_core::{
+    contacts::{
+        Why,
+        groups::{self, Edit, Group, Joining, Keep, LinkAction, MemberDetails, Role, TextField},
+        paging::{self, Page, Wanted},
+        requests::State,
+    },
+    log::{GroupKey, MemberSetting},
+    model::{MessageId, Timestamp, UserKey},
+    read::{self, View},
+    replica::{Answer, Refused},
+};
+use hongyan_interfaces::files::FileId;
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+fn describe(
+    view: View<'_>,
+    group: &Group,
+    me: &UserKey,
+    link: &str,
+    now: Timestamp,
+) -> Result<Value, Refused> {
+    let role = group.role(view, me.id())?;
+    if role.is_none() && !group.is_shown_to(view, me, link, now)? {
+        return Err(Group::unknown());
+    }
+    let mut fields = json!({
+        "target": group.key.key.id(),
+        "name": group.name,
+        "portrait": group.text(TextField::Portrait).text,
+        "introduction": group.text(TextField::Introduction).text,
+        "total": group.size(view)?,
+        "member": role.is_some(),
+        "join": group.permissions.join,
+    });
+    let Some(role) = role else { return Ok(fields) };
+    let (announcement, permissions) = (group.text(TextField::Announcement), &group.permissions);
+    let remark = read::member_setting(view, &group.key, MemberSetting::Remark, me.id())?;
+    let pins =
+        group.pins(view)?.into_iter().map(|pin| json!({ "id": pin.id, "by": pin.by, "at": pin.at.millis() }));
+    let for_members = json!({
+        "owner": group.owner,
+        "managers": group.managers,
+        "announcement": announcement.text,
+        "announcement_by": announcement.by,
+        "announcement_at": announcement.at.millis(),
+        "attributes": group.attributes(),
+        "created": group.created.time.millis(),
+        "permissions": permissions,
+        "role": role,
+        "nickname": MemberDetails::read(view, &group.key, me)?.nickname,
+        "remark": remark.as_ref().and_then(|fact| fact.text()).map_or("", |text| text),
+        "followed": groups::follows(view, &group.key, me)?.into_keys().collect::<Vec<_>>(),
+        "pins": pins.collect::<Vec<_>>(),
+        "can": {
+            "invite": permissions.invite.admits(role),
+            "remove": permissions.remove.admits(role),
+            "edit": permissions.edit.admits(role),
+            "approve": group.approvers().any(|id| **id == *me.id()),
+        },
+    });
+    if let (Some(fields), Value::Object(more)) = (fields.as_object_mut(), for_members) {
+        fields.extend(more);
+    }
+    Ok(fields)
+}
+
+fn member(view: View<'_>, group: &Group, user: &UserKey, joined: Timestamp) -> Result<Value, Refused> {
+    let (profile, details) = (read::profile(view, user)?, MemberDetails::read(view, &group.key, user)?);
+    Ok(json!({
+        "id": user.id(),
+        "name": profile.name,
+        "portrait": profile.portrait,
+        "nickname": details.nickname,
+        "extra": details.extra,
+        "role": group.role_of_member(user.id()),
+        "joined": joined.millis(),
+    }))
+}
+
+fn states(states: Vec<(UserKey, State)>) -> Value {
+    states.into_iter().map(|(user, state)| (user.id().to_owned(), json!(state))).collect()
+}
+
+/// The picture in a change of a group.
+struct Picture {
+    new: Option<FileId>,
+    /// The previous one, and its uploader.
+    old: Option<(FileId, UserKey)>,
+}
+
+impl Asker {
+    /// Converts a change. Checks its picture, and exempts it from `files.retention`.
+    async fn checked(&self, key: &GroupKey, edit: GroupEdit) -> Result<(Edit, Picture)> {
+        let GroupEdit { name, introduction, announcement, mut portrait, attributes, permissions } = edit;
+        let mut picture = Picture { new: None, old: None };
+        if let Some(link) = portrait.take() {
+            let key = key.clone();
+            let known = self.read(move |view, _, _| Ok(Group::read(view, &key)?)).await?;
+            let known = known.map(|group| group.text(TextField::Portrait)).unwrap_or_default();
+            if link.is_empty()
+                || FileId::in_link(&link).is_none_or(|id| FileId::in_link(&known.text) != Some(id))
+            {
+                picture.old = FileId::in_link(&known.text).zip(self.me().sibling(&known.by).ok());
+                picture.new = FileId::in_link(&link);
+                portrait = Some(if link.is_empty() {
+                    link
+                } else {
+                    profile::keep_picture(&self.session, &link).await?
+                });
+            }
+        }
+        let texts = [
+            (TextField::Introduction, introduction),
+            (TextField::Announcement, announcement),
+            (TextField::Portrait, portrait),
+        ];
+        let texts = texts.into_iter().filter_map(|(field, text)| Some((field, text?))).collect();
+        Ok((Edit { name: name.map(|name| name.trim().into()), texts, attributes, permissions }, picture))
+    }
+
+    /// Lets the picture expire that a group does not use: the previous one after a change, and the new one after a refusal.
+    async fn release(&self, picture: Picture, is_changed: bool) -> Result<()> {
+        let unused = if is_changed { picture.old } else { picture.new.map(|id| (id, self.me().clone())) };
+        match unused {
+            Some((id, uploader)) => profile::release_picture(&self.session, id, uploader).await,
+            None => Ok(()),
+        }
+    }
+
+    pub(super) async fn create(
+        &self,
+        id: Option<&str>,
+        name: Arc<str>,
+        users: &[Arc<str>],
+        edit: GroupEdit,
+    ) -> Result {
+        let cid = id.map(|id| message_id("id", id)).transpose()?;
+        let id = cid.map_or_else(|| self.session.hub.new_id(), |cid| MessageId::of(self.me(), cid));
+        let (key, users) = (self.group(&format!("g{id}"))?, self.users(users)?);
+        let (edit, picture) = self.checked(&key, GroupEdit { name: Some(name), ..edit }).await?;
+        let created = self
+            .change(vec![key.key.clone()], move |plan, me| match plan.create_group(&key, me, &users, &edit) {
+                // The client repeats its request, because it has not received the answer.
+                Err(Refused::Rule(Why::GroupExists, _)) => plan.invitation_states(&key, me, &users),
+                states => states,
+            })
+            .await;
+        self.release(picture, created.is_ok()).await?;
+        Ok(json!({ "target": format!("g{id}"), "states": states(created?) }))
+    }
+
+    pub(super) async fn show(&self, target: &str, link: Arc<str>) -> Result {
+        let (key, now) = (self.group(target)?, self.session.hub.now());
+        let group =
+            self.read(move |view, me, _| describe(view, &Group::require(view, &key)?, me, &link, now));
+        Ok(json!({ "group": group.await? }))
+    }
+
+    pub(super) async fn edit(&self, target: &str, edit: GroupEdit) -> Result {
+        let (edit, picture) = self.checked(&self.group(target)?, edit).await?;
+        let changed = self.change_group(target, move |plan, group, _| plan.edit_group(group, &edit)).await;
+        self.release(picture, changed.is_ok()).await?;
+        changed?;
+        self.show(target, Arc::default()).await
+    }
+
+    pub(super) async fn members(&self, target: &str, only: Option<&[Arc<str>]>, wanted: Wanted) -> Result {
+        let (key, only) = (self.group(target)?, only.map(|ids| self.users(ids)).transpose()?);
+        self.read(move |view, me, _| {
+            let group = Group::require(view, &key)?;
+            group.require_member(view, me.id())?;
+            let (mut members, _) = read::members(view, &key, "", usize::MAX)?;
+            let total = members.len();
+            members.retain(|(id, _)| {
+                only.as_ref().is_none_or(|only| only.iter().any(|user| *user.id() == **id))
+            });
+            let sorted = members.into_iter().filter_map(|(id, joined)| {
+                let rank = Role::Owner as u8 - group.role_of_member(&id) as u8;
+                Some((format!("{rank}{}", paging::by_time(joined, &id)), (me.sibling(&id).ok()?, joined)))
+            });
+            let Page { rows, next } = wanted.of(sorted.collect());
+            let rows = rows
+                .iter()
+                .map(|(user, joined)| member(view, &group, user, *joined))
+                .collect::<Result<_, _>>()?;
+            let mut fields = listing("members", Page { rows, next });
+            fields["total"] = total.into();
+            Ok(fields)
+        })
+        .await
+    }
+
+    pub(super) async fn join(&self, target: &str, link: Arc<str>, text: Arc<str>) -> Result {
+        let key = self.group(target)?;
+        Ok(
+            json!({ "state": self.change(vec![key.key.clone()], move |plan, me| plan.join(&key, me, &link, &text)).await? }),
+        )
+    }
+
+    pub(super) async fn invite(&self, target: &str, users: &[Arc<str>]) -> Result {
+        let (key, users) = (self.group(target)?, self.users(users)?);
+        Ok(
+            json!({ "states": states(self.change(vec![key.key.clone()], move |plan, _| plan.invite(&key, &users)).await?) }),
+        )
+    }
+
+    pub(super) async fn leave(&self, target: &str) -> Result {
+        self.change_group(target, |plan, group, me| plan.leave(group, std::slice::from_ref(me), Keep::MUTE))
+            .await
+    }
+
+    pub(super) async fn pins(&self, target: &str, after: Option<&str>) -> Result<Response> {
+        let (key, now) = (self.group(target)?, self.session.hub.now());
+        let after = after.filter(|id| !id.is_empty()).map(|id| message_id("after", id)).transpose()?;
+        let bytes = PAGE_BYTES.min(self.session.edge.config.limits.outbox);
+        let page = self.read(move |view, me, _| {
+            let group = Group::require(view, &key)?;
+            group.require_member(view, me.id())?;
+            Ok(groups::pinned_messages(view, &group, me, (after, bytes), now)?)
+        });
+        Ok(Response::History(page.await?))
+    }
+
+    pub(super) async fn link(&self, target: &str, action: LinkAction) -> Result {
+        let (key, mut secret) = (self.group(target)?, [0_u8; 16]);
+        getrandom::fill(&mut secret).map_err(|error| ClientError::new(Code::Internal, error.to_string()))?;
+        let link = self
+            .change(vec![key.key.clone()], move |plan, _| plan.link(&key, action, &hex::encode(secret)))
+            .await?;
+        Ok(link.map_or_else(
+            || json!({ "link": "", "expires": 0 }),
+            |link| json!({ "link": link.code, "expires": link.expires.millis() }),
+        ))
+    }
+}
+
+/// Handles `group_add` or `group_remove` of the session's user. `None` if the group is not hosted.
+pub(in crate::requests) async fn join_or_leave(
+    session: &Arc<Session>,
+    key: &GroupKey,
+    joins: bool,
+) -> Result<Option<Response>> {
+    let of = key.clone();
+    let Some(group) = session.hub.read(move |view| Group::read(view, &of)).await? else { return Ok(None) };
+    let refused = || {
+        ClientError::new(
+            Code::NotAllowed,
+            "this group has an owner, and users cannot join or leave it in this way",
+        )
+    };
+    let asker = Asker::new(session).ok_or_else(refused)?;
+    if !joins {
+        asker.leave(key.key.id()).await?;
+    } else if group.permissions.join != Joining::Open
+        || asker.join(key.key.id(), Arc::default(), Arc::default()).await?["state"] != "accepted"
+    {
+        return Err(refused());
+    }
+    Ok(Some(Response::Answer(Answer::Done)))
+}

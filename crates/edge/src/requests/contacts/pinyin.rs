@@ -1,0 +1,149 @@
+//! Sorts and searches names by their pinyin.
+
+use hongyan_core::text::fold;
+use pinyin::{ToPinyin as _, ToPinyinMulti as _};
+
+/// Family names whose first character is usually read otherwise. Those of two characters come first.
+const FAMILY_NAMES: [(&str, &str); 24] = [
+    ("尉迟", "yu"),
+    ("长孙", "zhang"),
+    ("万俟", "mo"),
+    ("单于", "chan"),
+    ("曾", "zeng"),
+    ("单", "shan"),
+    ("單", "shan"),
+    ("解", "xie"),
+    ("仇", "qiu"),
+    ("朴", "piao"),
+    ("查", "zha"),
+    ("区", "ou"),
+    ("區", "ou"),
+    ("乐", "yue"),
+    ("樂", "yue"),
+    ("翟", "zhai"),
+    ("缪", "miao"),
+    ("覃", "qin"),
+    ("盖", "ge"),
+    ("种", "chong"),
+    ("秘", "bi"),
+    ("折", "she"),
+    ("繁", "po"),
+    ("召", "shao"),
+];
+/// Sorts the names that begin with no letter after all others.
+const OTHERS: char = '~';
+
+/// The text by which a name is sorted: its syllables, each followed by its character, so that equal family names stay together.
+pub(super) fn sort_key(name: &str) -> String {
+    let name = fold(name.trim());
+    let family =
+        FAMILY_NAMES.iter().find(|(family, _)| name.starts_with(family)).map(|(_, reading)| *reading);
+    let mut key = String::with_capacity(3 * name.len());
+    for (place, character) in name.chars().enumerate() {
+        if let Some(syllable) = family.filter(|_| place == 0).or_else(|| Some(character.to_pinyin()?.plain()))
+        {
+            key.extend(syllable.chars().map(|letter| if letter == 'ü' { 'v' } else { letter }));
+            key.push(' ');
+        }
+        key.push(if character.is_control() { ' ' } else { character });
+    }
+    if !key.starts_with(|first: char| first.is_ascii_lowercase()) {
+        key.insert(0, OTHERS);
+    }
+    key
+}
+
+/// The heading under which a name with this [`sort_key`] is listed: `A` to `Z`, or `#`.
+pub(super) fn letter(key: &str) -> char {
+    key.chars().next().filter(char::is_ascii_lowercase).map_or('#', |letter| letter.to_ascii_uppercase())
+}
+
+/// A text to search for.
+pub(super) struct Search {
+    folded: String,
+    /// Its characters without spaces and apostrophes. At most 127.
+    typed: Vec<char>,
+}
+
+impl Search {
+    pub(super) fn new(text: &str) -> Self {
+        let folded = fold(text.trim());
+        let typed =
+            folded.chars().filter(|c| !matches!(c, ' ' | '\'')).take(u128::BITS as usize - 1).collect();
+        Self { folded, typed }
+    }
+
+    pub(super) const fn is_empty(&self) -> bool {
+        self.folded.is_empty()
+    }
+
+    /// Whether a name contains the text. A Chinese character also matches the beginning of each of its readings.
+    pub(super) fn matches(&self, name: &str) -> bool {
+        let name = fold(name);
+        if name.contains(&self.folded) {
+            return true;
+        }
+        // Bit n: the first n typed characters match the characters of the name that end here.
+        let mut matched = 0_u128;
+        for character in name.chars().filter(|c| *c != ' ') {
+            let mut next = 0;
+            for start in (0..self.typed.len()).filter(|start| (matched | 1) >> start & 1 == 1) {
+                next |= self.lengths(character, start) << start;
+            }
+            if next >> self.typed.len() & 1 == 1 {
+                return true;
+            }
+            matched = next;
+        }
+        false
+    }
+
+    /// Bit n: the n typed characters from `start` on stand for this character.
+    fn lengths(&self, character: char, start: usize) -> u128 {
+        let typed = &self.typed[start..];
+        let mut lengths = u128::from(typed[0] == character) << 1;
+        for reading in character.to_pinyin_multi().into_iter().flatten() {
+            let is_same = |(letter, typed): &(char, &char)| {
+                letter == *typed || *letter == 'ü' && matches!(typed, 'u' | 'v')
+            };
+            let length = reading.plain().chars().zip(typed).take_while(is_same).count();
+            lengths |= (2 << length) - 2;
+        }
+        lengths
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn names_are_sorted_by_syllables_and_family_names_have_their_own_reading() {
+        let expected = [
+            "阿明", "Ann", "Émile", "李四", "林一", "吕布", "单田", "曾毅", "张三", "张五", "章一", "007",
+            "😀",
+        ];
+        let mut names = expected;
+        names.reverse();
+        names.sort_by_key(|name| sort_key(name));
+        assert_eq!(names, expected);
+        assert_eq!(expected.map(|name| letter(&sort_key(name))).iter().collect::<String>(), "AAELLLSZZZZ##");
+    }
+
+    #[test]
+    fn a_name_is_found_by_syllables_initials_and_characters() {
+        let finds = |text, name| Search::new(text).matches(name);
+        for text in ["zhangsan", "ZS", "zhsan", "zhang san", "张s", "三", "sanf", "zsf", "zhangsanfe"] {
+            assert!(finds(text, "张三丰"), "{text}");
+        }
+        for text in ["zf", "hang", "zhangsi", "zsfx", "'"] {
+            assert!(!finds(text, "张三丰"), "{text}");
+        }
+        for (text, name) in
+            [("lvbu", "吕布"), ("lubu", "吕布"), ("zengyi", "曾毅"), ("emile", "Émile"), ("annli", "Ann 李")]
+        {
+            assert!(finds(text, name), "{text}");
+        }
+        assert!(finds(&"z".repeat(64), &"张".repeat(128)));
+    }
+}

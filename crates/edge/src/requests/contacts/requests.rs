@@ -1,0 +1,44 @@
+//! Lists and answers requests.
+
+use super::{Asker, Result, listing};
+use hongyan_core::contacts::{
+    paging::{Page, Wanted},
+    requests::{self, Listed, Request},
+};
+use serde_json::{Value, json};
+use std::sync::Arc;
+
+fn describe(Listed { request, state, group_name, is_answerable }: &Listed) -> Value {
+    let Request { subject, stored, .. } = request;
+    let mut fields = json!({
+        "id": request.id(),
+        "kind": subject.kind(),
+        "from": subject.from.id(),
+        "user": subject.user.id(),
+        "text": stored.text,
+        "state": state,
+        "at": stored.made.millis(),
+        "answerable": is_answerable,
+    });
+    if let Some(group) = &subject.group {
+        fields["target"] = group.key.id().into();
+        fields["name"] = json!(group_name);
+    }
+    if let Some(by) = &stored.by {
+        fields["by"] = json!(by);
+    }
+    fields
+}
+
+impl Asker {
+    pub(super) async fn requests(&self, sent: bool, wanted: Wanted) -> Result {
+        let (list, now) = (if sent { requests::sent } else { requests::received }, self.session.hub.now());
+        let Page { rows, next } = self.read(move |view, me, _| Ok(list(view, me, &wanted, now)?)).await?;
+        Ok(listing("requests", Page { rows: rows.iter().map(describe).collect(), next }))
+    }
+
+    pub(super) async fn answer(&self, id: Arc<str>, accepts: bool) -> Result {
+        let concerned = Request::concerned(self.me().app(), &id);
+        Ok(json!({ "state": self.change(concerned, move |plan, me| plan.answer(me, &id, accepts)).await? }))
+    }
+}

@@ -1,0 +1,158 @@
+//! Carries out changes of profiles, friends and hosted groups. [`hongyan_core::contacts`] decides them.
+
+use super::{Hub, reads::Admission};
+use hongyan_core::{
+    contacts::{Decision, Event, Plan, Rules},
+    discussion::Requests,
+    log::GroupKey,
+    model::{UserId, UserKey},
+    replica::{Refused, Request},
+};
+use parking_lot::Mutex;
+use std::{
+    collections::BTreeSet,
+    sync::{
+        Arc, OnceLock,
+        atomic::{AtomicBool, Ordering},
+    },
+};
+
+/// The number of locks. Users and groups share them by a hash.
+const LOCKS: usize = 1_024;
+/// Requests that are written at a time.
+const BATCH: usize = 2_000;
+
+type Listener = Box<dyn Fn(&Author, &Event) + Send + Sync>;
+
+/// Who makes a change.
+#[derive(Clone, Debug)]
+pub struct Author {
+    /// The key of the app.
+    pub app: Arc<str>,
+    /// The user. `None`: the back end or an operator.
+    pub user: Option<UserKey>,
+    /// The rules of the app.
+    pub rules: Arc<Rules>,
+}
+
+impl Author {
+    /// The back end of an app, or an operator.
+    #[must_use]
+    pub fn back_end(app: &str, rules: Rules) -> Self {
+        Self { app: app.into(), user: None, rules: Arc::new(rules) }
+    }
+}
+
+/// What the handles of a hub and its driver share.
+pub(super) struct Shared {
+    locks: Vec<tokio::sync::Mutex<()>>,
+    listener: OnceLock<Listener>,
+    friends_only: Mutex<BTreeSet<Arc<str>>>,
+    is_friends_only_new: AtomicBool,
+}
+
+impl Shared {
+    pub fn new() -> Self {
+        Self {
+            locks: (0..LOCKS).map(|_| tokio::sync::Mutex::default()).collect(),
+            listener: OnceLock::new(),
+            friends_only: Mutex::default(),
+            is_friends_only_new: AtomicBool::new(false),
+        }
+    }
+
+    /// The apps of [`Hub::set_friends_only`], if they have changed since the last call.
+    pub fn take_friends_only(&self) -> Option<BTreeSet<Arc<str>>> {
+        let is_new = self.is_friends_only_new.load(Ordering::Relaxed)
+            && self.is_friends_only_new.swap(false, Ordering::Acquire);
+        is_new.then(|| self.friends_only.lock().clone())
+    }
+}
+
+impl Hub {
+    /// Decides a change and writes it. Changes of the same users or groups on this node run one at a time.
+    ///
+    /// * `concerned`: the users and groups whose state decides the change, besides its author.
+    ///
+    /// # Errors
+    /// Why it was refused. After [`Refused::Busy`], a part may have been written, and the change can be repeated.
+    pub async fn change_contacts<T: Send + 'static>(
+        &self,
+        author: &Author,
+        concerned: Vec<UserKey>,
+        change: impl FnOnce(&mut Plan<'_>) -> Result<T, Refused> + Send + 'static,
+    ) -> Result<T, Refused> {
+        // A user who has used up the quota must not wait with the lock of a group.
+        let admission = Admission::of(self.quota.as_ref()).await;
+        let _locks = self.lock(author.user.iter().chain(&concerned)).await;
+        let (Author { user, rules, .. }, now, notice) = (author.clone(), self.now(), self.new_id());
+        let decided = self.inner.reads.run_admitted(admission, move |view| {
+            let mut plan = Plan::new(view, &rules, user.as_ref(), now, notice);
+            Ok(change(&mut plan).and_then(|result| Ok((result, plan.finish()?))))
+        });
+        let (result, Decision { checks, requests, dismissed, hints, events }) = decided.await??;
+        self.write(checks).await?;
+        self.write(requests).await?;
+        if let Some(group) = dismissed {
+            Self { quota: None, ..self.clone() }.dismiss(&group).await?;
+        }
+        if let Some(listener) = self.inner.observers.contacts.listener.get() {
+            events.iter().for_each(|event| listener(author, event));
+        }
+        // A full node refuses hints. Devices also read again when they connect.
+        let _ = self.write(hints).await;
+        Ok(result)
+    }
+
+    /// Tells the members of hosted groups to read them again, because the owner or the members have changed in another way.
+    pub async fn hint_groups(&self, groups: Vec<GroupKey>) {
+        let hint = move |plan: &mut Plan<'_>| {
+            groups.iter().for_each(|group| plan.hint_members(group));
+            Ok(())
+        };
+        // Devices also read again when they connect.
+        let _ = self.change_contacts(&Author::back_end("", Rules::default()), vec![], hint).await;
+    }
+
+    /// Waits until no other change concerns these users or groups.
+    async fn lock<'a>(
+        &self,
+        keys: impl IntoIterator<Item = &'a UserKey>,
+    ) -> Vec<tokio::sync::MutexGuard<'_, ()>> {
+        // All callers take their locks in the same order, so none waits for another in a circle.
+        let numbers: BTreeSet<_> =
+            keys.into_iter().map(|key| UserId::of(key).short() as usize % LOCKS).collect();
+        let mut guards = Vec::new();
+        for number in numbers {
+            guards.push(self.inner.observers.contacts.locks[number].lock().await);
+        }
+        guards
+    }
+
+    /// A notice that is refused is no error, because the change holds without it.
+    async fn write(&self, requests: Requests) -> Result<(), Refused> {
+        for requests in requests.chunks(BATCH) {
+            for ((_, request), answer) in requests.iter().zip(self.call_all(requests.to_vec()).await) {
+                if !matches!(request, Request::Send(_)) {
+                    answer?;
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Sets the listener for the events of changes on this node, unless there is one. It must not block.
+    pub fn on_contact_event(&self, listener: impl Fn(&Author, &Event) + Send + Sync + 'static) {
+        self.inner.observers.contacts.listener.get_or_init(|| Box::new(listener));
+    }
+
+    /// Names the apps whose clients can send private messages only to friends. It applies to all later requests.
+    pub fn set_friends_only(&self, apps: BTreeSet<Arc<str>>) {
+        let shared = &self.inner.observers.contacts;
+        let mut known = shared.friends_only.lock();
+        if *known != apps {
+            *known = apps;
+            shared.is_friends_only_new.store(true, Ordering::Release);
+        }
+    }
+}
