@@ -141,6 +141,50 @@ describe('the console', () => {
     await admin.sees('messages.content');
   });
 
+  it('a group gets an owner and a manager, loses its announcement, and is dismissed', async () => {
+    await admin.open('Apps');
+    await admin.page.getByLabel('Contacts and hosted groups', { exact: true }).selectOption('On');
+    await admin.page.getByLabel('Custom fields of profiles').fill('team');
+    await admin.press('Save');
+    await admin.confirm('Change the settings of', 'Save');
+    await demo.server.api('group/create', { groupId: 'club', groupName: 'Club', userId: 'p30' });
+    await demo.server.api('group/join', { groupId: 'club', groupName: 'Club', userId: 'p31' });
+    await admin.open('Groups');
+    await admin.press('Club');
+    await admin.press('Choose an owner');
+    await admin.page.getByLabel('ID of a member').fill('p30');
+    await admin.confirm('Choose an owner for Club (club)', 'Choose an owner');
+    await admin.sees('The owner approves');
+
+    await demo.server.api('entrust/group/profile/update', { groupId: 'club', groupProfile: '{"announcement":"<b>Cheap</b> watches"}' });
+    await demo.server.api('entrust/group/member/set', { groupId: 'club', userId: 'p31', nickname: 'Goose' });
+    await admin.press('Make owner: Person 31 (p31)');
+    await admin.confirm('Make Person 31 (p31) the owner?', 'Make owner');
+    await admin.press('Make manager: Person 30 (p30)');
+    await admin.confirm('Make Person 30 (p30) a manager?', 'Make manager');
+    await admin.page.getByRole('row', { name: /p30 Manager/ }).waitFor();
+    await admin.page.getByRole('row', { name: /p31 Owner Goose/ }).waitFor();
+    await admin.sees('<b>Cheap</b> watches');
+    await admin.inspect('console-hosted-group');
+    await admin.press('Clear texts');
+    await admin.confirm('Clear the texts of Club (club)?', 'Clear texts');
+    await admin.sees('This group has no announcement');
+    await admin.press('Dismiss the group');
+    await admin.confirm('Dismiss Club (club)?', 'Dismiss the group');
+    await admin.page.getByRole('heading', { name: 'Groups' }).waitFor();
+    await admin.open('Audit log');
+    await admin.sees('Clear the texts of a group');
+  });
+
+  it('the page of a user shows the profile and the friends', async () => {
+    await demo.server.api('user/profile/set', { userId: 'p30', userProfile: '{"location":"Rome","gender":2}', userExtProfile: '{"team":"Sales"}' });
+    await demo.server.api('friend/add', { userId: 'p30', targetId: 'p31', optType: '2' });
+    await openUser('Person 30');
+    for (const text of ['Rome', 'Female', 'Sales', 'Friends (1)']) await admin.sees(text);
+    await admin.press('Person 31');
+    await admin.page.getByRole('link', { name: 'Person 30' }).waitFor();
+  });
+
   it('hostile names stay text, also in CSV', async () => {
     const markup = '<img src=x onerror=alert(1)>';
     const csv = await invite([`markup\t${markup}`, '@formula\t=HYPERLINK("x")', `${'w'.repeat(64)}\t\u202eevil`], '3 to invite');

@@ -22,6 +22,7 @@ const OPERATIONS = [
   ['logins.revoke', OWNERS, ({ loginId }) => ({ id: loginId })],
   ['users.list', ANYBODY, ({ app }) => ({ app })],
   ['users.show', ANYBODY, ({ app, user }) => ({ app, user })],
+  ['users.friends', ANYBODY, ({ app, user }) => ({ app, user })],
   ['users.export', MANAGERS, ({ app, user }) => ({ app, user })],
   ['users.invite', MANAGERS, ({ app, user }) => ({ app, users: [{ id: `${user}-new` }] })],
   ['push.test', MANAGERS, ({ app, user }) => ({ app, user })],
@@ -30,7 +31,11 @@ const OPERATIONS = [
   ['groups.add', MANAGERS, ({ app, group, other }) => ({ app, group, users: [other] })],
   ['groups.mute', MANAGERS, ({ app, group, user }) => ({ app, group, user })],
   ['groups.unmute', MANAGERS, ({ app, group }) => ({ app, group })],
+  ['groups.transfer', MANAGERS, ({ app, group, other }) => ({ app, group, user: other })],
+  ['groups.managers', MANAGERS, ({ app, group, user }) => ({ app, group, users: [user], on: true })],
+  ['groups.clear-texts', MANAGERS, ({ app, group }) => ({ app, group })],
   ['groups.remove', MANAGERS, ({ app, group, user }) => ({ app, group, users: [user] })],
+  ['groups.dismiss', MANAGERS, ({ app, group }) => ({ app, group })],
   ['messages.find', ANYBODY, ({ app, message }) => ({ app, id: message.id })],
   ['messages.why', ANYBODY, ({ app, message }) => ({ app, ...message })],
   ['messages.content', MANAGERS, ({ app, message }) => ({ app, ...message })],
@@ -86,6 +91,7 @@ before(async () => {
     'oidc.client_id': 'chat',
     'oidc.client_secret': 'HIDDEN-client-secret',
     'oidc.allow': ['*'],
+    'contacts.enabled': 'on',
   };
   await root.call('apps.set', { app: 'test', settings });
   await soon(async () => assert.equal((await root.call('apps.show', { app: 'test' })).webhooks.length, 1));
@@ -110,7 +116,11 @@ async function newScene(number) {
   const [{ token }] = await Promise.all([user, other, removed].map(register));
   const subscription = await absent(east, service, user, {}, { token });
   const sent = [await backend.send(user, other, 'HIDDEN-content'), await backend.send(user, removed, 'HIDDEN-content')];
-  await backend.call('group/create', { groupId: group, groupName: 'OURS group', userId: user });
+  const groupProfile = { announcement: 'HIDDEN-announcement', introduction: 'HIDDEN-introduction' };
+  await backend.call('entrust/group/create', { groupId: group, name: 'OURS group', owner: user, groupProfile });
+  await backend.call('user/profile/set', { userId: user, userProfile: { location: 'HIDDEN-location' } });
+  await backend.call('friend/add', { userId: user, targetId: other, optType: 2 });
+  await backend.call('friend/profile/set', { userId: user, targetId: other, remarkName: 'HIDDEN-remark' });
   await backend.call('group/ban/add', { groupId: group });
   await backend.call('user/block', { userId: other, minute: 60 });
   await backend.call('sensitiveword/add', { word, replaceWord: 'OURS' });
@@ -260,7 +270,7 @@ test('another origin is refused even with a login, and gets no permission from a
 test('a login opens no route of commands or users, and the public address has no routes of commands', async () => {
   const form = { 'content-type': 'application/x-www-form-urlencoded' };
   const body = 'arguments={}';
-  for (const path of ['operations/logins.list', 'commands/purge', 'apps', 'migrate/1']) {
+  for (const path of ['operations/logins.list', 'commands/purge', 'apps', 'migrate/2']) {
     const withLogin = { ...form, 'hongyan-console-token': root.token, 'hongyan-admin-token': root.token };
     assert.equal((await send(`${east.admin}/${path}`, { headers: withLogin, body })).status, 403, path);
     const { status } = await send(`${east.url}/${path}`, { headers: { ...form, 'hongyan-admin-token': adminToken(east) }, body });
@@ -273,6 +283,8 @@ test('the role all can call everything', async () => {
   for (const base of addresses()) {
     const texts = await expectStatuses(await newLogin(base, 'all'), scenes.pop(), () => 200);
     assert.match(texts['messages.content'], /HIDDEN-content/);
+    assert.match(texts['groups.show'], /HIDDEN-announcement/);
+    assert.match(texts['users.show'], /HIDDEN-location/);
     const { secret } = JSON.parse(texts['apps.secrets']);
     await new Backend(east, `test:${secret}`).token('di');
     for (const word of ['HIDDEN-path', 'HIDDEN-header', 'HIDDEN-client-secret']) assert.ok(texts['apps.secrets'].includes(word), word);

@@ -264,7 +264,7 @@ test('sensitive words block and replace', async (t) => {
 });
 
 test('each webhook can be tested, with the headers and the signature of a real request', async () => {
-  const hooks = ['messages', 'presence', 'rooms', 'before_send'];
+  const hooks = ['messages', 'presence', 'rooms', 'contacts', 'before_send'];
   const { key } = await root.call('apps.create', { name: 'Hooks' });
   const errorOf = async (webhook) => (await root.call('webhooks.test', { app: key, webhook })).error;
   for (const webhook of hooks) assert.equal(typeof (await errorOf(webhook)), 'string', `${webhook} has no URL`);
