@@ -198,7 +198,14 @@ export class Hosted {
 
   /** @param {string} target @returns {Promise<import('./message.js').Message[]>} the pinned messages that the user can see, newest pin first */
   async pins(target) {
-    const { messages } = await this.#about('hosted_pins', target);
+    check({ target });
+    const messages = [];
+    let after;
+    do {
+      const page = await listPage(this.#request, { t: 'hosted_pins', target, after }, 'messages');
+      messages.push(...page.messages);
+      after = page.next;
+    } while (after !== undefined);
     return messages.map((/** @type {any} */ m) => toMessage(m, this.#driver.session.user ?? ''));
   }
 

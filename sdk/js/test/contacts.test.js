@@ -97,10 +97,12 @@ test('a list skips empty pages, within the rate limit', async () => {
   assert.deepEqual(requests.map(({ text: query, after }) => [query, after]), [['b', undefined], ['b', 'a'], ['b', 'a']]);
 });
 
-test('`pins` returns messages like those of the history', async () => {
-  await answering('hosted_pins', { messages: [{ id: 'M1', kind: 3, from: 'ann', to: 'g', type: 'RC:TxtMsg', content: { content: 'hi' }, at: 2000 }] });
-  const [{ target, mine, time }] = await ann.hosted.pins('g');
-  assert.deepEqual([target, mine, time], ['g', true, 2]);
+test('`pins` returns the messages of all pages, like those of the history', async () => {
+  const pinned = (id, from) => ({ id, kind: 3, from, to: 'g', type: 'RC:TxtMsg', content: { content: 'hi' }, at: 2000 });
+  const requests = await answering('hosted_pins', { messages: [pinned('M2', 'ann')], more: true, next: 'a' }, { messages: [pinned('M1', 'bo')], more: false });
+  const pins = await ann.hosted.pins('g');
+  assert.deepEqual(pins.map(({ id, target, mine, time }) => [id, target, mine, time]), [['M2', 'g', true, 2], ['M1', 'g', false, 2]]);
+  assert.deepEqual(requests.map(({ after }) => after), [undefined, 'a']);
 });
 
 test('`create` is repeated with the same id after a lost connection', async () => {
