@@ -3,7 +3,7 @@
 /** @type {Record<string, string>} */
 export const zh = {
   'unset': '未设置',
-  'refused.blocked': '你或对方已将另一方加入黑名单。',
+  'refused.blocked': '对方在你的黑名单中，或你已被对方加入黑名单。',
   'refused.word': '内容包含敏感词，请修改。',
   'refused.invalid': '内容过长或包含不支持的字符。',
   'refused.not_friends': '对方还不是你的朋友。',

@@ -31,9 +31,9 @@ export class Tabs {
    */
   constructor(ui, { contacts, prepare }) {
     this.ui = ui;
-    this.#chats = h('button', { type: 'button', id: 'tab-chats', class: 'tab', onclick: () => this.select('chats') });
-    this.#contacts = h('button', { type: 'button', id: 'tab-contacts', class: 'tab', onclick: contacts, onpointerenter: prepare, onfocus: prepare });
-    this.#bar = h('div', { class: 'tabs', hidden: true }, this.#chats, this.#contacts);
+    this.#chats = h('button', { type: 'button', id: 'tab-chats', class: 'side-tab', onclick: () => this.select('chats') });
+    this.#contacts = h('button', { type: 'button', id: 'tab-contacts', class: 'side-tab', onclick: contacts, onpointerenter: prepare, onfocus: prepare });
+    this.#bar = h('div', { class: 'side-tabs', hidden: true }, this.#chats, this.#contacts);
     ui.byId('list', HTMLElement).after(this.pane, this.#bar);
   }
 

@@ -36,7 +36,7 @@ function peopleList(contacts, source, before) {
     },
     heading: ({ letter }) => (text ? '' : letter),
     row: (user) => h('button', { type: 'button', class: 'person', 'data-focus': user.id, onclick: () => contacts.card(user.id) },
-      personContent(ui, people, user), user.friend && h('span', { class: 'tag' }, t('card.friend'))),
+      personContent(ui, people, user, !isFriends), user.friend && h('span', { class: 'tag' }, t('card.friend'))),
     end(n) {
       if (!text) return n || !isFriends ? t(isFriends ? 'book.total' : 'book.total.users', { n }) : t('book.empty');
       const further = isFriends && h('button', { type: 'button', class: 'link', onclick: () => findPeople(contacts, text) }, t('book.further'));

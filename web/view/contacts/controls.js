@@ -57,13 +57,15 @@ export function refill(ui, el, ...children) {
  * @param {Ui} ui
  * @param {import('../../model/people.js').People} people
  * @param {{id: string, name: string, portrait: string, remark?: string, nickname?: string}} user
+ * @param {boolean} [byName] the list is sorted by the users' own names, so these come first
  */
-export function personContent(ui, people, user) {
+export function personContent(ui, people, user, byName = false) {
   const own = people.withSupplied({ id: user.id, name: user.name || user.id, portrait: user.portrait });
-  const name = (user.remark ?? people.remark(user.id)) || user.nickname || own.name;
+  const alias = (user.remark ?? people.remark(user.id)) || user.nickname || own.name;
+  const [name, other] = byName ? [own.name, alias] : [alias, own.name];
   return [
     ui.avatar({ ...own, name }),
-    h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, name), h('span', { class: 'person-id' }, name === own.name ? distinctId(own) : own.name)),
+    h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, name), h('span', { class: 'person-id' }, name === other ? distinctId(own) : other)),
   ];
 }
 

@@ -35,7 +35,7 @@ async function invitable(contacts) {
   if (friendsOnly) return { sources: [friends] };
   const recent = () => store.list().filter((c) => c.kind === KIND.private).map((c) => store.people.own(c.target));
   const others = directory
-    ? { label: t('book.directory'), load: paged('directory'), empty: t('list.nothing') }
+    ? { label: t('book.directory'), load: paged('directory'), empty: t('list.nothing'), byName: true }
     : { label: t('book.others'), load: async (/** @type {string} */ text) => ({ items: text ? await searchPeople(contacts, text) : recent() }), empty: t('find.hint') };
   const { total } = await sdk.contacts.list({ limit: 1 });
   return { sources: [friends, others], first: total ? 0 : 1 };

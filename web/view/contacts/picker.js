@@ -13,6 +13,7 @@ import { PagedList } from './paged-list.js';
  * @property {string} label
  * @property {(text: string, after?: string) => Promise<{items: Person[], next?: string}>} load
  * @property {string} empty shown if there is nobody before a search
+ * @property {boolean} [byName] it is sorted by the users' own names
  */
 
 /**
@@ -47,7 +48,7 @@ export function pickPeople({ ui, page, store: { people } }, { title, sources, fi
       type: 'button', class: 'person', role: 'checkbox', 'data-focus': person.id,
       'aria-checked': String(chosen.has(person.id) || isMember?.(person.id) === true), 'aria-disabled': isMember?.(person.id) && 'true',
       onclick: () => isMember?.(person.id) || choose(person),
-    }, h('span', { class: 'tick', 'aria-hidden': 'true' }, icon('check')), personContent(ui, people, person)),
+    }, h('span', { class: 'tick', 'aria-hidden': 'true' }, icon('check')), personContent(ui, people, person, source.byName)),
     end: (n) => !n && (text ? t('new.unknown', { text }) : source.empty),
   });
   const search = searchField(t('book.search'), (query) => {
@@ -83,8 +84,9 @@ export function pickPeople({ ui, page, store: { people } }, { title, sources, fi
     fill(chips, [...chosen.values()].map((person) => {
       const own = people.withSupplied({ ...person, name: person.name || person.id });
       const name = people.remark(person.id) || person.nickname || own.name;
-      return h('li', {}, h('button', { type: 'button', class: 'chip', 'aria-label': t('group.unchoose', { name }), onclick: () => choose(person) },
-        ui.avatar({ ...own, name }, { size: 'small' }), h('span', {}, name), icon('close')));
+      return h('li', {}, h('button', { type: 'button', class: 'chip', onclick: () => choose(person) },
+        ui.avatar({ ...own, name }, { size: 'small' }), h('span', { 'aria-hidden': 'true' }, name),
+        h('span', { class: 'sr-only' }, t('group.unchoose', { name })), icon('close')));
     }));
   }
 }
