@@ -1,5 +1,5 @@
 /**
- * Tests of groups and chatrooms on the chat page. All tests use one server, so each has its own users.
+ * Tests of discussions, plain groups and chatrooms on the chat page, in an app without contacts. All tests use one server, so each has its own users.
  */
 
 import assert from 'node:assert/strict';
@@ -17,6 +17,8 @@ let server;
 
 before(async () => {
   server = await Server.start();
+  // Otherwise, the page creates hosted groups, which hosted-groups.test.js tests.
+  server.command('app', 'set', server.key, 'contacts.enabled=false');
   browser = await launch();
   Object.assign(Person, { browser, server });
 });
@@ -50,6 +52,7 @@ describe('groups on the chat page', () => {
     const [ann, bo, cy] = await login('Anna', 'Boris', 'Cyril');
     await createGroup(ann, 'Trip', 'Boris');
     await notice(ann, 'You added Boris');
+    assert.equal(await ann.page.locator('#tab-contacts').count(), 0);
     await bo.open('Trip');
     await notice(bo, 'Anna added you');
     await ann.page.locator('#peer-status', { hasText: '2 members' }).waitFor();

@@ -1,0 +1,257 @@
+/** Groups with an owner on the chat page and in the element. All tests use one server, so each has its own users. */
+
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { describe } from 'node:test';
+import { act, inspect, useChatPage } from './support/chat-page.js';
+import { agree, befriend, CHINESE, configure, connect, dialog, enter, login, notice, press, shows, write } from './support/contacts.js';
+import { it } from './support/it.js';
+import { DESK, Person, PHONE } from './support/person.js';
+import { Visitor } from './support/site.js';
+import { until } from './support/wait.js';
+
+useChatPage(['--set', 'files.reserve=16']);
+
+const PICTURE = join(import.meta.dirname, '../../web/icon-192.png');
+const say = (client, target, content) => client.send({ kind: 3, target, type: 'RC:TxtMsg', content: { content } });
+
+/** Opens the panel of the open group. @param {Person} person */
+async function openPanel({ page }) {
+  await page.locator('#peer-name button').click();
+  await page.locator('.group-panel .person').first().waitFor();
+  return page.locator('.group-panel');
+}
+
+describe('hosted groups on the chat page', () => {
+  it('are created from many contacts, and have a picture, an announcement, nicknames and pins', async (t) => {
+    const [cy] = await Promise.all([connect(t, 'cyril'), Person.server.token('anna'), Person.server.token('boris')]);
+    await befriend('anna', 'boris');
+    await (await connect(t, 'anna')).contacts.setFriend('boris', { remark: 'Plumber' });
+    const [ann, bo] = await Promise.all([login('Anna'), login('Boris', { ...PHONE, ...CHINESE })]);
+    await ann.page.locator('#new').click();
+    await press(dialog(ann, 'New chat'), 'New group');
+    const picker = dialog(ann, 'New group');
+    await picker.getByRole('checkbox', { name: 'Plumber' }).click();
+    await press(picker, 'Everybody');
+    await picker.getByRole('checkbox', { name: 'Cyril' }).press('Space');
+    await inspect(ann, 'picker-desk');
+    await press(picker, 'Create (2)');
+    await shows(ann.page.locator('#peer-name'), ['Anna, Boris and Cyril']);
+    const [{ kind, target }] = await cy.groups();
+    const { owner, permissions } = await cy.hosted.get(target);
+    assert.deepEqual([kind, owner, permissions.join, permissions.invite, permissions.remove, permissions.edit], [3, 'anna', 'open', 'members', 'managers', 'managers']);
+
+    const panel = await openPanel(ann);
+    await press(panel, 'Group name');
+    await write(ann, 'Rome');
+    await press(panel, 'Announcement');
+    await write(ann, 'Meet at <b>nine</b>');
+    await panel.locator('input[type=file]').setInputFiles(PICTURE);
+    await panel.locator('.info-head img').waitFor();
+    await inspect(ann, 'panel-desk');
+    await ann.page.keyboard.press('Escape');
+    await bo.item('Rome').locator('img').waitFor();
+    await bo.open('Rome');
+    await bo.page.locator('.bar-announcement', { hasText: 'Meet at <b>nine</b>' }).waitFor();
+    assert.equal(await ann.page.locator('.bar-announcement').count(), 0, 'the author knows it');
+
+    const boPanel = await openPanel(bo);
+    assert.equal(await boPanel.getByRole('button', { name: /^(群聊名称|群权限|解散)/u }).count(), 0);
+    await press(boPanel, '我在本群的昵称');
+    await write(bo, '队长');
+    await press(boPanel, '备注');
+    await write(bo, '罗马行');
+    await inspect(bo, 'panel-zh-phone');
+    await bo.page.keyboard.press('Escape');
+    await shows(bo.page.locator('#peer-name'), ['罗马行']);
+    await bo.say('Tickets are booked');
+    await cy.hosted.setMember(target, { nickname: 'Driver' });
+    await say(cy, target, 'I drive');
+    await shows(ann.page.locator('.message-name'), ['Plumber', 'Driver']);
+    await ann.page.locator('#input').pressSequentially('@plu');
+    await ann.page.getByRole('option', { name: 'Plumber' }).click();
+    assert.equal(await ann.page.inputValue('#input'), '@队长 ', 'a mention does not reveal the remark');
+    await ann.page.keyboard.press('Enter');
+    await bo.page.locator('.mention-me', { hasText: '@队长' }).waitFor();
+
+    await act(ann.message('I drive'), 'Pin');
+    await bo.page.locator('.bar-pin', { hasText: 'Driver：I drive' }).waitFor();
+    await notice(bo, 'Anna 置顶了一条消息');
+    await inspect(bo, 'bars-zh-phone');
+    await press(bo.page.locator('#bars'), '群公告');
+    await dialog(bo, '群公告').getByText('Meet at <b>nine</b>').waitFor();
+    await bo.page.reload();
+    await bo.page.locator('.bar-pin').waitFor();
+    assert.equal(await bo.page.locator('.bar-announcement').count(), 0, 'it was read');
+    await press(ann.page.locator('#bars'), 'All (1)');
+    await ann.shot('pins-desk');
+    await press(dialog(ann, 'Pinned messages'), 'Unpin');
+    await bo.page.locator('.bar-pin').waitFor({ state: 'detached' });
+    for (const one of [ann, bo]) await one.leave();
+  });
+
+  it('are managed, transferred, left and dismissed', async (t) => {
+    const [owner, emil, fay] = await Promise.all(['dora', 'emil', 'fay', 'gus'].map((id) => connect(t, id)));
+    const { target } = await owner.hosted.create('Choir', { users: ['emil', 'fay'] });
+    const dora = await login('Dora');
+    await say(fay, target, 'Buy cheap watches');
+    await dora.open('Choir');
+    await dora.page.getByRole('button', { name: 'Contact info of Fay' }).click();
+    await dialog(dora, 'Contact info').getByRole('switch', { name: 'Manager' }).waitFor();
+    await inspect(dora, 'member-card-desk');
+    await press(dialog(dora, 'Contact info'), 'Remove from the group');
+    await agree(dora);
+    await notice(dora, 'You removed Fay');
+
+    const panel = await openPanel(dora);
+    await press(panel, 'Add members');
+    assert.equal(await dialog(dora, 'Add members').getByRole('checkbox', { name: 'Emil' }).isDisabled(), true);
+    await dialog(dora, 'Add members').getByRole('checkbox', { name: 'Gus' }).click();
+    await press(dialog(dora, 'Add members'), 'Add (1)');
+    await press(panel, 'Managers');
+    await dialog(dora, 'Managers').getByRole('checkbox', { name: 'Gus' }).click();
+    await press(dialog(dora, 'Managers'), 'Save');
+    await shows(panel.locator('.person-name, .tag'), ['Dora', 'Owner', 'Gus', 'Manager', 'Emil']);
+    await press(panel, 'Permissions');
+    await dialog(dora, 'Permissions').getByLabel('Who can invite').selectOption('All members');
+    await dialog(dora, 'Permissions').getByLabel('Invited people').selectOption('Have to accept first');
+    await dora.shot('permissions-desk');
+    await press(dialog(dora, 'Permissions'), 'Save');
+    await until('the permissions', async () => (await emil.hosted.get(target)).permissions.consent);
+
+    assert.deepEqual(await emil.hosted.invite(target, ['fay']), { fay: 'approval' });
+    await dora.page.locator('#tab-contacts .badge').waitFor();
+    await press(panel, 'Leave group');
+    await press(dialog(dora, 'Choose the new owner'), 'Emil');
+    await agree(dora);
+    await dora.page.getByText('No chats yet').waitFor();
+    await shows(dora.page.locator('dialog, #tab-contacts .badge'), []);
+    assert.equal((await emil.hosted.get(target)).role, 'owner');
+
+    await emil.hosted.invite(target, ['dora']);
+    await dora.page.locator('#tab-contacts').click();
+    await press(dora.page.locator('#book'), 'Requests');
+    await press(dialog(dora, 'Requests'), 'Accept: Emil, Invites you to “Choir”');
+    await dialog(dora, 'Requests').getByText('Accepted').waitFor();
+    await emil.hosted.transfer(target, 'dora');
+    await dora.page.keyboard.press('Escape');
+    await press(dora.page.locator('#book'), 'My groups');
+    await press(dialog(dora, 'My groups'), 'Choir');
+    await notice(dora, 'Emil made you the owner');
+    await press(await openPanel(dora), 'Dismiss the group');
+    await agree(dora);
+    await dora.page.getByText('You are no longer a member of this group.').waitFor();
+    assert.deepEqual(await emil.groups(), []);
+    await dora.leave();
+  });
+
+  it('are joined with a link that survives the login, until it is replaced', async (t) => {
+    const owner = await connect(t, 'hank');
+    const { target } = await owner.hosted.create('Chess', { introduction: 'Tuesdays at <i>eight</i>' });
+    await say(owner, target, 'Welcome');
+    const hank = await login('Hank');
+    await hank.open('Chess');
+    await press(await openPanel(hank), 'Link to join');
+    const field = dialog(hank, 'Link to join').getByRole('textbox');
+    const link = await field.inputValue();
+    await inspect(hank, 'link-desk');
+
+    const iris = await Person.arrive('Iris', PHONE);
+    await iris.page.goto('about:blank');
+    await iris.page.goto(link);
+    await iris.page.locator('#login-input').waitFor();
+    assert.equal(iris.page.url(), `${Person.server.origin}/`);
+    await iris.page.reload();
+    await enter(iris);
+    const preview = dialog(iris, 'Join a group');
+    await preview.getByText('Tuesdays at <i>eight</i>').waitFor();
+    await preview.getByRole('textbox').fill('I play the Sicilian');
+    await inspect(iris, 'join-phone');
+    assert.equal((await owner.contacts.requests()).requests.length, 0, 'a preview tells the group nothing');
+    await press(preview, 'Ask to join');
+
+    await press(dialog(hank, 'Link to join'), 'Replace');
+    await agree(hank);
+    await until('another link', async () => (await field.inputValue()) !== link);
+    for (let layers = 0; layers < 2; layers++) await hank.page.keyboard.press('Escape');
+    await hank.page.locator('#tab-contacts').click();
+    await press(hank.page.locator('#book'), 'Requests');
+    await dialog(hank, 'Requests').getByText('I play the Sicilian').waitFor();
+    await hank.shot('requests-desk');
+    await press(dialog(hank, 'Requests'), 'Approve');
+    await iris.item('Chess').waitFor();
+
+    await owner.hosted.remove(target, ['iris']);
+    await iris.page.evaluate((address) => location.assign(address), link);
+    await preview.getByText('This link has expired or was revoked.').waitFor();
+    for (const one of [hank, iris]) await one.leave();
+  });
+
+  it('leave discussions and the plain groups of the back end as they are', async (t) => {
+    configure(t, 'contacts.create_groups=false');
+    const [jill] = await Promise.all([login('Jill'), Person.server.token('karl', 'Karl')]);
+    await jill.page.locator('#new').click();
+    await press(dialog(jill, 'New chat'), 'New group');
+    await dialog(jill, 'New group').getByRole('checkbox', { name: 'Karl' }).click();
+    await press(dialog(jill, 'New group'), 'Create (1)');
+    await jill.page.locator('#peer-name button').click();
+    await dialog(jill, 'Group info').getByText('Admin').waitFor();
+    await press(dialog(jill, 'Group info'), 'Karl');
+    await press(dialog(jill, 'Contact info'), 'Message');
+    await shows(jill.page.locator('#peer-name'), ['Karl']);
+
+    await Person.server.api('group/create', { userId: 'jill', groupId: 'book', groupName: 'Book club' });
+    await Person.server.api('message/group/publish', { fromUserId: 'karl', toGroupId: 'book', objectName: 'RC:TxtMsg', content: '{"content":"Hi"}' });
+    await jill.open('Book club');
+    await jill.page.locator('#peer-name button').click();
+    await dialog(jill, 'Group info').getByText('1 member').waitFor();
+    assert.equal(await jill.page.locator('.group-panel').count(), 0);
+    await jill.leave();
+  });
+});
+
+describe('hosted groups in the element', () => {
+  it('are joined with a method, a pasted link or one in a message, under a strict Content Security Policy', async (t) => {
+    const { origin } = Person.server;
+    const policy = `default-src 'none'; script-src 'self' ${origin}; connect-src ${origin} ${origin.replace('http', 'ws')}; img-src 'self' ${origin}`;
+    const owner = await connect(t, 'lena');
+    const links = [];
+    for (const name of ['Hikers', 'Cyclists', 'Rowers']) {
+      const { target } = await owner.hosted.create(name, { permissions: { join: 'open', invite: 'members' } });
+      links.push(`${origin}/#join=${target}&code=${(await owner.hosted.link(target)).link}`);
+    }
+    const body = `<hongyan-chat join-url="/community" token="${await Person.server.token('mona', 'Mona')}"></hongyan-chat>`;
+    const mona = await Visitor.of(t, body, { policy, device: DESK });
+    const { page } = mona;
+    const confirm = async (name) => {
+      await press(dialog(mona, 'Join a group'), 'Join the group');
+      await shows(page.locator('#peer-name'), [name]);
+    };
+    await mona.event('ready');
+    await assert.rejects(mona.run((chat) => chat.join('https://example.com/')), /a link to a group/u);
+    await mona.run((chat, link) => chat.join(link), links[0]);
+    await mona.inspect('element-join');
+    await confirm('Hikers');
+    await press(await openPanel(mona), 'Link to join');
+    assert.equal(await dialog(mona, 'Link to join').getByRole('textbox').inputValue(), links[0].replace(`${origin}/`, `${page.url()}community`));
+    for (let layers = 0; layers < 2; layers++) await page.keyboard.press('Escape');
+
+    await page.locator('#new').click();
+    await press(dialog(mona, 'New chat'), 'Join a group with a link');
+    await write(mona, `Come along: ${links[1]}.`);
+    await confirm('Cyclists');
+    await owner.send({ kind: 1, target: 'mona', type: 'RC:TxtMsg', content: { content: links[2] } });
+    await mona.open('Lena');
+    await page.locator('.message a').click();
+    await confirm('Rowers');
+
+    await page.locator('#tab-contacts').click();
+    await page.locator('#book').getByText('You have no friends here yet.').waitFor();
+    await mona.inspect('element-book');
+    await mona.run((chat) => chat.setAttribute('disable', 'contacts'));
+    await page.locator('#tab-contacts').waitFor({ state: 'hidden' });
+    await mona.item('Rowers').waitFor();
+    assert.equal(await page.evaluate('document.adoptedStyleSheets.length'), 0);
+    await mona.leave();
+  });
+});
