@@ -69,14 +69,16 @@ export class Receiver {
 /** An answer that never comes. */
 export const never = () => new Promise(() => {});
 
-/** A value or an inline table. */
+/** A value, a list of values, or an inline table. */
 function toml(value) {
-  if (typeof value !== 'object') return JSON.stringify(value);
+  if (typeof value !== 'object' || Array.isArray(value)) return JSON.stringify(value);
   return `{ ${Object.entries(value).map(([name, inner]) => `${name} = ${toml(inner)}`).join(', ')} }`;
 }
 
 class HookNode {
   output = '';
+  /** Settings that only this node has. */
+  settings = {};
 
   constructor(group, name, [port, adminPort, meshPort]) {
     Object.assign(this, { group, name, meshPort, url: `http://127.0.0.1:${port}`, admin: `http://127.0.0.1:${adminPort}` });
@@ -86,7 +88,8 @@ class HookNode {
   /** Writes `apps.toml`, which a running node loads. */
   configure(webhooks) {
     mkdirSync(this.data, { recursive: true });
-    const text = `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks = ${toml(webhooks)}\n\n[[apps]]\nkey = "other"\nsecret = "${SECRET}"\n`;
+    const more = Object.entries(this.group.app).map(([name, value]) => `${name} = ${toml(value)}\n`).join('');
+    const text = `[[apps]]\nkey = "${KEY}"\nsecret = "${SECRET}"\nwebhooks = ${toml(webhooks)}\n${more}\n[[apps]]\nkey = "other"\nsecret = "${SECRET}"\n`;
     writeFileSync(join(this.data, 'new.toml'), text, { mode: 0o600 });
     renameSync(join(this.data, 'new.toml'), join(this.data, 'apps.toml'));
   }
@@ -97,7 +100,7 @@ class HookNode {
     const seeds = nodes.filter((node) => node !== this).map((node) => `127.0.0.1:${node.meshPort}`);
     const mesh = seeds.length > 0 && { 'mesh.listen': `127.0.0.1:${this.meshPort}`, 'mesh.seeds': seeds.join(','), 'mesh.certs': join(directory, 'certs') };
     const limits = { 'limits.sends_per_second': 0, 'limits.frames_per_second': 0, 'limits.bytes_per_second': 0, 'sessions.drain_timeout': 8 };
-    const all = { node: this.name, listen: new URL(this.url).host, 'groups.sample': false, ...limits, ...mesh, ...settings };
+    const all = { node: this.name, listen: new URL(this.url).host, 'groups.sample': false, ...limits, ...mesh, ...settings, ...this.settings };
     const args = Object.entries(all).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
     this.process = spawn(BINARY, [...this.#flags(), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', (chunk) => (this.output += chunk));
@@ -106,7 +109,7 @@ class HookNode {
   }
 
   #flags() {
-    return ['--admin-listen', new URL(this.admin).host, '--data', this.data];
+    return ['--admin-listen', new URL(this.admin).host, '--data', this.data, ...this.group.flags];
   }
 
   async stop(signal = 'SIGKILL') {
@@ -147,9 +150,13 @@ class HookNode {
 export class Nodes {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-webhooks-'));
   nodes = [];
+  /** Settings of the app beside its webhooks. */
+  app = {};
+  /** Further flags of the nodes and their commands. */
+  flags = [];
 
-  /** Returns the nodes once they can store the positions of webhooks. */
-  async start(count, webhooks, settings = {}) {
+  /** Returns the nodes once they can store the positions of webhooks. `prepare` gets them before they start. */
+  async start(count, webhooks, settings = {}, prepare = () => {}) {
     Object.assign(this, { webhooks, settings });
     const certs = (...args) => count > 1 && execFileSync(BINARY, ['certs', ...args, '--dir', join(this.directory, 'certs')]);
     certs('init');
@@ -157,6 +164,7 @@ export class Nodes {
       certs('issue', '--node', name);
       this.nodes.push(new HookNode(this, name, [await freePort(), await freePort(), await freePort()]));
     }
+    await prepare(this.nodes);
     await Promise.all(this.nodes.map((node) => node.start()));
     for (const node of this.nodes) await eventually(async () => (await node.status()).level >= 3);
     return this.nodes;
