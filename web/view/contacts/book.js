@@ -78,7 +78,7 @@ export class Book {
 
   /** The user has selected the tab. Friends can have changed their names, of which the server gives no hint. */
   shown() {
-    if (!this.reset()) this.#list?.reload();
+    if (!this.reset()) this.#list?.restart();
   }
 
   /** Renders everything again if the language or the functions have changed. @returns {boolean} whether they have */
