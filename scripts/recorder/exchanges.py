@@ -199,6 +199,18 @@ def writes(to, kept):
     to.say("cy", ROOM, "new-live", "muted")
 
 
+def contact_reads(to, kept):
+    for session in "nan", "oz", "quin":
+        to.connect(session, BEGINNING)
+        to.ask(session, "card", handle="nan1")
+        to.ask(session, "contacts")
+        for request in "hosted", "hosted_members", "hosted_pins":
+            to.ask(session, request, target="team")
+    # The request is too old to be listed. The same answer changes nothing, and the other one is refused.
+    for accept in False, True:
+        to.ask("oz", "request_answer", request=kept.request, accept=accept)
+
+
 def record(node, kept):
     to = Recorder(node, kept)
     api_reads(to)
@@ -212,6 +224,8 @@ def record(node, kept):
     for session in ("lee", "max", "max again"):
         if session in kept.tokens:
             to.connect(session, BEGINNING)
+    if "nan" in kept.tokens:
+        contact_reads(to, kept)
     reads = to.take()
     writes(to, kept)
     return {"headers": [f"{name}: {value}" for name, value in to.headers.items()], "reads": reads, "writes": to.take()}

@@ -292,6 +292,34 @@ class Story:
         status, answer = fetch(self.east.admin, "POST", "/console/api/sign-in.link", json.dumps({"link": link}), {})
         assert status == 200, answer
 
+    def contacts(self, secret):
+        """Profiles, friends, requests and a hosted group, in the second app."""
+        self.east.run("app", "set", "app2", "contacts.enabled=true", "contacts.profile_keys=mood", "contacts.friend_keys=met", "contacts.group_keys=floor")
+        api, kept = Backend(self.east, "app2", secret), self.kept
+        for user, name in ("nan", "张楠"), ("oz", "Oz"), ("pat", "Pat"), ("quin", "Quin"):
+            kept.tokens[user] = api("user/getToken", userId=user, name=name)["token"]
+        api("user/profile/set", userId="nan", userProfile='{"uniqueId":"Nan1","gender":2,"email":"nan@example.com"}', userExtProfile='{"mood":"calm"}')
+        api("entrust/group/create", groupId="team", name="Team", owner="pat", userIds="nan,oz", groupExtProfile='{"floor":"3"}',
+            groupProfile='{"introduction":"About us"}', permissions='{"joinPerm":2,"profilePerm":1}')
+        api("entrust/group/transfer/owner", groupId="team", newOwner="nan")
+        nan, oz, quin = map(self.device, ("nan", "oz", "quin"))
+        nan("card_set", set={"visibility": "friends", "adding": "consent"})
+        oz("friend_add", user="nan", text="It is Oz")
+        nan("request_answer", request=nan("requests")["requests"][0]["id"], accept=True)
+        oz("friend_set", user="nan", set={"remark": "楠楠", "attributes": {"met": "Rome"}})
+        nan("hosted_managers", target="team", users=["oz"], on=True)
+        oz("hosted_set", target="team", set={"announcement": "Friday"})
+        oz("hosted_member_set", target="team", set={"nickname": "Ozzy"})
+        oz("hosted_follow", target="team", users=["nan"], on=True)
+        oz("hosted_pin", target="team", id=nan.say(GROUP, "team", "pinned")["id"], on=True)
+        oz("hosted_remark", target="team", text="Work")
+        nan("hosted_link", target="team")
+        quin("hosted_join", target="team", text="May I?")
+        kept.request = oz("requests")["requests"][0]["id"]
+        oz("request_answer", request=kept.request, accept=False)
+        for device in nan, oz, quin:
+            device.close()
+
     def end(self):
         for number in range(25):
             self.api("message/group/publish", fromUserId="bo", toGroupId="archive", **text(f"causes a gap {number}"))
@@ -343,6 +371,8 @@ def write(program, directory, clock, url):
             story.level_3()
         if "\n  console " in east.run("--help"):
             story.console()
+        if "\n  friends " in east.run("migrate", "--help"):
+            story.contacts(secret)
         story.end()
         west.stop()
         if level >= 1:

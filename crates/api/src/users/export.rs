@@ -1,7 +1,7 @@
 //! Exports the data of a user, page by page: the account, the uploaded files, then all that the user has written or received in private.
 
 use hongyan_core::{
-    log::{Amend, Body, Item, Table},
+    log::{Amend, Body, GroupKey, Item, MemberSetting, Table},
     model::{Content, Conversation, UserKey},
     read::{self, Shown, View, records},
     store::{Result as StoreResult, Seq, StoreError},
@@ -107,10 +107,21 @@ fn named(conversation: &Conversation) -> Value {
 
 fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
     let (profile, settings) = (read::profile(view, user)?, read::settings(view, user)?);
-    let groups = read::groups(view, user)?.into_iter();
-    let groups = groups.map(|(group, name)| json!({"conversationType": group.kind.number(), "targetId": group.target, "name": name}));
+    let mut groups = Vec::new();
+    for (group, name) in read::groups(view, user)? {
+        let mut fields =
+            json!({"conversationType": group.kind.number(), "targetId": group.target, "name": name});
+        if let Ok(key) = user.sibling(&group.target)
+            && let Some(remark) =
+                read::member_setting(view, &GroupKey::new(group.kind, key), MemberSetting::Remark, user.id())?
+        {
+            fields["remark"] = json!(remark.text());
+        }
+        groups.push(fields);
+    }
     let mut others = Map::new();
-    for (table, name) in Table::personal() {
+    // The lists of requests are only an index.
+    for (table, name) in Table::personal().filter(|(table, _)| *table != Table::REQUEST_LISTS) {
         let all: Map<_, _> = records::of::<hongyan_core::model::json::Plain>(view, table, user)?
             .into_iter()
             .map(|of| (of.name.to_string(), of.value.0))
@@ -125,7 +136,7 @@ fn account(view: View<'_>, user: &UserKey) -> StoreResult<Value> {
         "name": profile.name,
         "portraitUri": profile.portrait,
         "registered": profile.registered.map(hongyan_core::model::Timestamp::millis),
-        "groups": groups.collect::<Vec<_>>(),
+        "groups": groups,
         "groupTexts": texts.collect::<Vec<_>>(),
         "blocked": read::blocks(view, user)?,
         "pinned": settings.pinned.iter().map(named).collect::<Vec<_>>(),

@@ -7,6 +7,9 @@ use base64::{Engine as _, engine::general_purpose::URL_SAFE_NO_PAD};
 /// Begins every token, so that few other texts are taken for one.
 const MARK: &str = "p1";
 
+/// Longest sort key, in bytes. It becomes part of a key of the store.
+const MAX_KEY: usize = 1_000;
+
 /// Some rows of a list.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Page<T> {
@@ -37,7 +40,7 @@ pub fn token(key: &str) -> String {
 #[must_use]
 pub fn key_of(token: &str) -> Option<String> {
     let bytes = URL_SAFE_NO_PAD.decode(token.strip_prefix(MARK)?).ok()?;
-    String::from_utf8(bytes).ok().filter(|key| !key.is_empty() && !key.contains('\0'))
+    String::from_utf8(bytes).ok().filter(|key| (1..=MAX_KEY).contains(&key.len()) && !key.contains('\0'))
 }
 
 /// The sort key of a row in a list by time.
@@ -96,7 +99,7 @@ mod tests {
 
     #[test]
     fn other_texts_are_no_tokens() {
-        for text in ["1", "abcd", "p1", "p1!", "p1AA"] {
+        for text in ["1", "abcd", "p1", "p1!", "p1AA", &token(&"a".repeat(MAX_KEY + 1))] {
             assert!(Wanted::new(text, 1, false).is_err(), "{text}");
         }
     }

@@ -1,8 +1,7 @@
 //! Creates, changes and dismisses hosted groups.
 
 use super::{
-    ATTRIBUTE, CREATED, Created, Group, OWNER, PERMISSIONS, PermissionsEdit, Who, exists, lists, named,
-    text_value,
+    ATTRIBUTE, CREATED, Created, Group, OWNER, PermissionsEdit, Who, exists, lists, named, text_value,
 };
 use crate::{
     contacts::{
@@ -204,9 +203,8 @@ impl Plan<'_> {
                 self.set_in(group, &name, text_value(text, self.by.map_or("", UserKey::id)))?;
             }
         }
-        let permissions = group.permissions.with(edit.permissions);
-        if permissions != group.permissions {
-            self.set_in(group, PERMISSIONS, Some(encode(&permissions)))?;
+        for (name, value) in group.permissions.with(edit.permissions).records(Some(group.permissions)) {
+            self.set_in(group, &name, Some(value))?;
         }
         Ok(())
     }

@@ -1,8 +1,8 @@
 //! The records of a hosted group that comes from another service.
 
 use super::{
-    Appointment, CREATED, Created, Edit, Group, MANAGER, OWNER, PERMISSIONS, Permissions, key_of, lists,
-    named, roles::MAX_MANAGERS, text_value,
+    Appointment, CREATED, Created, Edit, Group, MANAGER, OWNER, Permissions, key_of, lists, named,
+    roles::MAX_MANAGERS, text_value,
 };
 use crate::{
     contacts::{Rules, Why, plan::encode},
@@ -46,7 +46,8 @@ pub fn imported(
         Ok(encode(&Appointment { user: user.id().into(), term: Timestamp::ZERO, since: created.time }))
     };
     let mut facts: Vec<_> = lists::entries(key, created.time).map(|entry| (entry, encode(&true))).into();
-    facts.push((key_of(key, PERMISSIONS), encode(&Permissions::default().with(edit.permissions))));
+    let permissions = Permissions::default().with(edit.permissions).records(None);
+    facts.extend(permissions.into_iter().map(|(name, value)| (key_of(key, &name), value)));
     facts.push((key_of(key, OWNER), appoint(owner)?));
     for manager in managers.iter().filter(|manager| *manager != owner) {
         facts.push((key_of(key, &named(MANAGER, manager.id())), appoint(manager)?));

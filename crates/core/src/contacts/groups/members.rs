@@ -8,7 +8,7 @@ use crate::{
         texts,
     },
     log::{FactKey, FactValue, GroupKey, Hint, MemberSetting, Table},
-    model::{Timestamp, UserKey},
+    model::{Timestamp, UserId, UserKey},
     read::{self, View, records},
     replica::{Refused, Request},
     store::Result as StoreResult,
@@ -95,12 +95,16 @@ pub fn follows(
     group: &GroupKey,
     user: &UserKey,
 ) -> StoreResult<BTreeMap<Arc<str>, Timestamp>> {
-    match view.store.fact(&follows_key(group, user))? {
-        Some(fact) if fact.at >= read::dismissed(view, group)? => {
-            Ok(records::value(&fact).unwrap_or_default())
+    let Some(fact) = view.store.fact(&follows_key(group, user))? else { return Ok(BTreeMap::new()) };
+    let (all, dismissed) =
+        (records::value::<BTreeMap<Arc<str>, Timestamp>>(&fact), read::dismissed(view, group)?);
+    let mut valid = BTreeMap::new();
+    for (id, since) in all.into_iter().flatten().filter(|_| fact.at >= dismissed) {
+        if Some(since) > view.store.erasure(UserId::in_app(user.app(), &id))? {
+            valid.insert(id, since);
         }
-        _ => Ok(BTreeMap::new()),
     }
+    Ok(valid)
 }
 
 pub(super) fn owner_stays() -> Refused {

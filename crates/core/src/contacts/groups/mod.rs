@@ -33,11 +33,11 @@ use crate::{
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 use std::{collections::BTreeMap, sync::Arc};
 
-/// The names of a group's records. Those of managers and attributes continue with the separator, and an id or a key.
+/// The names of a group's records. Those of managers, permissions and attributes continue with the separator, and an id or a key.
 const CREATED: &str = "created";
 const OWNER: &str = "owner";
 const MANAGER: &str = "manager";
-const PERMISSIONS: &str = "permissions";
+const PERMISSION: &str = "permission";
 const ATTRIBUTE: &str = "attribute";
 const LINK: &str = "link";
 const PINS: &str = "pins";
@@ -128,7 +128,10 @@ impl Group {
         let name = read::group_name(view, key)?.unwrap_or_default();
         let mut group = Self::new(key, name, created, begin);
         group.records = records;
-        group.permissions = group.value(PERMISSIONS).unwrap_or_default();
+        let permissions = group
+            .below(PERMISSION)
+            .filter_map(|(key, fact)| Some((key, records::value::<serde_json::Value>(fact)?)));
+        group.permissions = serde_json::from_value(permissions.collect()).unwrap_or_default();
         group.derive_roles(view)?;
         Ok(Some(group))
     }

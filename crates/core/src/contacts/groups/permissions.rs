@@ -1,6 +1,8 @@
 //! Roles, and what a group allows them.
 
+use crate::{contacts::plan::encode, log::FactValue};
 use serde::{Deserialize, Serialize};
+use serde_json::json;
 
 /// The role of a member. The numbers are RongCloud's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
@@ -105,6 +107,13 @@ pub struct PermissionsEdit {
 }
 
 impl Permissions {
+    /// The names and values of the records that change `known` into these. Each has its own, so that concurrent changes of others hold.
+    pub(super) fn records(self, known: Option<Self>) -> Vec<(String, FactValue)> {
+        let (new, known) = (json!(self), json!(known));
+        let changed = new.as_object().into_iter().flatten().filter(|(key, value)| known[key] != **value);
+        changed.map(|(key, value)| (super::named(super::PERMISSION, key), encode(value))).collect()
+    }
+
     /// The permissions after a change.
     #[must_use]
     pub fn with(self, edit: PermissionsEdit) -> Self {

@@ -1,7 +1,8 @@
 //! Two nodes change the same group or request before either hears of the other.
 
 use super::{
-    Edit, FactKey, FactValue, GroupKey, Keep, Kind, Plan, Refused, State, UserKey, World, account, friends,
+    Edit, FactKey, FactValue, GroupKey, Joining, Keep, Kind, PermissionsEdit, Plan, Refused, State, UserKey,
+    Who, World, account, friends,
 };
 use std::slice;
 
@@ -94,7 +95,7 @@ fn a_new_owner_who_has_left_elsewhere_has_a_successor_and_does_not_return_as_own
 #[test]
 fn managers_whom_either_side_has_removed_are_gone() {
     let mut story = Story::new();
-    story.on(0, "ann", |plan, group| plan.add_managers(group, &["bo", "cy", "di"].map(user)[..2]));
+    story.on(0, "ann", |plan, group| plan.add_managers(group, &["bo", "cy"].map(user)));
     assert_eq!(story.roles(), ["ann", "bo", "cy"]);
     story.on(0, "ann", |plan, group| plan.remove_managers(group, &[user("bo")]));
     story.on(1, "ann", |plan, group| plan.remove_members(group, &[user("cy")], Keep::MUTE));
@@ -143,4 +144,34 @@ fn a_note_about_a_friend_does_not_undo_the_end_of_the_friendship() {
     for (node, user) in [(0, &ann), (0, &bo), (1, &ann), (1, &bo)] {
         assert_eq!(story.world.view(node, |view| friends::all(view, user).unwrap()), []);
     }
+}
+
+#[test]
+fn changes_of_different_permissions_both_hold() {
+    let mut story = Story::new();
+    let edit = |permissions| Edit { permissions, ..Edit::default() };
+    let closed = edit(PermissionsEdit { join: Some(Joining::Closed), ..PermissionsEdit::default() });
+    let editable = edit(PermissionsEdit { edit: Some(Who::Members), ..PermissionsEdit::default() });
+    story.on(0, "ann", |plan, group| plan.edit_group(group, &closed));
+    story.on(1, "ann", |plan, group| plan.edit_group(group, &editable));
+    story.heal();
+    let permissions = story.world.hosted(0, &story.group).unwrap().permissions;
+    assert_eq!((permissions.join, permissions.edit), (Joining::Closed, Who::Members));
+}
+
+#[test]
+fn a_request_expires_after_seven_days_and_is_listed_for_thirty() {
+    const DAY: u64 = 86_400_000_000;
+    let (mut story, ann, ed) = (Story::new(), user("ann"), user("ed"));
+    story.on(0, "ed", |plan, _| plan.ask_friend(&ed, &ann, "hello"));
+    let ((id, _), begin) = (story.request("ann"), story.world.now);
+    for (days, expected) in [(6, vec![State::Consent]), (8, vec![State::Expired]), (31, vec![])] {
+        story.world.now = begin.plus(days * DAY);
+        assert_eq!(
+            story.world.received(0, &ann).iter().map(|listed| listed.state).collect::<Vec<_>>(),
+            expected
+        );
+    }
+    let answered = story.world.change(0, Some(&ann), |plan| plan.answer(&ann, &id, true));
+    assert!(matches!(answered, Err(Refused::Rule(crate::contacts::Why::NoRequest, _))), "{answered:?}");
 }

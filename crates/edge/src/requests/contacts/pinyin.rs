@@ -32,6 +32,8 @@ const FAMILY_NAMES: [(&str, &str); 24] = [
 ];
 /// Sorts the names that begin with no letter after all others.
 const OTHERS: char = '~';
+/// The number of characters of a name that decide its place. Tokens of pages contain them.
+const SORTED: usize = 32;
 
 /// The text by which a name is sorted: its syllables, each followed by its character, so that equal family names stay together.
 pub(super) fn sort_key(name: &str) -> String {
@@ -39,7 +41,7 @@ pub(super) fn sort_key(name: &str) -> String {
     let family =
         FAMILY_NAMES.iter().find(|(family, _)| name.starts_with(family)).map(|(_, reading)| *reading);
     let mut key = String::with_capacity(3 * name.len());
-    for (place, character) in name.chars().enumerate() {
+    for (place, character) in name.chars().take(SORTED).enumerate() {
         if let Some(syllable) = family.filter(|_| place == 0).or_else(|| Some(character.to_pinyin()?.plain()))
         {
             key.extend(syllable.chars().map(|letter| if letter == 'ü' { 'v' } else { letter }));
