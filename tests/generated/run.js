@@ -12,8 +12,8 @@ import { Step } from './step.js';
 export const DEFAULTS = {
   phases: 8,
   /** Operations of a phase before its failure, and during it. */
-  operations: 90,
-  operationsInFailure: 35,
+  operations: 105,
+  operationsInFailure: 45,
   /** Milliseconds for an answer, or until a reader has to be right. */
   patience: 90_000,
   /** Milliseconds for a node to start, to link and to catch up. */
@@ -30,11 +30,15 @@ export const DEFAULTS = {
 const CONCURRENT = 0.12;
 /** Each seed multiplies the weight of each operation by one of these, so that rare operations meet in some seeds. */
 const EMPHASES = [0.25, 1, 1, 1, 4];
+/** A factor of the weight of an operation that has not had its turn, so that a short run reaches most of them. */
+const UNTRIED = 4;
 
 class Run {
   #steps = 0;
   /** The failures that are still to come. */
   #failures = FAILURES;
+  /** The names of the operations that have had their turn. */
+  #tried = new Set();
 
   constructor(seed, options) {
     this.shared = { seed, options, model: new Model(), cluster: new Cluster(options), report: new Report(seed, options) };
@@ -71,6 +75,7 @@ class Run {
   async #operate(count) {
     for (let done = 0; done < count; done += 1) {
       const operation = this.#nextOperation();
+      this.#tried.add(operation.name);
       await this.#step(operation.name, (step) => {
         const work = async () => operation.run(step);
         return step.random.chance(operation.concurrent ?? CONCURRENT) ? keepWriting(step, work) : work();
@@ -83,7 +88,7 @@ class Run {
   }
 
   #nextOperation() {
-    const weightOf = (row) => row.weight * (this.cluster.isHealthy ? 1 : row.inFailure ?? 1);
+    const weightOf = (row) => row.weight * (this.cluster.isHealthy ? 1 : row.inFailure ?? 1) * (this.#tried.has(row.name) ? 1 : UNTRIED);
     return new Random(this.seed, this.#steps).weighted(this.#possible(this.operations).map((row) => ({ ...row, weight: weightOf(row) })));
   }
 

@@ -2,7 +2,7 @@
 
 import { Device } from './clients/device.js';
 import { TRANSPORTS } from './clients/session.js';
-import { NO, YES } from './model/logic.js';
+import { NO, YES, and } from './model/logic.js';
 import { Random } from './random.js';
 import { repeat } from './waiting.js';
 
@@ -88,11 +88,15 @@ export class Step {
     return this.did(text, outcome);
   }
 
-  /** Sends a request to `node` that changes facts. `changes` has pairs of a fact and its new value. */
+  /**
+   * Sends a request to `node` that changes facts.
+   *
+   * Each of `changes` has a fact and its new value. An optional third part takes the outcome, and says whether this change happens.
+   */
   async change(node, changes, request) {
     for (const [fact] of changes) fact.beginChange();
     const outcome = await request();
-    for (const [fact, value] of changes) fact.endChange(this, node, value, outcome.done);
+    for (const [fact, value, happens] of changes) fact.endChange(this, node, value, and(outcome.done, happens?.(outcome) ?? YES));
     await this.share(node);
     return outcome;
   }

@@ -24,6 +24,7 @@ const SETTINGS = {
   'limits.sessions_per_user': 1000,
   'sessions.drain_timeout': 2,
   'groups.room_rate': 100_000,
+  'groups.client_join': true,
   'groups.sample': false,
   'api.timezone': 0,
   'push.delay': 0.2,
@@ -33,18 +34,24 @@ const SETTINGS = {
   'files.user_quota': QUOTA_MIB,
 };
 
+/** The app's setting `contacts`. */
+export const CONTACTS = { enabled: 'on', directory: 'on', visibility: 'friends', profile_keys: ['motto'], friend_keys: ['note'], group_keys: ['topic'] };
+
 const toml = (settings) => Object.entries(settings).map(([key, value]) => `${key} = ${JSON.stringify(value)}`);
 
 /** The table of the app in a configuration file. */
-export function appTable(webhooks) {
+export function appTable(webhooks, friendsOnly = false) {
   const app = toml({ key: APP.key, secret: APP.secret });
-  return ['[[apps]]', ...app, `webhooks = { ${toml(webhooks).join(', ')} }`, 'profile = { name = true }', ''].join('\n');
+  const tables = { webhooks, profile: { name: true }, contacts: { ...CONTACTS, friends_only: friendsOnly } };
+  return ['[[apps]]', ...app, ...Object.entries(tables).map(([name, table]) => `${name} = { ${toml(table).join(', ')} }`), ''].join('\n');
 }
 
 export class Node {
   /** What a failure has done to it: `healthy`, `down`, `cut` or `full`. */
   state = 'healthy';
   log = '';
+  /** How often its process has started. */
+  starts = 0;
   #process;
 
   static async create(name, directory, { program, patience }) {
@@ -74,6 +81,7 @@ export class Node {
   }
 
   start() {
+    this.starts += 1;
     // Without an environment, the node uses no proxy and no settings of the machine.
     this.#process = spawn(this.program, ['--config', this.configuration, 'serve'], { env: {}, stdio: ['ignore', 'pipe', 'pipe'] });
     for (const stream of [this.#process.stdout, this.#process.stderr]) stream.on('data', (chunk) => (this.log += chunk));

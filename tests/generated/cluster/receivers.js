@@ -7,12 +7,18 @@ import { WORDS, marksIn } from '../model/markers.js';
 export class Receivers {
   /** The marks of the first event with each `webhook-id`. Like a real receiver, this one ignores repeats. */
   events = new Map();
+  /** The entries that the webhook `contacts` has received. */
+  contacts = [];
   /** The marks that each push key has received. */
   notifications = new Map();
 
   #routes = {
     '/messages': (body, headers) => {
       if (!this.events.has(headers['webhook-id'])) this.events.set(headers['webhook-id'], marksIn(body));
+      return {};
+    },
+    '/contacts': (body) => {
+      this.contacts.push(...JSON.parse(body));
       return {};
     },
     '/before_send': (body) => ({ pass: new URLSearchParams(body).get('content')?.includes(WORDS.vetoed) ? 0 : 1 }),
@@ -43,6 +49,7 @@ export class Receivers {
   /** The app's setting `webhooks`. */
   webhooks({ messages, beforeSend }) {
     return {
+      contacts: `${this.url}/contacts`,
       ...(messages && { messages: `${this.url}/messages` }),
       ...(beforeSend && { before_send: `${this.url}/before_send`, before_send_timeout: 10, before_send_failure: 'refuse' }),
     };

@@ -9,6 +9,9 @@ export const or = (...values) => Math.max(NO, ...values);
 export const not = (value) => YES - value;
 export const truth = (condition) => (condition ? YES : NO);
 
+/** Whether the value of a fact is one of `wanted`. */
+export const is = (value, ...wanted) => (value === MAYBE ? MAYBE : truth(wanted.includes(value)));
+
 /** The common value of two, or `MAYBE`. */
 export const agreed = (a, b) => (a === b ? a : MAYBE);
 

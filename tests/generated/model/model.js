@@ -43,6 +43,12 @@ export class Conversation {
   ids;
   /** For each account whose invitation a rule has forbidden, the steps that have led to this. */
   barred = new Map();
+  /** Who has created it, if it is a hosted group: `client` or `back end`. */
+  hostedBy;
+  /** The links to a hosted group, old ones too. Each has its `code`, and the account `by` which it was made. */
+  links = [];
+  /** The steps that have changed a hosted group, or tried to. */
+  steps = [];
 
   /** A conversation of two has their `ids`, and the others have a `target`. */
   constructor(kind, { ids = [], target }) {
@@ -77,6 +83,8 @@ export class Message {
   hidden = new Map();
   /** Whether the back end has forbidden edits and expansions by clients. */
   isLocked = false;
+  /** Whether it is only for some members. */
+  isDirected = false;
   /** Whether it is from another service. */
   isImported = false;
   /** Whether all nodes have it. */
@@ -126,6 +134,7 @@ export class Text {
    * @param {Message} [fields.message] the message of which it is a part
    * @param {Conversation} [fields.sentTo] its conversation, if it is not part of a message
    * @param {Conversation} [fields.about] the conversation that it describes, for all who ever are in it
+   * @param {import('./fields.js').Field} [fields.field] the field whose value it is
    * @param {boolean} [fields.isPublic] whether all users may see it
    * @param {boolean} [fields.isKey] whether it is the key of a value
    * @param {boolean} [fields.isSearchable] whether a search finds it
@@ -163,6 +172,10 @@ export class Model {
   registrations = [];
   /** The messages with which the reader of push notifications has tried the registrations. */
   probes = [];
+  /** The requests that clients have listed, by id. Each has its `entry`, the `states` that answers have returned, and their `steps`. */
+  requests = new Map();
+  /** The events that the webhook `contacts` has to get, unless their node has stopped. */
+  events = [];
   /** The number of sessions that readers have opened. Each has a device name of its own. */
   readings = 0;
   /** Whether the app has the webhook `before_send`. */
@@ -192,6 +205,20 @@ export class Model {
 
   membership(account, conversation) {
     return this.fact('member', account, conversation);
+  }
+
+  friendship(a, b) {
+    return this.fact('friends', ...[`${a}`, `${b}`].sort());
+  }
+
+  /** The hosted groups, including dismissed ones. */
+  get hosted() {
+    return this.conversations.filter(({ hostedBy }) => hostedBy);
+  }
+
+  /** The present account of a user. */
+  account(id) {
+    return this.accounts.find((account) => account.id === id);
   }
 
   /** The facts and messages that `node` has accepted, and that other nodes may lack. */

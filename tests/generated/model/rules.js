@@ -1,6 +1,6 @@
 /** What forbids a client to write. Each function returns a list of rules, as `node` knows them now. */
 
-import { MAYBE, NO, YES, and, not, truth } from './logic.js';
+import { MAYBE, NO, YES, and, not, or, truth } from './logic.js';
 import { WORDS } from './markers.js';
 import { KIND } from './model.js';
 
@@ -11,7 +11,15 @@ import { KIND } from './model.js';
  * @property {object[]} steps the steps that have made the rule
  */
 
-const rule = (reason, applies, ...facts) => ({ reason, applies, steps: facts.map((fact) => fact.step) });
+export const rule = (reason, applies, ...facts) => ({ reason, applies, steps: facts.map((fact) => fact.step) });
+
+/** A rule that the documentation leaves open. The node may refuse the request or not. */
+export const doubt = (applies) => rule('', and(MAYBE, applies));
+
+/** A doubt about accounts that are removed, or not registered. */
+export function absence(model, node, accounts) {
+  return doubt(or(...accounts.flatMap((account) => [model.fact('removed', account).at(node), not(model.fact('registered', account).at(node))])));
+}
 
 /** The rules for a private message or an invitation. */
 export function contactRules(model, node, from, to) {
@@ -19,12 +27,15 @@ export function contactRules(model, node, from, to) {
   const hasList = model.fact('has a white list', to);
   const listed = model.fact('lists', to, from);
   const muted = model.fact('muted', from);
+  const friendsOnly = model.fact('friends only');
+  const friends = model.friendship(from, to);
   // The documentation leaves open whether these rules apply to notes to oneself.
   const bound = `${from}` === `${to}` ? MAYBE : YES;
   return [
     rule('its receiver has blocked', and(bound, blocks.at(node)), blocks),
     rule('a white list excludes', and(bound, hasList.at(node), not(listed.at(node))), hasList, listed),
     rule('a muted user has written', and(bound, muted.at(node)), muted),
+    rule('is not from a friend', and(bound, friendsOnly.at(node), not(friends.at(node))), friendsOnly, friends),
   ];
 }
 

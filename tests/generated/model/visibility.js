@@ -5,7 +5,7 @@
  */
 
 import { ulidTime } from '../../../sdk/js/ulid.js';
-import { MAYBE, NO, YES, and, not, or, truth } from './logic.js';
+import { MAYBE, NO, YES, and, is, not, or, truth } from './logic.js';
 import { KIND } from './model.js';
 
 /** The ids of RongCloud's clients and of the server can be this far ahead of the clock. */
@@ -64,18 +64,24 @@ export const CONDITIONS = {
   edit: { holds: (text, viewer) => not(isEdited(text, viewer)), otherwise: () => 'an edit has replaced' },
   novelty: { holds: (text) => truth(text.role !== 'message' || !text.message.isImported), otherwise: () => 'was imported', isPermanent: true },
   message: { holds: (text) => not(text.message?.from.erased ?? NO), otherwise: () => 'belongs to an erased message' },
+  replacement: { holds: ({ field, marker }) => (field ? is(field.fact.value, marker) : YES), otherwise: () => 'is replaced or removed' },
+  access: { holds: (text, viewer) => (text.field ? text.field.isShownTo(viewer) : isFor(text, viewer)), otherwise: () => 'its reader may not see now' },
 };
 
-/** The conditions for a reader of the current state, for one of the log, for one of its new messages, and for one that keeps what it has once received. */
+/**
+ * The conditions for a reader of the current state, for one of the log, for one of its new messages, for one that keeps what it has once received,
+ * and for one of fields.
+ */
 export const OBEYS = {
-  state: Object.keys(CONDITIONS).filter((name) => name !== 'novelty'),
+  state: ['acceptance', 'audience', 'firstCopy', 'erasure', 'recall', 'deletion', 'edit', 'message'],
   log: ['acceptance', 'audience', 'firstCopy', 'erasure', 'recall'],
   news: ['acceptance', 'audience', 'firstCopy', 'erasure', 'recall', 'novelty'],
   stream: ['acceptance', 'audience', 'firstCopy', 'novelty'],
+  fields: ['acceptance', 'erasure', 'replacement', 'access'],
 };
 
 export function isCertainlyVisible(text, viewer) {
-  return OBEYS.state.every((name) => CONDITIONS[name].holds(text, viewer) === YES);
+  return (text.field ? OBEYS.fields : OBEYS.state).every((name) => CONDITIONS[name].holds(text, viewer) === YES);
 }
 
 /** The first of the named conditions that forbids the text. */
@@ -90,5 +96,6 @@ export function stepsOf(model, text, viewer) {
     ? [viewer.previous?.erasure, model.membership(viewer, conversation).step, ...(conversation.barred.get(viewer) ?? []), ...viewer.clears.map(({ step }) => step)]
     : [];
   const sameId = model.messages.filter(({ id }) => id && id === text.message?.id).flatMap(({ steps }) => steps);
-  return [...sameId, ...(text.message?.steps ?? []), ...ofViewer, text.author.erasure, ...text.steps];
+  const ofField = text.field ? [...(text.field.group?.steps ?? []), ...model.facts(...text.field.record).map(({ step }) => step)] : [];
+  return [...ofField, ...sameId, ...(text.message?.steps ?? []), ...ofViewer, text.author.erasure, ...text.steps];
 }

@@ -4,6 +4,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { call, http, outcomeOf } from '../clients/http.js';
 import { operate } from '../clients/operator.js';
 import { Outcome } from '../clients/outcome.js';
+import { erasingContacts } from '../model/contacts.js';
+import { endingRoles } from '../model/hosted.js';
 import { NO, YES, or } from '../model/logic.js';
 import { Account, KIND } from '../model/model.js';
 import { repeat } from '../waiting.js';
@@ -65,7 +67,8 @@ export async function erase(step) {
   const node = step.node();
   const personal = PERSONAL.flatMap((name) => model.facts(name, account));
   const files = model.files.filter((file) => file.owner === account).map((file) => file.exists);
-  const changes = [...revoking(account.tokens), ...[...personal, ...files].map((fact) => [fact, NO])];
+  const roles = model.hosted.flatMap((group) => endingRoles(model, account, group));
+  const changes = [...revoking(account.tokens), ...[...personal, ...files].map((fact) => [fact, NO]), ...erasingContacts(model, account), ...roles];
   account.erasure = step;
   model.streams = model.streams.filter(({ message }) => message.from !== account);
   // Streams to the user end. Their writers go on, but may be refused.

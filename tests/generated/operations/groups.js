@@ -2,7 +2,8 @@
 
 import { call } from '../clients/http.js';
 import { operate } from '../clients/operator.js';
-import { NO, YES, not, or } from '../model/logic.js';
+import { joining, leaving } from '../model/hosted.js';
+import { NO, YES, not } from '../model/logic.js';
 import { Conversation, KIND } from '../model/model.js';
 import { contactRules, strongest } from '../model/rules.js';
 import { LIMITS, ROOMS, anyFiller, anyWord, withBytes, withCharacters } from './inputs.js';
@@ -11,19 +12,9 @@ import { write } from './writing.js';
 
 export const GROUPS = ['club', 'team'];
 
-/** The change that makes `account` a member, if `joins` is not `NO`. */
-function joining(model, account, conversation, joins = YES) {
-  if (joins !== NO) {
-    conversation.ids.add(account.id);
-    model.admitToPending(account, conversation);
-  }
-  const membership = model.membership(account, conversation);
-  return [membership, or(membership.value, joins)];
-}
-
 export function joinGroup(step, node, group, accounts) {
   const request = () => call(node, 'group/join', { groupId: group.target, groupName: group.target, userId: accounts.map(String) });
-  const changes = accounts.map((account) => joining(step.model, account, group));
+  const changes = accounts.flatMap((account) => joining(step.model, account, group));
   return step.change(node, changes, async () => step.did(`${node} adds ${accounts} to ${group}`, await request()));
 }
 
@@ -36,7 +27,7 @@ function anyInvitations(step, node) {
 
 /** The changes of memberships that follow from invitations. */
 function invited(step, conversation, invitations) {
-  return invitations.map(({ account, rule }) => {
+  return invitations.flatMap(({ account, rule }) => {
     if (rule.applies === YES) conversation.barred.set(account, [...rule.steps, step]);
     return joining(step.model, account, conversation, not(rule.applies));
   });
@@ -76,12 +67,13 @@ export const MEMBERS = [
     run(step) {
       const { model, random, subject } = step;
       const node = step.node();
-      const group = random.pick(model.conversations.filter(({ hasMembers }) => hasMembers));
+      const group = random.pick(model.conversations.filter((one) => one.hasMembers && model.fact('dismissed', one).value === NO));
       const membership = model.membership(subject, group);
       const removes = membership.value !== NO && random.chance(0.5);
       const name = removes ? 'groups.remove' : 'groups.add';
       const request = async () => step.did(`${node} calls ${name} for ${subject} and ${group}`, await operate(node, name, { group: group.target, users: [subject.id] }));
-      return step.change(node, [removes ? [membership, NO] : joining(model, subject, group)], request);
+      group.steps.push(step);
+      return step.change(node, (removes ? leaving : joining)(model, subject, group), request);
     },
   },
   withDevice({
@@ -98,7 +90,7 @@ export const MEMBERS = [
       const { outcome } = await write(step, text, { node }, request);
       if (!outcome.isOk) return;
       text.about = model.group(KIND.discussion, outcome.body.target);
-      await step.change(node, [joining(model, subject, text.about), ...invited(step, text.about, invitations)], () => outcome);
+      await step.change(node, [...joining(model, subject, text.about), ...invited(step, text.about, invitations)], () => outcome);
     },
   }),
   withDevice({

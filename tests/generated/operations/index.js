@@ -16,19 +16,26 @@ import { WORDS } from '../model/markers.js';
 import { Account, KIND } from '../model/model.js';
 import { ACCOUNTS, issueToken } from './accounts.js';
 import { CHANGES } from './changes.js';
+import { CONTACTS, befriend } from './contacts.js';
 import { FILES } from './files.js';
 import { GROUPS, MEMBERS, joinGroup } from './groups.js';
+import { HOSTED_MEMBERS, createHosted } from './hosted-members.js';
+import { HOSTED_SETTINGS } from './hosted-settings.js';
 import { IMPORTS } from './imports.js';
 import { MESSAGES } from './messages.js';
+import { REQUESTS } from './requests.js';
 import { RULES, setWord } from './rules.js';
 import { STREAMS } from './streams.js';
 
 export { keepWriting } from './messages.js';
 
 /** @type {Operation[]} */
-export const OPERATIONS = [...MESSAGES, ...CHANGES, ...STREAMS, ...MEMBERS, ...RULES, ...ACCOUNTS, ...FILES, ...IMPORTS];
+export const OPERATIONS = [
+  ...MESSAGES, ...CHANGES, ...STREAMS, ...MEMBERS, ...RULES, ...ACCOUNTS, ...FILES, ...IMPORTS,
+  ...CONTACTS, ...REQUESTS, ...HOSTED_MEMBERS, ...HOSTED_SETTINGS,
+];
 
-/** Registers the users, and creates groups and sensitive words. `hooks` says which webhooks the app has. */
+/** Registers the users, and creates groups, friendships and sensitive words. `hooks` says which webhooks the app has. */
 export async function populate(step, hooks) {
   const { model, random } = step;
   model.hasBeforeSend = hooks.beforeSend;
@@ -39,4 +46,8 @@ export async function populate(step, hooks) {
     const outsider = random.pick(model.accounts);
     await joinGroup(step, step.node(), model.group(KIND.group, name), model.accounts.filter((account) => account !== outsider));
   }
+  for (const account of model.accounts.slice(1, 4)) {
+    await befriend(step, { node: step.node() }, account, random.pick(model.accounts.filter((other) => other !== account)));
+  }
+  await createHosted(step, { node: step.node() }, random.pick(model.accounts));
 }

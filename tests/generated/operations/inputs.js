@@ -17,7 +17,7 @@ const FIELDS = [
   '$serde_json::private::RawValue',
 ];
 const nested = (depth) => (depth === 0 ? 0 : [nested(depth - 1)]);
-const VALUES = [false, null, 0, -1, 1e308, '', '\u0000', [], {}, { type: { toString: 0 } }, { type: 2, userIdList: 7 }, nested(LIMITS.nesting - 2)];
+export const VALUES = [false, null, 0, -1, 1e308, '', '\u0000', [], {}, { type: { toString: 0 } }, { type: 2, userIdList: 7 }, nested(LIMITS.nesting - 2)];
 const CLASSES = ['RC:ImgMsg', 'RC:FileMsg', 'RC:ReferenceMsg', 'RC:GrpNtf', 'RC:DizNtf', 'RC:StreamMsg', 'App:Own', 'x'.repeat(64)];
 /** Distances of an id's time from now, in milliseconds. The last two need `again`. */
 const TIMES = [50_000, 3000, -3000, -50_000, -600_000, -6 * 86_400_000];

@@ -82,9 +82,11 @@ export const RULES = [
   },
   {
     name: 'mute in a group',
-    weight: 0.6,
+    weight: 1,
     run(step) {
-      const group = step.model.group(KIND.group, step.random.pick(GROUPS));
+      const { model, random } = step;
+      const hosted = model.hosted.filter((group) => model.fact('dismissed', group).value === NO);
+      const group = random.pick([...GROUPS.map((name) => model.group(KIND.group, name)), ...hosted]);
       const fact = step.model.fact('muted in', step.subject, group);
       const fields = { userId: step.subject.id, groupId: group.target };
       if (turnsOn(step, fact, 0.3)) return set(step, [[fact, YES]], 'group/user/gag/add', { ...fields, minute: MINUTES });
@@ -132,18 +134,20 @@ export const RULES = [
     },
   }),
   {
-    name: 'add or remove the webhook for messages',
-    weight: 0.7,
+    name: 'change the webhook for messages, and friends_only',
+    weight: 1,
     async run(step) {
       const { cluster, model } = step;
       const node = step.node();
       const fact = model.fact('webhook');
       const isOn = fact.value !== YES || step.random.chance(0.6);
+      const friendsOnly = model.fact('friends only');
+      const needsFriends = turnsOn(step, friendsOnly, 0.35);
       const file = join(cluster.directory, 'app.toml');
-      writeFileSync(file, appTable(cluster.receivers.webhooks({ messages: isOn, beforeSend: model.hasBeforeSend })), { mode: 0o600 });
-      await step.change(node, [[fact, truth(isOn)]], async () => {
+      writeFileSync(file, appTable(cluster.receivers.webhooks({ messages: isOn, beforeSend: model.hasBeforeSend }), needsFriends), { mode: 0o600 });
+      await step.change(node, [[fact, truth(isOn)], [friendsOnly, truth(needsFriends)]], async () => {
         const { code, text } = await node.command('app', 'update', APP.key, '--file', file);
-        return step.did(`${node} turns it ${isOn ? 'on' : 'off'}`, code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text }));
+        return step.did(`${node} sets them to ${isOn} and ${needsFriends}`, code === 0 ? Outcome.ok() : Outcome.unknown(`exit code ${code}`, { msg: text }));
       });
       // The removal drops the events that wait.
       if (!isOn) for (const message of model.messages) message.hasEvent = and(message.hasEvent, MAYBE);

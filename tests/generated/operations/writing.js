@@ -60,7 +60,7 @@ export async function store(step, text, { node, only, byClient, isOrdinary }, re
   if (outcome.done === MAYBE) message.isPending = true;
   if (!message.body) {
     const hasEvent = agreed(hadWebhook, webhook.at(node));
-    Object.assign(message, { body: text, node, byClient, hasEvent, isPending: outcome.done === MAYBE });
+    Object.assign(message, { body: text, node, byClient, hasEvent, isDirected: Boolean(only), isPending: outcome.done === MAYBE });
     message.id ??= outcome.body?.id;
   }
   return outcome;

@@ -92,7 +92,7 @@ export const BACK_END = [
       // An export has what the user has written, even into a group of which the user is no member.
       const isOwn = (mark) => check.model.textOf(mark)?.author === account;
       const isAddressed = (text) => [KIND.private, KIND.system].includes(text.conversation.kind);
-      check.compare(undefined, marks.filter(isOwn), (text) => text.role === 'message' && text.author === account, `${account} at ${check.node}`);
+      check.compare(undefined, marks.filter(isOwn), (text) => (text.role === 'message' || text.field) && text.author === account, `${account} at ${check.node}`);
       check.compare(account, marks.filter((mark) => !isOwn(mark)), (text) => text.role === 'message' && text.author !== account && isAddressed(text));
     }, check.model.accounts),
   },

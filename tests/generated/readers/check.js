@@ -2,7 +2,7 @@
 
 import { Session, TRANSPORTS } from '../clients/session.js';
 import { MAYBE, NO, YES } from '../model/logic.js';
-import { markerOf } from '../model/markers.js';
+import { markerOf, marksIn } from '../model/markers.js';
 import { forbidding, isCertainlyVisible, stepsOf } from '../model/visibility.js';
 import { Random } from '../random.js';
 
@@ -87,6 +87,22 @@ export class Check {
       if (pages.push(page) > MAX_PAGES) throw new Unreadable('the list does not end');
     }
     return pages;
+  }
+
+  /** Compares `found`, a truth that a reader shows, with the model's. `kinds` are the findings if it is wrongly true, and wrongly false. */
+  expectTruth(found, expected, kinds, finding) {
+    if (expected !== MAYBE) this.expect(found === (expected === YES), kinds[expected], finding);
+  }
+
+  /** Compares a part of a response that has the fields of some records, and no others. Each of `records` is the beginning of their keys. */
+  compareFields(viewer, part, ...records) {
+    const belongs = ({ field }) => Boolean(field) && records.some((record) => record.every((name, index) => `${name}` === `${field.fact.key[index]}`));
+    const marks = marksIn(JSON.stringify(part ?? null));
+    this.compare(viewer, marks, belongs);
+    for (const text of marks.map((mark) => this.model.textOf(mark)).filter((one) => one?.field)) {
+      const finding = () => ({ subject: text.marker, detail: `read by ${viewer ?? 'the back end'} in ${records[0].join('/')}`, steps: text.steps });
+      this.expect(belongs(text), `shows a text (${text.role}) in the wrong place`, finding);
+    }
   }
 
   /**

@@ -13,7 +13,7 @@ export const PARTS = ['message', 'edit', 'reaction', 'expansion'];
 export const PAGE_SIZES = [3, 20, 100];
 const VENDOR_HISTORIES = { [KIND.private]: 'qryPMsg', [KIND.group]: 'qryGMsg', [KIND.system]: 'qrySMsg' };
 
-const marksOf = (value) => marksIn(JSON.stringify(value));
+export const marksOf = (value) => marksIn(JSON.stringify(value));
 
 /** The conversations of these kinds that an account may ask for, whether it is a member or not. */
 export function conversationsOf(model, account, kinds) {
@@ -21,7 +21,7 @@ export function conversationsOf(model, account, kinds) {
 }
 
 /** All pages of a request whose `next` is sent as `direction`. */
-function allPages(check, session, frame, direction = 'before') {
+export function allPages(check, session, frame, direction = 'before') {
   return check.pages(async (previous) => {
     if (previous && !previous.more) return undefined;
     const outcome = await session.ask({ ...frame, ...(previous && { [direction]: previous.next }) });

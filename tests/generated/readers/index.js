@@ -10,16 +10,19 @@
  */
 
 import { setTimeout as sleep } from 'node:timers/promises';
+import { AGREEMENT } from './agreement.js';
 import { BACK_END } from './back-end.js';
 import { Check } from './check.js';
 import { CLIENTS } from './clients.js';
+import { CONTACTS } from './contacts.js';
 import { FILES } from './files.js';
+import { HOSTED } from './hosted.js';
 import { NODES } from './nodes.js';
 import { RECEIVERS } from './receivers.js';
 import { SESSIONS } from './sessions.js';
 
 /** @type {Reader[]} */
-export const READERS = [...SESSIONS, ...CLIENTS, ...BACK_END, ...FILES, ...RECEIVERS, ...NODES];
+export const READERS = [...SESSIONS, ...CLIENTS, ...CONTACTS, ...HOSTED, ...AGREEMENT, ...BACK_END, ...FILES, ...RECEIVERS, ...NODES];
 
 /** Once a reader has used up its time, the phase has failed. Later readers get only this much, in milliseconds. */
 const SHORT_PATIENCE = 1500;

@@ -1,6 +1,7 @@
 /** What the webhook receiver and the push gateway have got. */
 
 import { MAYBE, NO, YES, and, not, or } from '../model/logic.js';
+import { marksIn } from '../model/markers.js';
 import { OBEYS } from '../model/visibility.js';
 import { publish } from '../operations/messages.js';
 
@@ -11,6 +12,12 @@ function isNotified(model, { device, done, replaced }) {
   return and(done, not(replaced), not(device.token.revoked.at()), isAdmitted);
 }
 
+/** Whether an entry of the webhook `contacts` is the event that the model expects. */
+function isEvent(entry, { event, operatorId, groupId, userIds, since }) {
+  const isAlike = entry.event === event && entry.operatorId === operatorId && entry.groupId === groupId;
+  return isAlike && entry.time >= since && userIds.every((id) => entry.userIds.includes(id));
+}
+
 export const RECEIVERS = [
   {
     name: 'webhook',
@@ -18,6 +25,23 @@ export const RECEIVERS = [
     read(check) {
       const marks = [...check.cluster.receivers.events.values()].flat();
       check.compare(undefined, marks, (text) => text.role === 'message' && text.message.hasEvent === YES, 'the receiver');
+    },
+  },
+  {
+    name: 'webhook contacts',
+    read(check) {
+      const { cluster, model } = check;
+      const entries = cluster.receivers.contacts;
+      for (const entry of entries) {
+        const group = model.hosted.find(({ target }) => target === entry.groupId);
+        const finding = () => ({ subject: `${entry.event} at ${entry.time}`, detail: JSON.stringify(entry), steps: group?.steps, isPermanent: true });
+        check.expect(marksIn(JSON.stringify(entry)).length === 0, 'has a text', finding);
+        if (group && entry.event === 'group.joined') check.expect(entry.userIds.every((id) => group.ids.has(id)), 'names a user who may not join', finding);
+      }
+      for (const expected of model.events.filter(({ node, starts }) => node.starts === starts)) {
+        const finding = () => ({ subject: `step ${expected.step.number}`, detail: `${expected.userIds}`, steps: [expected.step] });
+        check.expect(entries.some((entry) => isEvent(entry, expected)), `lacks an event (${expected.event})`, finding);
+      }
     },
   },
   {

@@ -1,0 +1,244 @@
+/** The life of hosted groups, and their members and roles. `requests.js` has applications and invitations. */
+
+import { forgetting } from '../model/fields.js';
+import { PERMISSIONS, Roles, doubtHistory, groupField, joining, leaving } from '../model/hosted.js';
+import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
+import { Conversation, KIND } from '../model/model.js';
+import { absence, doubt, rule } from '../model/rules.js';
+import { States, act, anyValue, forCallers, inHostedGroup, otherWho, setting } from './acting.js';
+import { anyPermissions, changeLink, numbered } from './hosted-settings.js';
+import { newId } from './inputs.js';
+import { invitationRules, inviting, isInvitable } from './requests.js';
+
+/** More groups would make the readers slow, and the operations would seldom meet. */
+const MAX_GROUPS = 3;
+
+const existing = (model) => model.hosted.filter((group) => model.fact('dismissed', group).value !== YES);
+const asOwner = inHostedGroup((roles, account) => roles.owner(account));
+const hasOthers = (roles, account) => or(...roles.model.accounts.filter((other) => other !== account).map((other) => roles.member(other)));
+const asOwnerOfOthers = inHostedGroup((roles, account) => and(roles.owner(account), hasOthers(roles, account)));
+const ownerOnly = (roles, account) => rule('is not from the owner', not(roles.owner(account)));
+
+/** Like `leaving`, but `entrust/*` and a dismissal can also end the user's mute. A client cannot. */
+const expelling = (model, account, group) => [...leaving(model, account, group), ...forgetting([model.fact('muted in', account, group)])];
+
+/** A client learns the id of its group from the answer. So the group enters the model only then, and `act` gets no changes. */
+export async function createHosted(step, caller, owner) {
+  const { model, random } = step;
+  const { node, device } = caller;
+  const isWanted = (account) => random.chance(device && isInvitable(model, node, owner, account) === NO ? 0.1 : 0.5);
+  const accounts = model.accounts.filter((account) => account !== owner && isWanted(account));
+  const users = accounts.map(String);
+  // With the defaults, no invitation would wait for an answer.
+  const permissions = { ...(random.chance(0.8) && { invite: 'members', consent: true }), ...anyPermissions(random, 0.5) };
+  const group = Object.assign(new Conversation(KIND.group, { target: `hosted${step.number}` }), { hostedBy: device ? 'client' : 'back end', steps: [step] });
+  const input = anyValue(step, caller, groupField(model, group, 'name'), device ? owner : model.shop, { canClear: false });
+  const frame = { t: 'hosted_create', id: newId(random), name: input.value, users, set: { permissions } };
+  const muted = model.fact('muted', owner);
+  const since = Date.now();
+  const { outcome, done } = await act(step, caller, {
+    frame,
+    api: ['entrust/group/create', { groupId: group.target, name: input.value, owner: owner.id, userIds: users.join(','), permissions: numbered(permissions) }],
+    input,
+    rules: [absence(model, node, [owner, ...accounts])],
+    clientRules: [rule('a muted user has written', muted.at(node), muted), ...(device ? invitationRules(step, node, undefined, accounts) : [])],
+  });
+  if (done !== NO) for (const id of [owner.id, ...users]) group.ids.add(id);
+  if (done !== YES) return;
+  if (device) group.target = outcome.body.target;
+  group.ids.clear();
+  model.conversations.push(group);
+  input.field = input.text.field = groupField(model, group, 'name');
+  const state = device && permissions.consent ? 'consent' : 'accepted';
+  const invitations = accounts.map((account) => ({ account, states: new States({ [state]: YES }, (body) => (device ? body.states[account.id] : state)) }));
+  await step.change(node, [
+    setting(input),
+    [model.fact('owner', group), owner.id],
+    ...Object.entries(PERMISSIONS).map(([name, { values }]) => [model.fact('permission', group, name), permissions[name] ?? values[0]]),
+    ...joining(model, owner, group),
+    ...invitations.flatMap(({ account, states }) => inviting(model, states, owner, account, group)),
+    // Until the other nodes have the group, they do not know it.
+    [Object.assign(model.fact('dismissed', group), { value: YES }), NO],
+  ], () => outcome);
+  for (const { states } of invitations) states.check(step, { outcome, done });
+  const operatorId = device ? owner.id : null;
+  model.events.push({ event: 'group.created', operatorId, userIds: [owner.id], groupId: group.target, since, node, starts: node.starts, step });
+  if (!device) return;
+  const again = await device.ask(frame);
+  if (again.isOk && again.body.target !== group.target) step.violation('a repeated request creates a second group', again.body.target);
+  await changeLink(step, caller, group, 'get');
+}
+
+/** The ways in which the back end removes a member, and their events. Only the last two work for the owner. */
+const EXITS = [
+  { path: 'entrust/group/quit', event: 'group.left' },
+  { path: 'entrust/group/member/kick', event: 'group.removed' },
+  { path: 'entrust/group/member/kick/all', isEverywhere: true },
+  { path: 'group/quit' },
+];
+
+function removeAsBackEnd(step, caller, group) {
+  const { model, random, subject } = step;
+  const { path, event, isEverywhere } = random.pick(EXITS);
+  const roles = new Roles(model, group, caller.node);
+  const was = roles.member(subject);
+  const fields = event ? { groupId: group.target, userIds: subject.id } : { userId: subject.id, ...(!isEverywhere && { groupId: group.target }) };
+  // A user stays in a group that has lost its owner in a dismissal.
+  const leavingAll = (one) => expelling(model, subject, one).map((change) => [...change, () => or(MAYBE, new Roles(model, one).exists)]);
+  if (isEverywhere) for (const one of model.hosted) one.steps.push(step);
+  return act(step, caller, {
+    api: [path, fields],
+    group: isEverywhere ? undefined : group,
+    rules: event ? [rule('removes the owner', roles.owner(subject)), doubt(not(was))] : [],
+    changes: () => (isEverywhere ? model.hosted.flatMap(leavingAll) : expelling(model, subject, group)),
+    events: event ? [[event, [subject], () => was]] : [],
+  });
+}
+
+export const HOSTED_MEMBERS = [
+  ...forCallers({
+    name: 'create a hosted group',
+    weights: [4, 1],
+    needs: ({ model }) => existing(model).length < MAX_GROUPS,
+    run: (step, caller) => createHosted(step, caller, step.subject),
+  }),
+  ...forCallers({
+    name: 'add to a hosted group',
+    weights: [0, 1],
+    choose: inHostedGroup((roles, account) => not(roles.member(account))),
+    run(step, caller, group) {
+      const { model, subject } = step;
+      const was = model.membership(subject, group).at(caller.node);
+      return act(step, caller, {
+        api: ['entrust/group/join', { groupId: group.target, userIds: subject.id }],
+        group,
+        rules: [doubt(was), absence(model, caller.node, [subject])],
+        changes: () => joining(model, subject, group),
+        events: [['group.joined', [subject], () => not(was)]],
+      });
+    },
+  }),
+  ...forCallers({
+    name: 'leave a hosted group',
+    weights: [1.2, 1.2],
+    choose: inHostedGroup((roles, account) => roles.member(account)),
+    run(step, caller, group) {
+      const { model, subject } = step;
+      const roles = new Roles(model, group, caller.node);
+      // Leaving is the one request that a dismissed group can accept.
+      if (roles.exists === NO && model.membership(subject, group).value !== NO) return undefined;
+      if (!caller.device) return removeAsBackEnd(step, caller, group);
+      const was = roles.member(subject);
+      return act(step, caller, {
+        frame: step.random.chance(0.7) ? { t: 'hosted_leave', target: group.target } : { t: 'group_remove', ...group.address(), users: [subject.id] },
+        group,
+        rules: [rule('is from the owner', roles.owner(subject)), doubt(not(was))],
+        changes: () => leaving(model, subject, group),
+        events: [['group.left', [subject], () => was]],
+      });
+    },
+  }),
+  ...forCallers({
+    name: 'remove from a hosted group',
+    weights: [1.5, 0],
+    choose: inHostedGroup((roles, account) => roles.may(account, 'remove')),
+    run(step, caller, group) {
+      const { model, subject } = step;
+      const roles = new Roles(model, group, caller.node);
+      const account = otherWho(step, (other) => model.membership(other, group).value);
+      const was = roles.member(account);
+      return act(step, caller, {
+        frame: { t: 'hosted_remove', target: group.target, users: [account.id] },
+        group,
+        rules: [
+          rule('lacks the permission', not(roles.may(subject, 'remove'))),
+          rule('removes the owner', roles.owner(account)),
+          rule('removes a manager', and(roles.manager(account), not(roles.owner(subject)))),
+          doubt(not(was)),
+        ],
+        changes: () => leaving(model, account, group),
+        events: [['group.removed', [account], () => was]],
+      });
+    },
+  }),
+  ...forCallers({
+    name: 'transfer a group',
+    weights: [1.2, 0.8],
+    inFailure: 2,
+    choose: asOwnerOfOthers,
+    run(step, caller, group) {
+      const { model, random, subject } = step;
+      const roles = new Roles(model, group, caller.node);
+      const heir = otherWho(step, (other) => model.membership(other, group).value);
+      const isNew = not(roles.owner(heir));
+      const wasOwner = new Map(model.accounts.map((account) => [account, caller.device && isNew === YES ? truth(account === subject) : roles.owner(account)]));
+      const leaves = random.chance(0.25) && [...wasOwner.values()].includes(YES);
+      const owner = model.fact('owner', group);
+      // A transfer to a successor finds nothing to do.
+      const isCertain = model.membership(heir, group).isShared && (isNew === YES || step.cluster.isHealthy);
+      const ofAccount = (account) => {
+        const departure = (caller.device ? leaving : expelling)(model, account, group).filter(([fact]) => fact !== owner);
+        if (leaves && account !== heir && wasOwner.get(account) === YES) return departure;
+        // The documentation leaves open whether a manager who has been the owner is a manager again.
+        const manager = model.fact('manager', group, account);
+        return account === heir || wasOwner.get(account) !== NO ? [[manager, and(manager.value, MAYBE)]] : [];
+      };
+      return act(step, caller, {
+        frame: { t: 'hosted_transfer', target: group.target, user: heir.id, leave: leaves },
+        api: ['entrust/group/transfer/owner', { groupId: group.target, newOwner: heir.id, isQuit: Number(leaves) }],
+        group,
+        rules: [rule('is to a non-member', not(roles.member(heir))), doubt(roles.owner(heir)), absence(model, caller.node, [heir])],
+        clientRules: [ownerOnly(roles, subject)],
+        changes: () => [[owner, isCertain ? heir.id : MAYBE], ...model.accounts.flatMap(ofAccount)],
+        events: [['group.transferred', [heir], () => isNew]],
+      });
+    },
+  }),
+  ...forCallers({
+    name: 'appoint or remove a manager',
+    weights: [2, 0.8],
+    inFailure: 1.5,
+    choose: asOwnerOfOthers,
+    run(step, caller, group) {
+      const { model, random, subject } = step;
+      const roles = new Roles(model, group, caller.node);
+      const account = otherWho(step, (other) => model.membership(other, group).value);
+      const fact = model.fact('manager', group, account);
+      const on = random.chance(fact.value === YES ? 0.3 : 0.85);
+      const was = roles.manager(account);
+      const isOrdinary = and(roles.member(account), not(roles.owner(account)));
+      const isCertain = isOrdinary === YES && model.membership(account, group).isShared;
+      return act(step, caller, {
+        frame: { t: 'hosted_managers', target: group.target, users: [account.id], on },
+        api: [`entrust/group/manager/${on ? 'add' : 'remove'}`, { groupId: group.target, userIds: account.id }],
+        group,
+        rules: [rule('is for a non-member', not(roles.member(account))), doubt(not(isOrdinary)), doubt(on ? NO : not(was)), absence(model, caller.node, [account])],
+        clientRules: [ownerOnly(roles, subject)],
+        changes: () => [[fact, truth(on), () => (isCertain ? YES : MAYBE)]],
+        events: [[`group.managers_${on ? 'added' : 'removed'}`, [account], () => and(isOrdinary, on ? not(was) : was)]],
+      });
+    },
+  }),
+  ...forCallers({
+    name: 'dismiss a group',
+    weights: [0.4, 0.2],
+    inFailure: 2,
+    choose: asOwner,
+    run(step, caller, group) {
+      const { model, subject } = step;
+      const existed = new Roles(model, group, caller.node).exists;
+      const dismissing = (account) => {
+        if (!model.membership(account, group).isShared) doubtHistory(model, account, group);
+        return expelling(model, account, group);
+      };
+      return act(step, caller, {
+        frame: { t: 'hosted_dismiss', target: group.target },
+        api: ['entrust/group/dismiss', { groupId: group.target }],
+        group,
+        clientRules: [ownerOnly(new Roles(model, group, caller.node), subject)],
+        changes: () => [[model.fact('dismissed', group), YES], ...model.accounts.flatMap(dismissing)],
+        events: [['group.dismissed', [], () => existed]],
+      });
+    },
+  }),
+];

@@ -1,0 +1,281 @@
+/** Friend requests, applications, invitations and their answers. The model says in which states each can end, so nobody joins without approval. */
+
+import { befriending, choiceOf, openRequest, requestField } from '../model/contacts.js';
+import { clearing } from '../model/fields.js';
+import { Roles, joining } from '../model/hosted.js';
+import { MAYBE, NO, YES, and, is, not, or, truth } from '../model/logic.js';
+import { absence, contactRules, doubt, rule, strongest } from '../model/rules.js';
+import { States, act, anyValue, forCallers, inHostedGroup, otherWho } from './acting.js';
+
+/** The `processCode` of a friend request that waits. */
+const PENDING = 25461;
+
+/** The change of a request's text. Only the first one is certain: a later request replaces a closed one, but not an open one. */
+function asking({ field, text }, waits) {
+  const isFirst = field.fact.value === NO;
+  return [field.fact, text.marker, (outcome) => (isFirst && waits(outcome) === YES ? YES : MAYBE)];
+}
+
+/** The account's mute in private conversations, and that in the group. */
+export const mutesOf = (model, account, group) => [model.fact('muted', account), model.fact('muted in', account, group)];
+
+/** The rules for the subject's invitation of `accounts`. An invitation of a member changes nothing. */
+export function invitationRules(step, node, group, accounts) {
+  const { model, subject } = step;
+  const ofAccount = (account) => {
+    const isNew = group ? not(model.membership(account, group).at(node)) : YES;
+    return contactRules(model, node, subject, account).map((one) => ({ ...one, applies: and(one.applies, or(isNew, MAYBE)) }));
+  };
+  return [...accounts.flatMap(ofAccount), absence(model, node, accounts)];
+}
+
+/** Whether the rules may let `from` invite the account. */
+export function isInvitable(model, node, from, account) {
+  return not(strongest([...contactRules(model, node, from, account), rule('', model.fact('removed', account).value)]).applies);
+}
+
+/** The changes when `from` invites `account`, and the invitation ends in one of `states`. */
+export function inviting(model, states, from, account, group) {
+  const open = openRequest(model, from, account, group);
+  return [
+    ...states.upon('accepted', () => [...joining(model, account, group), [open, NO]]),
+    ...['approval', 'consent'].flatMap((state) => states.upon(state, () => [[open, state]])),
+  ];
+}
+
+/** Whether an approved invitation makes the account a member at once. An application can count as consent. */
+function joinsAtOnce(model, roles, account) {
+  const hasApplied = is(openRequest(model, account, account, roles.group).at(roles.node), 'approval');
+  return or(roles.has('consent', false), and(MAYBE, hasApplied));
+}
+
+/** Lists the requests of the subject, and notes them in the model. */
+async function listRequests(step, device) {
+  const outcomes = [await device.ask({ t: 'requests' }), await device.ask({ t: 'requests', sent: true })];
+  const entries = outcomes.flatMap((outcome) => outcome.body?.requests ?? []);
+  for (const entry of entries) if (!step.model.requests.has(entry.id)) step.model.requests.set(entry.id, { entry, states: [], steps: [] });
+  return entries;
+}
+
+/** The parties of a listed request, and whether the subject can decide about it as an approver and as its user. */
+function partiesOf({ model, subject }, node, entry) {
+  const group = model.hosted.find(({ target }) => target === entry.target);
+  const [from, user] = [entry.from, entry.user].map((id) => model.account(id));
+  const roles = group && new Roles(model, group, node);
+  const open = openRequest(model, from, user, group);
+  const approves = and(roles?.approves(subject) ?? NO, is(open.at(node), 'approval'));
+  const consents = and(truth(subject === user), is(open.at(node), 'consent'));
+  return { group, from, user, roles, open, approves, consents };
+}
+
+function answerStates(model, entry, { roles, user, approves, consents }, accept) {
+  // A user who has become a member or a friend in another way leaves nothing to decide.
+  const isDone = and(MAYBE, roles ? roles.member(user) : model.friendship(entry.from, user).at());
+  if (!accept) return new States({ refused: approves, declined: consents, accepted: isDone });
+  if (entry.kind !== 'invitation') return new States({ accepted: or(approves, consents) });
+  const accepted = or(consents, and(approves, joinsAtOnce(model, roles, user)), isDone);
+  return new States({ accepted, consent: and(approves, or(roles.has('consent', true), truth(entry.state === 'consent'))) });
+}
+
+async function answer(step, caller, entry, accept) {
+  const { model } = step;
+  const { node } = caller;
+  const parties = partiesOf(step, node, entry);
+  const { group, from, user, roles, open, approves, consents } = parties;
+  if (entry.target && !group) return;
+  const states = answerStates(model, entry, parties, accept);
+  const isNew = not((group ? model.membership(user, group) : model.friendship(from, user)).at(node));
+  const mayInvite = entry.kind === 'invitation' ? roles.may(from, 'invite') : YES;
+  const result = await act(step, caller, {
+    frame: { t: 'request_answer', request: entry.id, accept },
+    group,
+    rules: [
+      rule('may not decide', not(or(approves, consents))),
+      rule('is closed', truth(['accepted', 'refused', 'declined'].includes(entry.state))),
+      accept ? rule('has ended with the rights of its sender', not(mayInvite)) : doubt(not(mayInvite)),
+      doubt(or(truth(!entry.answerable), model.fact('blocks', from, user).at(node), model.fact('blocks', user, from).at(node))),
+      absence(model, node, [from, user]),
+    ],
+    changes: () => [
+      ...states.upon('accepted', () => [...(group ? joining(model, user, group) : befriending(model, from, user)), [open, NO]]),
+      ...states.upon('consent', () => [[open, 'consent']]),
+      ...['refused', 'declined'].flatMap((state) => states.upon(state, () => [[open, NO]])),
+    ],
+    events: [[group ? 'group.joined' : 'friend.added', [user], (outcome) => and(isNew, states.reach('accepted')(outcome))]],
+  });
+  step.note(`${entry.kind} from ${from} for ${user} in state ${entry.state}`);
+  states.check(step, result, group?.steps);
+  const known = model.requests.get(entry.id);
+  known.steps.push(step);
+  if (result.done === YES) known.states.push(result.outcome.body.state);
+}
+
+/** A `choose` after which the subject usually has a request to answer. */
+function withOpenRequest(step) {
+  const { model, random } = step;
+  // A request that one side has answered is still open on the other.
+  const isOpen = ({ key: [, from, user, group], value, isShared }) => {
+    const isFulfilled = group.hostedBy ? or(model.membership(user, group).value, model.fact('dismissed', group).value) : model.friendship(from, user).value;
+    return !isShared || (value !== NO && isFulfilled !== YES);
+  };
+  const fact = random.recent(model.facts('open request').filter(isOpen).sort((a, b) => a.step.number - b.step.number));
+  if (!fact) return true;
+  const [, , user, group] = fact.key;
+  const approvers = group.hostedBy ? model.accounts.filter((account) => new Roles(model, group).approves(account) !== NO) : [];
+  if (random.chance(0.85)) step.subject = (fact.value !== 'consent' && random.pick(approvers)) || model.account(`${user}`);
+  return true;
+}
+
+export const REQUESTS = [
+  ...forCallers({
+    name: 'ask to be a friend',
+    weights: [3, 0.7],
+    async run(step, caller) {
+      const { model, subject } = step;
+      const { node, device } = caller;
+      const user = otherWho(step, (other) => not(model.friendship(subject, other).value));
+      const input = anyValue(step, caller, requestField(model, subject, user), subject, { canClear: false });
+      const were = model.friendship(subject, user).at(node);
+      const [open, reverse] = [openRequest(model, subject, user), openRequest(model, user, subject)];
+      const hasAsked = and(MAYBE, is(reverse.at(node), 'consent'));
+      const isFirst = is(open.at(node), NO);
+      const adding = choiceOf(model, user, 'adding', node);
+      const possible = { accepted: or(were, is(adding, 'anybody'), hasAsked), pending: and(not(were), is(adding, 'consent')) };
+      const states = new States(possible, (body) => body.state ?? (body.processCode === PENDING ? 'pending' : 'accepted'));
+      const blocks = [model.fact('blocks', subject, user), model.fact('blocks', user, subject)];
+      const muted = model.fact('muted', subject);
+      const result = await act(step, caller, {
+        frame: { t: 'friend_add', user: user.id, text: input.value },
+        api: ['friend/add', { userId: subject.id, targetId: user.id, extra: input.value }],
+        input,
+        rules: [
+          ...blocks.map((fact) => rule('a block forbids', fact.at(node), fact)),
+          rule('is to a user whom nobody can add', and(is(adding, 'nobody'), not(hasAsked)), model.fact('choice', user, 'adding')),
+          doubt(or(device ? NO : were, ...[subject, user].map((account) => model.fact('has a white list', account).at(node)))),
+          absence(model, node, [subject, user]),
+        ],
+        clientRules: [rule('a muted user has written', muted.at(node), muted)],
+        changes: () => [
+          asking(input, states.reach('pending')),
+          ...states.upon('pending', () => [[open, 'consent']]),
+          ...states.upon('accepted', () => [...befriending(model, subject, user), ...(were === NO ? clearing([reverse]) : [])]),
+        ],
+        events: [
+          ['friend.added', [subject, user], (outcome) => and(not(were), states.reach('accepted')(outcome))],
+          ['friend.requested', [subject, user], (outcome) => and(isFirst, states.reach('pending')(outcome))],
+        ],
+      });
+      states.check(step, result, [model.friendship(subject, user).step, model.fact('choice', user, 'adding').step]);
+    },
+  }),
+  ...forCallers({
+    name: 'apply to a group',
+    weights: [4, 0],
+    inFailure: 1.5,
+    choose: inHostedGroup((roles, account) => not(roles.member(account))),
+    async run(step, caller, group) {
+      const { model, random, subject } = step;
+      const { node } = caller;
+      const roles = new Roles(model, group, node);
+      const input = anyValue(step, caller, requestField(model, subject, subject, group), subject, { canClear: false });
+      const link = random.chance(0.85) ? random.recent(group.links) : undefined;
+      const isLinked = link ? is(model.fact('link', group).at(node), link.code) : NO;
+      const member = roles.member(subject);
+      const isInvited = and(MAYBE, or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'approval', 'consent'))));
+      const isApproved = and(MAYBE, or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'consent'))));
+      const states = new States({ accepted: or(member, roles.has('join', 'open'), isApproved), approval: and(not(member), roles.has('join', 'owner', 'managers')) });
+      const [muted, mutedHere] = mutesOf(model, subject, group);
+      const result = await act(step, caller, {
+        frame: { t: 'hosted_join', target: group.target, link: link?.code, text: input.value },
+        group,
+        input,
+        rules: [
+          rule('lacks the link', and(truth(group.hostedBy === 'client'), not(or(isLinked, isInvited)))),
+          rule('is to a closed group', and(roles.has('join', 'closed'), not(isApproved))),
+          rule('is to an empty group', not(or(...model.accounts.map((account) => roles.member(account))))),
+          ...[muted, mutedHere].map((fact) => rule('a muted user has written', and(fact.at(node), or(MAYBE, not(states.possible.accepted))), fact)),
+          doubt(link ? or(not(isLinked), link.by.erased, not(roles.may(link.by, 'invite'))) : NO),
+        ],
+        changes: () => [
+          asking(input, states.reach('approval')),
+          ...states.upon('approval', () => [[openRequest(model, subject, subject, group), 'approval']]),
+          ...states.upon('accepted', () => joining(model, subject, group)),
+        ],
+        events: [['group.joined', [subject], (outcome) => and(not(member), states.reach('accepted')(outcome))]],
+      });
+      states.check(step, result, group.steps);
+    },
+  }),
+  ...forCallers({
+    name: 'add oneself to a hosted group',
+    weights: [0.7, 0],
+    choose: inHostedGroup((roles, account) => not(roles.member(account))),
+    run(step, caller, group) {
+      const { model, subject } = step;
+      const roles = new Roles(model, group, caller.node);
+      const hasMembers = or(...model.accounts.map((account) => roles.member(account)));
+      // The id of a dismissed group is free, and this request would create an ordinary group.
+      if (roles.exists !== YES) return undefined;
+      return act(step, caller, {
+        frame: { t: 'group_add', ...group.address(), users: [subject.id] },
+        group,
+        rules: [rule('lacks an approval or the link', not(and(hasMembers, roles.has('join', 'open'), truth(group.hostedBy === 'back end'))))],
+        changes: () => joining(model, subject, group),
+      });
+    },
+  }),
+  ...forCallers({
+    name: 'invite to a group',
+    weights: [4, 0],
+    choose: inHostedGroup((roles, account) => and(roles.may(account, 'invite'), or(...roles.model.accounts.map((other) => not(roles.member(other)))))),
+    async run(step, caller, group) {
+      const { model, random, subject } = step;
+      const { node } = caller;
+      const roles = new Roles(model, group, node);
+      const outsider = () => otherWho(step, (other) => and(not(model.membership(other, group).value), isInvitable(model, node, subject, other)));
+      const accounts = [...new Set(random.chance(0.25) ? [outsider(), outsider()] : [outsider()])];
+      const isApproved = or(roles.has('join', 'open'), roles.ownerOrManager(subject));
+      const statesOf = (account) => {
+        const member = roles.member(account);
+        const remains = (state) => and(MAYBE, is(openRequest(model, subject, account, group).at(node), state));
+        return new States({
+          accepted: or(member, and(isApproved, joinsAtOnce(model, roles, account))),
+          consent: and(not(member), or(and(isApproved, roles.has('consent', true)), remains('consent'))),
+          approval: and(not(member), or(not(isApproved), remains('approval'))),
+        }, (body) => body.states[account.id]);
+      };
+      const invitations = accounts.map((account) => ({ account, states: statesOf(account), isNew: not(roles.member(account)) }));
+      const mutedHere = model.fact('muted in', subject, group);
+      const result = await act(step, caller, {
+        frame: { t: 'hosted_invite', target: group.target, users: accounts.map(String) },
+        group,
+        rules: [
+          rule('lacks the permission', not(roles.may(subject, 'invite'))),
+          rule('is from a muted user', mutedHere.at(node)),
+          ...invitationRules(step, node, group, accounts),
+        ],
+        changes: () => invitations.flatMap(({ account, states }) => inviting(model, states, subject, account, group)),
+        events: invitations.map(({ account, states, isNew }) => ['group.joined', [account], (outcome) => and(isNew, states.reach('accepted')(outcome))]),
+      });
+      for (const { states } of invitations) states.check(step, result, group.steps);
+    },
+  }),
+  ...forCallers({
+    name: 'answer a request',
+    weights: [6, 0],
+    inFailure: 1.5,
+    choose: withOpenRequest,
+    async run(step, caller) {
+      const { model, random } = step;
+      const own = await listRequests(step, caller.device);
+      const isForbidden = (entry) => {
+        const { approves, consents } = partiesOf(step, caller.node, entry);
+        return or(approves, consents) === NO;
+      };
+      const foreign = [...model.requests.values()].map(({ entry }) => entry).filter(isForbidden);
+      const answerable = own.filter((entry) => entry.answerable);
+      const entry = (random.chance(0.85) && random.pick(answerable)) || random.pick(random.chance(0.6) ? own : foreign);
+      if (entry) await answer(step, caller, entry, random.chance(0.7));
+    },
+  }),
+];
