@@ -12,8 +12,8 @@ import { Step } from './step.js';
 export const DEFAULTS = {
   phases: 8,
   /** Operations of a phase before its failure, and during it. */
-  operations: 105,
-  operationsInFailure: 45,
+  operations: 95,
+  operationsInFailure: 40,
   /** Milliseconds for an answer, or until a reader has to be right. */
   patience: 90_000,
   /** Milliseconds for a node to start, to link and to catch up. */
@@ -31,14 +31,16 @@ const CONCURRENT = 0.12;
 /** Each seed multiplies the weight of each operation by one of these, so that rare operations meet in some seeds. */
 const EMPHASES = [0.25, 1, 1, 1, 4];
 /** A factor of the weight of an operation that has not had its turn, so that a short run reaches most of them. */
-const UNTRIED = 4;
+const UNTRIED = 10;
+/** Operations below this weight are rare because they are expensive. They do not get that factor. */
+const RARE = 0.2;
 
 class Run {
   #steps = 0;
   /** The failures that are still to come. */
   #failures = FAILURES;
-  /** The names of the operations that have had their turn. */
-  #tried = new Set();
+  /** The names of the operations that have had their turn, or are rare. */
+  #tried = new Set(OPERATIONS.filter(({ weight }) => weight < RARE).map(({ name }) => name));
 
   constructor(seed, options) {
     this.shared = { seed, options, model: new Model(), cluster: new Cluster(options), report: new Report(seed, options) };

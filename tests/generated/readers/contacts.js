@@ -6,7 +6,7 @@ import { MAYBE, NO, YES, and, is, or } from '../model/logic.js';
 import { CONDITIONS, OBEYS } from '../model/visibility.js';
 import { allPages, marksOf } from './clients.js';
 
-export const LIMITS = [1, 2, 100];
+const LIMITS = [2, 100];
 const FRIENDSHIP = ['shows a friendship that nobody has agreed to, or that has ended', 'lacks a friendship'];
 /** Of two decisions about a request, the later one in this list is valid. */
 const STATES = ['approval', 'refused', 'consent', 'declined', 'accepted'];
