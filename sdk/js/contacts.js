@@ -136,6 +136,16 @@ export class Contacts {
   }
 
   /**
+   * One page of the remarks that the user has given to friends.
+   *
+   * @param {PageOptions} [options]
+   * @returns {Promise<{users: {id: string, remark: string}[], more: boolean, next?: string}>} not empty if there are more
+   */
+  async remarks({ after, limit } = {}) {
+    return listPage(this.#request, { t: 'friend_remarks', after, limit }, 'users');
+  }
+
+  /**
    * One page of all registered users. Rejects with `not_allowed` unless the app has a directory.
    *
    * @param {PageOptions & {text?: string}} [options] as in `list`
@@ -183,5 +193,10 @@ export class Contacts {
   async answer(request, accept) {
     check({ request, accept });
     return (await this.#request({ t: 'request_answer', request, accept })).state;
+  }
+
+  /** Withdraws an open request that the user has sent. @param {string} request its `id` @returns {Promise<RequestState>} `expired` */
+  async withdraw(request) {
+    return this.answer(request, false);
   }
 }

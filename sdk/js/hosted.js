@@ -49,11 +49,12 @@ import { listPage } from './paging.js';
  * @property {string} nickname the reader's name in this group
  * @property {string} remark the reader's own name for this group
  * @property {string[]} followed members whose messages notify the reader in spite of do not disturb
- * @property {{id: string, by: string, at: number}[]} pins
+ * @property {{id: string, by: string, at: number}[]} pins all, also those whose messages the reader does not see
  * @property {{invite: boolean, remove: boolean, edit: boolean, approve: boolean}} can what the reader may do
  */
 
 /** @typedef {GroupPreview & GroupDetails} HostedGroup */
+/** @typedef {{target: string, name: string, portrait: string, remark: string}} ListedGroup */
 /** @typedef {{id: string, name: string, portrait: string, nickname: string, extra: string, role: Role, joined: number}} Member `joined`: ms */
 
 /**
@@ -90,6 +91,16 @@ export class Hosted {
     const frame = { t: 'hosted_create', id: this.#driver.newId(), name, users: [...users], set: JSON.parse(JSON.stringify(changes)) };
     const { target, states } = await this.#request(frame);
     return { kind: 3, target, states };
+  }
+
+  /**
+   * One page of the user's hosted groups, by id. It costs the server less than `get`, which counts the members.
+   *
+   * @param {import('./contacts.js').PageOptions} [options]
+   * @returns {Promise<{groups: ListedGroup[], more: boolean, next?: string}>} not empty if there are more
+   */
+  async list({ after, limit } = {}) {
+    return listPage(this.#request, { t: 'hosted_groups', after, limit }, 'groups');
   }
 
   /**
