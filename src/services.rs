@@ -122,6 +122,8 @@ impl Services {
             sign_in.sign_outs.follow(|| edge.end_signed_out_sessions()).await;
         });
         tasks.spawn("directories", edge, Edge::drop_unused_directories);
+        tasks.spawn("group_pictures", edge, Edge::release_pictures);
+        tasks.spawn("dismissals", &self.hub, Hub::complete_dismissals);
         tasks.spawn("device_offers", &self.sign_in, SignIn::sweep_offers);
         tasks.spawn("recalls", &(self.hub.clone(), self.calls.clone()), |(hub, calls)| {
             hongyan_hub::recalls::run(hub, calls)

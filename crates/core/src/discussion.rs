@@ -233,7 +233,7 @@ pub fn invitations(
     let mut requests = Vec::new();
     for user in users.iter().filter(|user| *user != by) {
         permissions::invitation(view, by, user, now)?.map_or(Ok(()), Err)?;
-        if friends_only && !friends::are_friends(view, by, user)? {
+        if friends_only && friends::are_strangers(view, by, user)? {
             return Err(Refused::strangers(user.id()));
         }
         let mut set = |discussion, value| {

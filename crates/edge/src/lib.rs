@@ -223,6 +223,16 @@ impl Edge {
         self.directories.drop_unused().await;
     }
 
+    /// Lets the pictures expire that groups no longer have. Never returns.
+    pub async fn release_pictures(self: Arc<Self>) {
+        while let Some((link, uploader)) = self.hub.unused_picture().await {
+            if let Some(id) = hongyan_interfaces::files::FileId::in_link(&link) {
+                // The error of the store is logged, and the picture stays.
+                let _ = requests::profile::release_picture(&self, &self.hub, id, uploader).await;
+            }
+        }
+    }
+
     /// Ends the sessions whose tokens are signed out.
     pub fn end_signed_out_sessions(&self) {
         for session in self.registry.all().iter().filter(|session| session.is_signed_out()) {

@@ -16,12 +16,18 @@ use std::{
         atomic::{AtomicBool, Ordering},
     },
 };
+use tokio::sync::mpsc;
 
 /// The number of locks. Users and groups share them by a hash.
 const LOCKS: usize = 1_024;
 /// Requests that are written at a time.
 const BATCH: usize = 2_000;
 
+/// Pictures that can wait for [`Hub::unused_picture`]. Further ones stay exempt from retention.
+const UNUSED: usize = 10_000;
+
+/// The link to the picture of a group, and the user who has set it.
+type Picture = (Arc<str>, UserKey);
 type Listener = Box<dyn Fn(&Author, &Event) + Send + Sync>;
 
 /// Who makes a change.
@@ -47,13 +53,16 @@ impl Author {
 pub(super) struct Shared {
     locks: Vec<tokio::sync::Mutex<()>>,
     listener: OnceLock<Listener>,
+    unused: (mpsc::Sender<Picture>, tokio::sync::Mutex<mpsc::Receiver<Picture>>),
     friends_only: Mutex<BTreeSet<Arc<str>>>,
     is_friends_only_new: AtomicBool,
 }
 
 impl Shared {
     pub fn new() -> Self {
+        let (sender, receiver) = mpsc::channel(UNUSED);
         Self {
+            unused: (sender, receiver.into()),
             locks: (0..LOCKS).map(|_| tokio::sync::Mutex::default()).collect(),
             listener: OnceLock::new(),
             friends_only: Mutex::default(),
@@ -90,9 +99,11 @@ impl Hub {
             let mut plan = Plan::new(view, &rules, user.as_ref(), now, notice);
             Ok(change(&mut plan).and_then(|result| Ok((result, plan.finish()?))))
         });
-        let (result, Decision { checks, requests, dismissed, hints, events }) = decided.await??;
+        let (result, Decision { checks, requests, dismissed, hints, unused_picture, events }) =
+            decided.await??;
         self.write(checks).await?;
         self.write(requests).await?;
+        self.report_unused(unused_picture);
         if let Some(group) = dismissed {
             Self { quota: None, ..self.clone() }.dismiss(&group).await?;
         }
@@ -106,10 +117,7 @@ impl Hub {
 
     /// Tells the members of hosted groups to read them again, because the owner or the members have changed in another way.
     pub async fn hint_groups(&self, groups: Vec<GroupKey>) {
-        let hint = move |plan: &mut Plan<'_>| {
-            groups.iter().for_each(|group| plan.hint_members(group));
-            Ok(())
-        };
+        let hint = move |plan: &mut Plan<'_>| groups.iter().try_for_each(|group| plan.hint_group(group));
         // Devices also read again when they connect.
         let _ = self.change_contacts(&Author::back_end("", Rules::default()), vec![], hint).await;
     }
@@ -139,6 +147,16 @@ impl Hub {
             }
         }
         Ok(())
+    }
+
+    pub(super) fn report_unused(&self, picture: Option<Picture>) {
+        // An error means that the queue is full.
+        let _ = picture.map(|picture| self.inner.observers.contacts.unused.0.try_send(picture));
+    }
+
+    /// Waits for a picture that a change on this node has taken from a group.
+    pub async fn unused_picture(&self) -> Option<(Arc<str>, UserKey)> {
+        self.inner.observers.contacts.unused.1.lock().await.recv().await
     }
 
     /// Sets the listener for the events of changes on this node, unless there is one. It must not block.

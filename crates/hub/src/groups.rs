@@ -2,6 +2,7 @@
 
 use super::{Hub, NotRegistered};
 use hongyan_core::{
+    contacts::groups::Group,
     discussion::Discussion,
     log::{FactKey, FactValue, GroupKey, GroupSetting},
     model::{Kind, Timestamp, UserKey},
@@ -73,6 +74,12 @@ impl Hub {
     /// # Errors
     /// If the store cannot be read, or a change was refused. The call can be repeated.
     pub async fn dismiss(&self, group: &GroupKey) -> Result<(), NotRegistered> {
+        let key = Some(group.clone()).filter(|group| group.kind == Kind::Group);
+        if let Some(hosted) =
+            self.read(move |view| key.map_or(Ok(None), |key| Group::read(view, &key))).await?
+        {
+            return self.dismiss_hosted(hosted).await;
+        }
         let (mut after, mut more): (Arc<str>, _) = ("".into(), group.kind != Kind::Chatroom);
         while more {
             let (key, from) = (group.clone(), after);
@@ -92,16 +99,17 @@ impl Hub {
         match self.set(facts).await {
             // During an upgrade, everything else has been done: older nodes cannot hide the messages.
             Err(NotRegistered::Refused(Refused::Outdated(_))) => Ok(()),
-            Ok(()) if group.kind == Kind::Group => self.remove_dismissed(vec![group.clone()]).await,
+            Ok(()) if group.kind == Kind::Group => self.remove_dismissed(vec![group.clone()]).await.map(drop),
             result => result,
         }
     }
 
     /// Removes the members who have joined these groups before their dismissal, but were stored too late for it. An import causes that.
+    /// Returns their number.
     ///
     /// # Errors
     /// If the store cannot be read, or a change was refused.
-    pub async fn remove_dismissed(&self, groups: Vec<GroupKey>) -> Result<(), NotRegistered> {
+    pub async fn remove_dismissed(&self, groups: Vec<GroupKey>) -> Result<usize, NotRegistered> {
         let leaves = self.read(move |view| {
             let mut leaves = Vec::new();
             for group in groups {
@@ -117,10 +125,13 @@ impl Hub {
             }
             Ok(leaves)
         });
-        for answer in self.call_all(leaves.await?).await {
-            answer?;
+        let leaves = leaves.await?;
+        for leaves in leaves.chunks(PAGE) {
+            for answer in self.call_all(leaves.to_vec()).await {
+                answer?;
+            }
         }
-        Ok(())
+        Ok(leaves.len())
     }
 
     /// Those of `users` whose membership would change, each once.

@@ -10,6 +10,7 @@ pub mod apps;
 mod calls;
 mod clock;
 mod contacts;
+mod dismissals;
 mod driver;
 pub mod follow;
 mod groups;

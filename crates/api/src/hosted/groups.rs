@@ -7,9 +7,8 @@ use hongyan_core::{
         groups::{self, Edit, Group, TextField},
         paging, vendor,
     },
-    log::MemberSetting,
     model::UserKey,
-    read::{self, View},
+    read::View,
     replica::Refused,
 };
 use hongyan_server::api::{
@@ -18,7 +17,6 @@ use hongyan_server::api::{
     reply::Fields,
 };
 use serde_json::{Value, json};
-use std::sync::Arc;
 
 /// The rules refuse more than 64 characters with RongCloud's code.
 type Name = Text<1_024>;
@@ -280,7 +278,7 @@ impl OfUser {
                 for (key, joined) in page.rows {
                     let Some(group) = Group::read(view, &key)? else { continue };
                     let own = [
-                        ("remarkName", json!(remark(view, &group, &self.user)?)),
+                        ("remarkName", json!(group.remark(view, &self.user)?)),
                         ("role", (group.role_of_member(id) as u8).into()),
                         ("joinTime", joined.millis().into()),
                     ];
@@ -293,11 +291,6 @@ impl OfUser {
             })
             .await
     }
-}
-
-fn remark(view: View<'_>, group: &Group, user: &UserKey) -> Result<Arc<str>, Refused> {
-    let fact = read::member_setting(view, &group.key, MemberSetting::Remark, user.id())?;
-    Ok(fact.and_then(|fact| fact.text().cloned()).unwrap_or_default())
 }
 
 call! {
@@ -358,7 +351,7 @@ call! {
 impl Remark {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let read = context.read_contacts(move |view, _| {
-            remark(view, &Group::require(view, &group_key(self.group))?, &self.user)
+            Ok(Group::require(view, &group_key(self.group))?.remark(view, &self.user)?)
         });
         Ok(Fields::none().with("remarkName", &*read.await?))
     }

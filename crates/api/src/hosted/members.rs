@@ -69,7 +69,7 @@ call! {
     Remove("entrust/group/member/kick") {
         /// The group.
         group: UserKey = "groupId",
-        /// The members. Other users are ignored.
+        /// The members. The invitations of other users are withdrawn.
         users: Ids<100> = "userIds",
         /// What they lose.
         leaving: Leaving,

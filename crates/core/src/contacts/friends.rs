@@ -67,6 +67,8 @@ impl Plan<'_> {
     /// Makes two users friends, without asking them.
     pub fn add_friend(&mut self, user: &UserKey, other: &UserKey) -> Result<(), Refused> {
         self.check_strangers(user, other)?;
+        self.check_active(user)?;
+        self.check_active(other)?;
         self.check_room(user, other)?;
         for (one, another) in [(user, other), (other, user)] {
             // A remark from before an erasure is about an earlier user with the same id.
@@ -125,7 +127,7 @@ impl Plan<'_> {
             let known = self.view.store.fact(&key(user, other))?.ok_or_else(strangers)?;
             self.revise(key(user, other), &friend, known.at);
         }
-        match remark {
+        match remark.map(texts::trimmed) {
             Some("") => self.remove(remark_key(user, other))?,
             Some(remark) => self.put(remark_key(user, other), &remark)?,
             None => {}
@@ -156,7 +158,7 @@ impl Plan<'_> {
     fn check_room(&self, user: &UserKey, other: &UserKey) -> Result<(), Refused> {
         for (one, why) in [(user, Why::OwnListFull), (other, Why::OtherListFull)] {
             // Counting the user's own records is cheaper, and usually enough.
-            if records::facts(self.view, Table::FRIENDS, one)?.len() >= MAX_FRIENDS
+            if records::facts(self.view, Table::FRIENDS, one, "")?.len() >= MAX_FRIENDS
                 && all(self.view, one)?.len() >= MAX_FRIENDS
             {
                 return Err(why.because(format!("{} has {MAX_FRIENDS} friends already", one.id())));

@@ -38,6 +38,8 @@ pub struct Decision {
     pub dismissed: Option<GroupKey>,
     /// The writes of hints. The change holds even if they are refused.
     pub hints: Requests,
+    /// A picture that the change replaces or removes, and the user who has set it.
+    pub unused_picture: Option<(Arc<str>, UserKey)>,
     /// The events.
     pub events: Vec<Event>,
 }
@@ -52,6 +54,8 @@ pub struct Plan<'a> {
     /// The id of the next notice.
     notice: MessageId,
     hints: BTreeSet<(Audience, Hint)>,
+    /// The write that records a successor as the owner. It precedes the other writes, if there are any.
+    pub(super) succession: Option<(UserKey, Request)>,
     pub(super) decision: Decision,
 }
 
@@ -80,7 +84,16 @@ impl<'a> Plan<'a> {
         now: Timestamp,
         notice: MessageId,
     ) -> Self {
-        Self { view, rules, by, now, notice, hints: BTreeSet::new(), decision: Decision::default() }
+        Self {
+            view,
+            rules,
+            by,
+            now,
+            notice,
+            hints: BTreeSet::new(),
+            succession: None,
+            decision: Decision::default(),
+        }
     }
 
     /// Ends the change.
@@ -95,6 +108,7 @@ impl<'a> Plan<'a> {
             return Err(Refused::Busy(Duration::from_millis(500)));
         }
         if !self.decision.requests.is_empty() {
+            self.decision.requests.splice(..0, self.succession);
             let level = Request::Level { level: LEVEL, without: Vec::new() };
             self.decision.checks.push((UserKey::of_cluster(), level));
         }
@@ -144,8 +158,7 @@ impl<'a> Plan<'a> {
         self.hints.insert((Audience::User(user.clone()), hint));
     }
 
-    /// Tells the members of a group to read it again.
-    pub fn hint_members(&mut self, group: &GroupKey) {
+    pub(super) fn hint_members(&mut self, group: &GroupKey) {
         self.hints.insert((Audience::Members(group.key.clone()), Hint::Group(group.key.id().into())));
     }
 
@@ -175,12 +188,21 @@ impl<'a> Plan<'a> {
 
     /// Fails if the change is a user's, and names somebody who is not an active user. Anybody can invent ids, and records stay forever.
     pub(super) fn check_known(&self, user: &UserKey) -> Result<(), Refused> {
-        if self.by.is_some()
-            && (read::profile(self.view, user)?.registered.is_none()
-                || Account::read(self.view, user)?.is_gone())
-        {
-            return Err(Why::NoUser.because(format!("there is no user {}", user.id())));
+        if self.by.is_none() {
+            return Ok(());
         }
-        Ok(())
+        if read::profile(self.view, user)?.registered.is_none() {
+            return Err(no_user(user));
+        }
+        self.check_active(user)
     }
+
+    /// Fails if a user is removed or deactivated.
+    pub(super) fn check_active(&self, user: &UserKey) -> Result<(), Refused> {
+        if Account::read(self.view, user)?.is_gone() { Err(no_user(user)) } else { Ok(()) }
+    }
+}
+
+fn no_user(user: &UserKey) -> Refused {
+    Why::NoUser.because(format!("there is no active user {}", user.id()))
 }

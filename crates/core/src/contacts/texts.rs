@@ -30,6 +30,11 @@ pub(super) fn line(name: &str, line: &str, max: usize, too_long: Why) -> Result<
     Ok(())
 }
 
+/// A name without the spaces at its ends. It is empty if none of its characters is visible.
+pub(super) fn trimmed(name: &str) -> &str {
+    if crate::text::normalise(name).trim().is_empty() { "" } else { name.trim() }
+}
+
 /// Checks a change of custom attributes against the keys in the app's setting `contacts.{setting}`. Any key can be removed.
 pub(super) fn attributes(
     changes: &Attributes,

@@ -150,7 +150,8 @@ impl FactKey {
                 | Table::REMOVED_USERS
                 | Table::SESSION_ENDS
                 | Table::CONSOLE_LOGINS
-                | Table::AUDIT,
+                | Table::AUDIT
+                | Table::DISMISSALS,
                 ..,
             ) => 3,
             Self::Record(table, ..) if table.is_of_contacts() => 3,

@@ -125,6 +125,8 @@ tables! {
     GROUP_FOLLOWS = 158, Data::Personal("groupFollows");
     /// [Hints](super::Hint) for connected devices. The owner is a user or a group.
     HINTS = 159, Data::Shared;
+    /// The dismissals of hosted groups whose members may not have been removed yet. The owner is the group.
+    DISMISSALS = 160, Data::Shared;
 }
 
 impl Table {

@@ -69,3 +69,18 @@ pub fn all(view: View<'_>, user: &UserKey) -> Result<Vec<(UserKey, Friend)>> {
 pub fn remark(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<Arc<str>> {
     Ok(records::get(view, Table::REMARKS, user, other.id())?.unwrap_or_default())
 }
+
+/// Whether an app that allows messages only between friends refuses those of two users. Below feature level 3, nobody can have friends,
+/// so it refuses none.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn are_strangers(view: View<'_>, user: &UserKey, other: &UserKey) -> Result<bool> {
+    if user == other || are_friends(view, user, other)? {
+        return Ok(false);
+    }
+    let level = key(user, other).level();
+    Ok(super::cluster(view)?
+        .iter()
+        .any(|(key, _)| matches!(key, FactKey::Level(reached) if *reached >= level)))
+}

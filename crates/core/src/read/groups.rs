@@ -8,7 +8,6 @@ use super::{
 use crate::{
     log::{
         ConversationSetting, Fact, FactKey, FactValue, GroupKey, GroupSetting, Item, MemberSetting, Priority,
-        Table,
     },
     model::{Conversation, Kind, Timestamp, UserKey},
     store::Result,
@@ -93,10 +92,6 @@ pub fn all_settings(view: View<'_>, group: &GroupKey) -> Result<Vec<FactKey>> {
     ] {
         let key = FactKey::Group(which, group.clone());
         keys.extend(setting(view, key.clone())?.map(|_| key));
-    }
-    if group.kind == Kind::Group {
-        let hosted = super::records::facts(view, Table::HOSTED_GROUPS, &group.key)?.into_iter();
-        keys.extend(hosted.map(|(name, _)| FactKey::Record(Table::HOSTED_GROUPS, group.key.clone(), name)));
     }
     Ok(keys)
 }

@@ -104,13 +104,13 @@ pub fn page<T: DeserializeOwned>(
     Ok(records)
 }
 
-/// The facts of one owner's records that have a name, in the order of their names.
+/// The facts of one owner's records whose names begin with `prefix` and are longer, in the order of their names.
 ///
 /// # Errors
 /// If the store cannot be read.
-pub fn facts(view: View<'_>, table: Table, owner: &UserKey) -> Result<Vec<(Arc<str>, Fact)>> {
-    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, _) if *of == table && by == owner);
-    let found = list(view, FactKey::Record(table, owner.clone(), "".into()), ALL, same)?;
+pub fn facts(view: View<'_>, table: Table, owner: &UserKey, prefix: &str) -> Result<Vec<(Arc<str>, Fact)>> {
+    let same = |key: &FactKey| matches!(key, FactKey::Record(of, by, name) if *of == table && by == owner && name.starts_with(prefix));
+    let found = list(view, FactKey::Record(table, owner.clone(), prefix.into()), ALL, same)?;
     Ok(found.into_iter().filter_map(|(key, fact)| Some((key.other()?.clone(), fact))).collect())
 }
 

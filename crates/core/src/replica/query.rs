@@ -352,7 +352,7 @@ fn message(
         match kind {
             Kind::Private => {
                 (blocked, muted) = read::permissions::private(view, from, &to, now)?;
-                is_stranger = friends_only && *from != to && !read::friends::are_friends(view, from, &to)?;
+                is_stranger = friends_only && read::friends::are_strangers(view, from, &to)?;
             }
             Kind::System => {
                 let fact = view.store.fact(&FactKey::Blocked(to, from.id().into()))?;

@@ -7,7 +7,7 @@ mod amending;
 pub(crate) mod checks;
 pub(crate) mod contacts;
 mod groups;
-mod profile;
+pub(crate) mod profile;
 mod push;
 pub(crate) mod reads;
 pub mod rooms;

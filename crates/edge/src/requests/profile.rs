@@ -1,6 +1,7 @@
 //! The frames with which users read and change their own name and picture.
 
 use crate::{
+    Edge,
     protocol::{
         Response,
         errors::{ClientError, Code},
@@ -9,6 +10,7 @@ use crate::{
 };
 use hongyan_config::{BaseUrl, sign_in::Editable};
 use hongyan_core::{contacts::groups, model::UserKey, read};
+use hongyan_hub::Hub;
 use hongyan_interfaces::{
     files::{self, FileError, FileId},
     sign_in::MAX_NAME,
@@ -62,7 +64,7 @@ pub(crate) async fn set(
     let replaced = old.filter(|old| portrait.as_ref().is_some_and(|new| FileId::in_link(new) != Some(*old)));
     session.hub.register(user, name, portrait).await?;
     if let Some(old) = replaced {
-        release_picture(&session, old, user.clone()).await?;
+        release_picture(&session.edge, &session.hub, old, user.clone()).await?;
     }
     get(session.clone()).await
 }
@@ -105,13 +107,14 @@ pub(super) async fn keep_picture(session: &Session, link: &str) -> Result<Arc<st
 }
 
 /// Lets a picture expire again, unless it is still that of its uploader or of one of the uploader's groups.
-pub(super) async fn release_picture(
-    session: &Session,
+pub(crate) async fn release_picture(
+    edge: &Edge,
+    hub: &Hub,
     id: FileId,
     uploader: UserKey,
 ) -> Result<(), ClientError> {
     let user = uploader.clone();
-    let is_used = session.hub.read(move |view| {
+    let is_used = hub.read(move |view| {
         let of_groups = groups::texts_by(view, &user)?.into_iter().map(|(.., text)| text.text);
         Ok(of_groups
             .chain([read::profile(view, &user)?.portrait])
@@ -119,7 +122,7 @@ pub(super) async fn release_picture(
     });
     if !is_used.await? {
         // An error usually means that the file is deleted, or not one of the user's.
-        let _ = session.edge.features.files.keep(id, &uploader, false).await;
+        let _ = edge.features.files.keep(id, &uploader, false).await;
     }
     Ok(())
 }

@@ -119,6 +119,8 @@ fn of_contacts(request: &mut ContactRequest) -> (Option<Conversation>, Vec<Text<
         | Of::Card { .. }
         | Of::Contacts { .. }
         | Of::Directory { .. }
+        | Of::FriendRemarks { .. }
+        | Of::HostedGroups { .. }
         | Of::FriendRemove { .. }
         | Of::Requests { .. }
         | Of::RequestAnswer { .. }

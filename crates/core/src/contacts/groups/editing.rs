@@ -10,8 +10,8 @@ use crate::{
         requests::State,
         texts,
     },
-    log::{FactKey, FactValue, GroupKey, GroupSetting},
-    model::UserKey,
+    log::{Fact, FactKey, FactValue, GroupKey, GroupSetting},
+    model::{Timestamp, UserId, UserKey},
     read::{self, names},
     replica::{Refused, Request},
 };
@@ -72,7 +72,7 @@ impl Edit {
     pub(super) fn check(&self, rules: &Rules) -> Result<(), Refused> {
         if let Some(name) = &self.name {
             texts::line("name", name, MAX_NAME, Why::GroupTextTooLong)?;
-            if name.trim().is_empty() {
+            if texts::trimmed(name).is_empty() {
                 return Err(Refused::Invalid("name must not be empty".into()));
             }
         }
@@ -115,7 +115,10 @@ impl Plan<'_> {
                 Why::NotAllowed.because("this app does not let users create groups (contacts.create_groups)")
             );
         }
-        if exists(self.view, key)? || read::group_or_discussion(self.view, key.key.clone())? != *key {
+        if Group::read(self.view, key)?.is_some()
+            || exists(self.view, key)?
+            || read::group_or_discussion(self.view, key.key.clone())? != *key
+        {
             return Err(Why::GroupExists.because("there is a group with this id"));
         }
         self.check_unmuted()?;
@@ -139,20 +142,21 @@ impl Plan<'_> {
     /// Writes the records of a new hosted group, and returns it as it will be.
     fn host(&mut self, key: &GroupKey, owner: &UserKey, edit: &Edit) -> Result<Group, Refused> {
         edit.check(self.rules)?;
+        self.check_active(owner)?;
         let created = Created { creator: owner.id().into(), time: self.now, needs_link: self.by.is_some() };
-        let earlier = self.view.store.fact(&super::key_of(key, CREATED))?.map(|fact| fact.at);
-        let begin = read::dismissed(self.view, key)?.max(earlier.unwrap_or_default());
-        let mut group = Group::new(key, Arc::default(), created, begin);
-        for entry in lists::entries(key, self.now) {
+        let mut group = Group::new(key, Arc::default(), created, read::dismissed(self.view, key)?);
+        let first = self.decision.requests.len();
+        for entry in lists::entries(key, self.now).into_iter().chain([super::marker(key, super::HOSTED)]) {
             self.put(entry, &true)?;
         }
-        self.set_in(&group, CREATED, Some(encode(&group.created)))?;
         self.set_in(&group, OWNER, Some(encode(&self.appointment(&group, owner.id())?)))?;
+        self.write(&group, edit)?;
+        self.set_in(&group, CREATED, Some(encode(&group.created)))?;
+        self.backdate(first, group.generation)?;
         if group.role(self.view, owner.id())?.is_none() {
             self.check_room_in(&group, 1)?;
             self.enter(&group, owner);
         }
-        self.write(&group, edit)?;
         self.group_event("group.created", &group, ids([owner]));
         group.owner = Some(owner.id().into());
         group.name = edit.name.clone().unwrap_or_default();
@@ -160,11 +164,28 @@ impl Plan<'_> {
         Ok(group)
     }
 
+    /// Gives the writes from the position `first` on the earliest possible time. If a client repeats a creation at a node that has not heard
+    /// of it yet, they then replace nothing that was changed in between.
+    fn backdate(&mut self, first: usize, generation: Timestamp) -> Result<(), Refused> {
+        // An erasure covers the earlier texts of its user.
+        let erased = self.by.map(|by| self.view.store.erasure(UserId::of(by))).transpose()?.flatten();
+        let earliest = generation.max(Fact::IMPORTED_UNTIL).max(erased.unwrap_or_default());
+        for (_, request) in &mut self.decision.requests[first..] {
+            if let Request::Set { key, value: Some(value), replaces } = request
+                && *replaces <= earliest
+            {
+                *request = Request::Revise(key.clone(), value.clone(), earliest);
+            }
+        }
+        Ok(())
+    }
+
     /// Changes a group.
     pub fn edit_group(&mut self, key: &GroupKey, edit: &Edit) -> Result<(), Refused> {
         let group = self.open_group(key)?;
         self.role(&group)?;
-        edit.check(self.rules)?;
+        // Other calls allow longer names, which a client can send back.
+        edit.without_unchanged(&group).check(self.rules)?;
         if edit.permissions != PermissionsEdit::default() {
             self.require(&group, Who::Owner, "change the permissions")?;
         }
@@ -179,6 +200,8 @@ impl Plan<'_> {
             return Ok(());
         }
         self.write(&group, &edit)?;
+        self.decision.unused_picture =
+            group.picture().filter(|_| edit.texts.contains_key(&TextField::Portrait));
         if let Some(name) = &edit.name {
             self.notice(key, "Rename", &json!({ "targetGroupName": name }));
         }
@@ -192,10 +215,10 @@ impl Plan<'_> {
     fn write(&mut self, group: &Group, edit: &Edit) -> Result<(), Refused> {
         if let Some(name) = &edit.name {
             if let Some((key, value)) = self.by.map(|by| names::authorship(by, &group.key, name)) {
-                self.set_after(key, value, group.begin)?;
+                self.set_after(key, value, group.generation)?;
             }
             let key = FactKey::Group(GroupSetting::Name, group.key.clone());
-            self.set_after(key, Some(FactValue::Text(name.clone())), group.begin)?;
+            self.set_after(key, Some(FactValue::Text(name.clone())), group.generation)?;
             self.hint_members(&group.key);
         }
         for (name, text) in edit.records() {
@@ -211,6 +234,9 @@ impl Plan<'_> {
 
     /// Dismisses a group.
     pub fn dismiss_group(&mut self, key: &GroupKey) -> Result<(), Refused> {
+        if self.has_left(key)? && Group::read(self.view, key)?.is_none() {
+            return Ok(());
+        }
         let group = Group::require(self.view, key)?;
         self.require(&group, Who::Owner, "dismiss the group")?;
         self.notice(key, "Dismiss", &json!({}));

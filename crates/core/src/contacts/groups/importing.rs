@@ -14,6 +14,8 @@ use crate::{
 
 /// The facts that make a group hosted, for an import to write unless they have changed here. None if the group has got an owner here.
 ///
+/// The group must never have been dismissed here.
+///
 /// * `time`: when the group was created. An earlier import's time stays.
 ///
 /// # Errors
@@ -28,31 +30,42 @@ pub fn imported(
 ) -> Result<Vec<(FactKey, FactValue)>, Refused> {
     edit.check(rules)?;
     let known = Group::read(view, key)?;
-    if known.as_ref().is_some_and(|group| group.begin > Fact::IMPORTED_UNTIL) {
+    let key_of = |key, name: &str| key_of(key, Timestamp::ZERO, name);
+    if view.store.fact(&key_of(key, CREATED))?.is_some_and(|fact| fact.at > Fact::IMPORTED_UNTIL) {
         return Ok(Vec::new());
     }
     if managers.len() > MAX_MANAGERS {
         return Err(Why::TooMany.because(format!("a group can have {MAX_MANAGERS} managers")));
     }
     let created = Created { creator: owner.id().into(), time, needs_link: false };
-    let created = known.map_or(created, |group| group.created);
-    let appoint = |user: &UserKey| {
-        if view.store.member(key.conversation(), user.id())?.is_empty() {
+    let created = known.as_ref().map_or(created, |group| group.created.clone());
+    let appoint = |name: &str, user: &UserKey| {
+        // An earlier import has appointed the user. If he or she has left since, the role does not return.
+        if known
+            .as_ref()
+            .and_then(|group| group.value::<Appointment>(name))
+            .is_some_and(|of| *of.user == *user.id())
+        {
+            return Ok(None);
+        }
+        let changes = view.store.member(key.conversation(), user.id())?;
+        if !changes.is_member() {
             return Err(
                 Why::NotMember.because(format!("{} is not a member. Import the members first", user.id()))
             );
         }
-        // The first term, so that a user who has left the group here does not get the role back.
-        Ok(encode(&Appointment { user: user.id().into(), term: Timestamp::ZERO, since: created.time }))
+        let appointment = Appointment { user: user.id().into(), term: changes.term(), since: created.time };
+        Ok(Some((key_of(key, name), encode(&appointment))))
     };
     let mut facts: Vec<_> = lists::entries(key, created.time).map(|entry| (entry, encode(&true))).into();
     let permissions = Permissions::default().with(edit.permissions).records(None);
     facts.extend(permissions.into_iter().map(|(name, value)| (key_of(key, &name), value)));
-    facts.push((key_of(key, OWNER), appoint(owner)?));
+    facts.extend(appoint(OWNER, owner)?);
     for manager in managers.iter().filter(|manager| *manager != owner) {
-        facts.push((key_of(key, &named(MANAGER, manager.id())), appoint(manager)?));
+        facts.extend(appoint(&named(MANAGER, manager.id()), manager)?);
     }
     facts.extend(edit.records().filter_map(|(name, text)| Some((key_of(key, &name), text_value(text, "")?))));
+    facts.push((super::marker(key, super::HOSTED), encode(&true)));
     facts.push((key_of(key, CREATED), encode(&created)));
     Ok(facts)
 }

@@ -24,6 +24,9 @@ const LINK_TIME: u64 = 7 * 86_400_000_000;
 /// A link that has less time left is not handed out again, in microseconds.
 const LINK_MARGIN: u64 = 86_400_000_000;
 
+/// A link ends when this many members were removed since it was made.
+const MAX_REMOVED: usize = 500;
+
 /// The secret with which users see a group and ask to join it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Link {
@@ -31,6 +34,8 @@ pub struct Link {
     pub code: Arc<str>,
     /// When it ends.
     pub expires: Timestamp,
+    /// The members who were removed since it was made. It does not work for them.
+    removed: BTreeSet<Arc<str>>,
 }
 
 /// What to do with the link of a group.
@@ -57,10 +62,11 @@ impl Group {
     }
 
     /// Whether a user who is not a member can find the group with this code, which can be empty.
-    #[must_use]
-    pub fn is_found_with(&self, code: &str, now: Timestamp) -> bool {
+    fn is_found_by(&self, user: &UserKey, code: &str, now: Timestamp) -> bool {
         // The time that it takes to compare hashes tells nothing about the code.
-        let matches = |link: &Link| Sha256::digest(&*link.code) == Sha256::digest(code);
+        let matches = |link: &Link| {
+            Sha256::digest(&*link.code) == Sha256::digest(code) && !link.removed.contains(user.id())
+        };
         self.owner.is_some() && (!self.created.needs_link || self.links(now).iter().any(matches))
     }
 
@@ -75,7 +81,7 @@ impl Group {
         code: &str,
         now: Timestamp,
     ) -> StoreResult<bool> {
-        Ok(self.is_found_with(code, now) || requests::is_invited(view, user, self, now)?)
+        Ok(self.is_found_by(user, code, now) || !requests::invitations(view, user, self, now)?.is_empty())
     }
 }
 
@@ -91,22 +97,33 @@ impl Plan<'_> {
         if group.role(self.view, user.id())?.is_some() {
             return Ok(State::Accepted);
         }
-        if !group.is_found_with(code, self.now) {
+        if !group.is_found_by(user, code, self.now) {
             return Err(Group::unknown());
+        }
+        if crate::read::is_muted_alone(self.view, key, user, self.now)? {
+            return Err(Refused::Muted { group: key.key.id().into() });
         }
         match group.permissions.join {
             Joining::Open => self.admit(&group, std::slice::from_ref(user)).map(|()| State::Accepted),
             Joining::Closed => Err(Why::Closed.because("users can join this group only by invitation")),
             Joining::Owner | Joining::Managers => {
                 self.check_unmuted()?;
-                if crate::read::is_muted_alone(self.view, key, user, self.now)? {
-                    return Err(Refused::Muted { group: key.key.id().into() });
-                }
+                self.check_heard(&group, user)?;
                 self.check_room_in(&group, 1)?;
                 self.ask(&[Subject::member(user, user, key)], Some(&group), State::Approval, text)?;
                 Ok(State::Approval)
             }
         }
+    }
+
+    /// Fails if all approvers have blocked a user, because none of them would see the request.
+    fn check_heard(&self, group: &Group, user: &UserKey) -> Result<(), Refused> {
+        for approver in group.approvers().filter_map(|id| user.sibling(id).ok()) {
+            if !crate::read::permissions::has_blocked(self.view, &approver, user.id())? {
+                return Ok(());
+            }
+        }
+        Err(Why::BlockedByOther.because("those who approve have blocked the user"))
     }
 
     /// Invites users, and returns the state of each. Those whom the back end invites join at once.
@@ -208,6 +225,18 @@ impl Plan<'_> {
         Ok(())
     }
 
+    /// Keeps members who are removed from returning with a link that they may have.
+    pub(super) fn bar_from_links(&mut self, group: &Group, users: &[UserKey]) -> Result<(), Refused> {
+        let mut links = group.links(self.now);
+        if links.is_empty() {
+            return Ok(());
+        }
+        links.iter_mut().for_each(|link| link.removed.extend(ids(users)));
+        // A full store accepts only the removal of the record.
+        links.retain(|link| link.removed.len() < MAX_REMOVED && !self.is_full());
+        self.set_in(group, LINK, (!links.is_empty()).then(|| encode(&links)))
+    }
+
     /// Returns, replaces or removes the link of a group. `code` is a new secret.
     pub fn link(&mut self, key: &GroupKey, action: LinkAction, code: &str) -> Result<Option<Link>, Refused> {
         let group = self.open_group(key)?;
@@ -221,10 +250,13 @@ impl Plan<'_> {
             if let Some(link) = links.first().filter(|link| link.expires > self.now.plus(LINK_MARGIN)) {
                 return Ok(Some(link.clone()));
             }
-            links.insert(0, Link { code: code.into(), expires: self.now.plus(LINK_TIME) });
+            links.insert(
+                0,
+                Link { code: code.into(), expires: self.now.plus(LINK_TIME), removed: BTreeSet::new() },
+            );
         }
-        let (key, value) = (super::key_of(key, LINK), (!links.is_empty()).then(|| encode(&links)));
-        self.set_after(key, value, group.begin)?;
+        let (key, value) = (group.record(LINK), (!links.is_empty()).then(|| encode(&links)));
+        self.set_after(key, value, Timestamp::ZERO)?;
         Ok(links.into_iter().next())
     }
 }

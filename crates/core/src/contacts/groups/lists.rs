@@ -7,7 +7,7 @@ use crate::{
         paging::{self, Page, Wanted},
         plan::record,
     },
-    log::{Fact, FactKey, GroupKey, GroupSetting, Table},
+    log::{FactKey, GroupKey, GroupSetting, Table},
     model::{Kind, Timestamp, UserKey},
     read::{View, records},
     store::Result as StoreResult,
@@ -65,22 +65,16 @@ pub fn of_app(view: View<'_>, app: &str, wanted: &Wanted) -> StoreResult<Page<Gr
     Ok(Page { rows, next: Some(paging::token(&after[list.len()..])) })
 }
 
-/// The groups of a user that have a record with this name, with the time of the user's join and the record.
-fn having(view: View<'_>, user: &UserKey, name: &str) -> StoreResult<Vec<(GroupKey, Timestamp, Fact)>> {
+/// The groups of which a user is a member, and when the user has joined them.
+fn joined(view: View<'_>, user: &UserKey) -> StoreResult<Vec<(GroupKey, Timestamp)>> {
     let groups = view
         .store
         .current_groups(user, None, i32::MAX as usize)?
         .into_iter()
         .filter(|of| of.kind == Kind::Group);
-    let groups: Vec<_> = groups
+    Ok(groups
         .filter_map(|of| Some((GroupKey::new(of.kind, user.sibling(&of.group).ok()?), of.changes.joined()?)))
-        .collect();
-    let facts =
-        view.store.facts_of(&groups.iter().map(|(group, _)| key_of(group, name)).collect::<Vec<_>>())?;
-    let with_value = |((group, joined), fact): (_, Option<Fact>)| {
-        Some((group, joined, fact.filter(|fact| fact.value.is_some())?))
-    };
-    Ok(groups.into_iter().zip(facts).filter_map(with_value).collect())
+        .collect())
 }
 
 /// The hosted groups of a user, and when the user has joined them.
@@ -88,14 +82,19 @@ fn having(view: View<'_>, user: &UserKey, name: &str) -> StoreResult<Vec<(GroupK
 /// # Errors
 /// If the store cannot be read.
 pub fn of_user(view: View<'_>, user: &UserKey) -> StoreResult<Vec<(GroupKey, Timestamp)>> {
-    let mut groups = having(view, user, CREATED)?;
+    let mut groups = joined(view, user)?;
     let keys: Vec<_> =
-        groups.iter().map(|(group, ..)| FactKey::Group(GroupSetting::Dismissed, group.clone())).collect();
-    let mut dismissals = view.store.facts_of(&keys)?.into_iter();
-    groups.retain(|(.., created)| {
-        dismissals.next().flatten().is_none_or(|dismissal| created.at >= dismissal.at)
-    });
-    Ok(groups.into_iter().map(|(group, joined, _)| (group, joined)).collect())
+        groups.iter().map(|(group, _)| FactKey::Group(GroupSetting::Dismissed, group.clone())).collect();
+    let generations =
+        view.store.facts_of(&keys)?.into_iter().map(|fact| fact.map_or(Timestamp::ZERO, |fact| fact.at));
+    let keys: Vec<_> = groups
+        .iter()
+        .zip(generations)
+        .map(|((group, _), generation)| key_of(group, generation, CREATED))
+        .collect();
+    let mut created = view.store.facts_of(&keys)?.into_iter();
+    groups.retain(|_| created.next().flatten().is_some_and(|fact| fact.value.is_some()));
+    Ok(groups)
 }
 
 /// The groups of a user to which somebody has sent a request after `since`.
@@ -104,8 +103,11 @@ pub(in crate::contacts) fn with_requests(
     user: &UserKey,
     since: Timestamp,
 ) -> StoreResult<Vec<GroupKey>> {
-    let groups = having(view, user, REQUESTED)?.into_iter();
-    Ok(groups.filter(|(.., fact)| fact.at > since).map(|(group, ..)| group).collect())
+    let mut groups: Vec<_> = joined(view, user)?.into_iter().map(|(group, _)| group).collect();
+    let keys: Vec<_> = groups.iter().map(|group| super::marker(group, REQUESTED)).collect();
+    let mut marks = view.store.facts_of(&keys)?.into_iter();
+    groups.retain(|_| marks.next().flatten().is_some_and(|fact| fact.at > since));
+    Ok(groups)
 }
 
 /// The texts that a user has written for current and former groups: the id of the group, the name of the text, and the text.
@@ -119,6 +121,7 @@ pub fn texts_by(view: View<'_>, user: &UserKey) -> StoreResult<Vec<(Arc<str>, St
         let Some(group) = Group::read(view, &GroupKey::new(of.kind, key))? else { continue };
         for (name, fact) in &group.records {
             let own = text_of(fact).filter(|text| *text.by == *user.id());
+            let own = own.map(|text| Text { at: text.at.max(group.created.time), ..text });
             found.extend(own.map(|text| (of.group.clone(), name.replace(SEPARATOR, "."), text)));
         }
     }

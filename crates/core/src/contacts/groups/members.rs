@@ -1,6 +1,6 @@
 //! What members have in a group, and how they leave it.
 
-use super::{CREATED, Group, MemberEditing, Role, Who, key_of, lists};
+use super::{Group, MemberEditing, Role, Who, lists, was_hosted};
 use crate::{
     contacts::{
         Plan, Why,
@@ -8,7 +8,7 @@ use crate::{
         texts,
     },
     log::{FactKey, FactValue, GroupKey, Hint, MemberSetting, Table},
-    model::{Timestamp, UserId, UserKey},
+    model::{Timestamp, UserKey},
     read::{self, View, records},
     replica::{Refused, Request},
     store::Result as StoreResult,
@@ -82,11 +82,22 @@ impl MemberDetails {
     }
 }
 
+impl Group {
+    /// A user's own name for the group. Empty if there is none.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn remark(&self, view: View<'_>, user: &UserKey) -> StoreResult<Arc<str>> {
+        let fact = read::member_setting(view, &self.key, MemberSetting::Remark, user.id())?;
+        Ok(fact.and_then(|fact| fact.text().cloned()).unwrap_or_default())
+    }
+}
+
 fn follows_key(group: &GroupKey, user: &UserKey) -> FactKey {
     record(Table::GROUP_FOLLOWS, user, group.key.id())
 }
 
-/// The members whose messages notify a user in spite of do-not-disturb, and since when.
+/// The members whose messages notify a user in spite of do-not-disturb, and since when. A member who leaves is no longer followed.
 ///
 /// # Errors
 /// If the store cannot be read.
@@ -96,11 +107,10 @@ pub fn follows(
     user: &UserKey,
 ) -> StoreResult<BTreeMap<Arc<str>, Timestamp>> {
     let Some(fact) = view.store.fact(&follows_key(group, user))? else { return Ok(BTreeMap::new()) };
-    let (all, dismissed) =
-        (records::value::<BTreeMap<Arc<str>, Timestamp>>(&fact), read::dismissed(view, group)?);
     let mut valid = BTreeMap::new();
-    for (id, since) in all.into_iter().flatten().filter(|_| fact.at >= dismissed) {
-        if Some(since) > view.store.erasure(UserId::in_app(user.app(), &id))? {
+    for (id, since) in records::value::<BTreeMap<Arc<str>, Timestamp>>(&fact).unwrap_or_default() {
+        let changes = view.store.member(group.conversation(), &id)?;
+        if changes.is_member() && changes.term() < since {
             valid.insert(id, since);
         }
     }
@@ -124,17 +134,23 @@ impl Plan<'_> {
             self.exit(key, by);
             return Ok(());
         }
+        if self.has_left(key)? {
+            return Ok(());
+        }
         let group = self.open_group(key)?;
         self.role(&group)?;
         let members = self.removable(&group, users, Role::Owner)?;
         self.expel(&group, &members, keep, false)
     }
 
-    /// Removes members. Other users are ignored.
+    /// Removes members, and withdraws the invitations of other users.
     pub fn remove_members(&mut self, key: &GroupKey, users: &[UserKey], keep: Keep) -> Result<(), Refused> {
         let group = self.open_group(key)?;
         let role = self.require(&group, group.permissions.remove, "remove members")?;
         let members = self.removable(&group, users, role)?;
+        for user in BTreeSet::from_iter(users).into_iter().filter(|user| !members.contains(user)) {
+            self.withdraw_invitations(&group, user)?;
+        }
         self.expel(&group, &members, keep, true)
     }
 
@@ -147,12 +163,23 @@ impl Plan<'_> {
         Ok(())
     }
 
+    /// Whether the change is a user's who was a member of a hosted group, and no longer is. A client may repeat its request.
+    pub(super) fn has_left(&self, key: &GroupKey) -> StoreResult<bool> {
+        let Some(by) = self.by else { return Ok(false) };
+        let changes = self.view.store.member(key.conversation(), by.id())?;
+        Ok(!changes.is_empty() && !changes.is_member() && was_hosted(self.view, key)?)
+    }
+
     /// Whether a user has joined a hosted group while another node dismissed it.
     fn is_stranded(&self, key: &GroupKey, user: &UserKey) -> StoreResult<bool> {
-        Ok(self.view.store.fact(&key_of(key, CREATED))?.is_some()
-            && Group::read(self.view, key)?.is_none()
-            && read::group_name(self.view, key)?.is_none()
-            && self.view.store.member(key.conversation(), user.id())?.is_member())
+        let Some(joined) = self.view.store.member(key.conversation(), user.id())?.joined() else {
+            return Ok(false);
+        };
+        // A hint follows such a join, but not one to an ordinary group that has got the id since.
+        let (hint, _) =
+            Hint::Group(key.key.id().into()).fact(&crate::log::Audience::Members(key.key.clone()));
+        Ok(self.view.store.fact(&hint)?.is_some_and(|hint| hint.at >= joined)
+            && Group::read(self.view, key)?.is_none())
     }
 
     /// The members among `users`. Fails if somebody with the role `by` cannot remove one of them.
@@ -182,6 +209,9 @@ impl Plan<'_> {
             return Ok(());
         }
         let key = &group.key;
+        if is_removal {
+            self.bar_from_links(group, users)?;
+        }
         // The notice comes first, so that these users get it.
         match is_removal {
             true => self.notice(key, "Kicked", &json!({ "targetUserIds": ids(users) })),
@@ -230,7 +260,7 @@ impl Plan<'_> {
         }
         let known = MemberDetails::read(self.view, key, user)?;
         let details = MemberDetails {
-            nickname: nickname.map_or_else(|| known.nickname.clone(), |text| text.trim().into()),
+            nickname: nickname.map_or_else(|| known.nickname.clone(), |text| texts::trimmed(text).into()),
             extra: extra.map_or_else(|| known.extra.clone(), Arc::from),
             term: self.view.store.member(key.conversation(), user.id())?.term(),
         };
@@ -248,6 +278,7 @@ impl Plan<'_> {
     /// Sets a member's own name for a group. An empty text removes it.
     pub fn set_group_remark(&mut self, key: &GroupKey, user: &UserKey, remark: &str) -> Result<(), Refused> {
         texts::line("the remark", remark, MAX_NICKNAME, Why::GroupTextTooLong)?;
+        let remark = texts::trimmed(remark);
         let group = Group::require(self.view, key)?;
         let fact = FactKey::Member(MemberSetting::Remark, key.clone(), user.id().into());
         self.hint(user, Hint::Group(key.key.id().into()));
@@ -255,7 +286,7 @@ impl Plan<'_> {
             return self.remove(fact);
         }
         group.require_member(self.view, user.id())?;
-        self.set_after(fact, Some(FactValue::Text(remark.into())), group.begin)
+        self.set_after(fact, Some(FactValue::Text(remark.into())), group.generation)
     }
 
     /// Lets a member follow other members, or stop following them.
@@ -272,7 +303,8 @@ impl Plan<'_> {
         for other in others {
             if on {
                 group.require_member(self.view, other.id())?;
-                followed.entry(other.id().into()).or_insert(self.now);
+                let term = self.view.store.member(key.conversation(), other.id())?.term();
+                followed.entry(other.id().into()).or_insert_with(|| self.now.max(term.plus(1)));
             } else {
                 followed.remove(other.id());
             }

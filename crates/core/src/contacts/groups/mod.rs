@@ -2,6 +2,9 @@
 //!
 //! Invariant: a hosted group with members has exactly one owner, who is a member. [`Group::read`] derives the owner, so this holds for
 //! every set of facts, whichever nodes have written them.
+//!
+//! An id can be used again after a dismissal. The names of a group's records therefore begin with its *generation*: the time of the last
+//! dismissal before it was created. A node that does not know of a dismissal yet changes only the earlier group.
 
 mod editing;
 mod importing;
@@ -25,9 +28,9 @@ use super::{Attributes, Plan, SEPARATOR, Why, plan};
 use crate::{
     account::Account,
     log::{Fact, FactKey, FactValue, GroupKey, Hint, Table},
-    model::{Timestamp, UserId},
+    model::{Timestamp, UserId, UserKey},
     read::{self, View, records},
-    refused::Refused,
+    replica::{Refused, Request},
     store::Result as StoreResult,
 };
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
@@ -41,6 +44,8 @@ const PERMISSION: &str = "permission";
 const ATTRIBUTE: &str = "attribute";
 const LINK: &str = "link";
 const PINS: &str = "pins";
+/// The records that have no generation: that the id has belonged to a hosted group, and when it last got a request.
+const HOSTED: &str = "hosted";
 const REQUESTED: &str = "requested";
 
 /// How a hosted group began.
@@ -89,15 +94,39 @@ pub struct Group {
     pub managers: Vec<Arc<str>>,
     /// What it allows.
     pub permissions: Permissions,
-    /// The time of the record [`CREATED`]. Earlier records belong to an earlier group with the same id.
-    begin: Timestamp,
+    /// See the module documentation.
+    pub(super) generation: Timestamp,
     /// Whether the owner is a successor whom no record names yet.
     has_successor: bool,
     records: BTreeMap<Arc<str>, Fact>,
 }
 
-fn key_of(group: &GroupKey, name: &str) -> FactKey {
+fn key_of(group: &GroupKey, generation: Timestamp, name: &str) -> FactKey {
+    marker(group, &named(&generation.0.to_string(), name))
+}
+
+fn marker(group: &GroupKey, name: &str) -> FactKey {
     plan::record(Table::HOSTED_GROUPS, &group.key, name)
+}
+
+/// The keys of the records that dismissed groups with this id have left.
+///
+/// # Errors
+/// If the store cannot be read.
+pub fn former_records(view: View<'_>, group: &GroupKey) -> StoreResult<Vec<FactKey>> {
+    let current = read::dismissed(view, group)?.0;
+    let is_former = |name: &Arc<str>| {
+        name.split_once(SEPARATOR)
+            .and_then(|(generation, _)| generation.parse::<u64>().ok())
+            .is_some_and(|of| of < current)
+    };
+    let names = records::facts(view, Table::HOSTED_GROUPS, &group.key, "")?.into_iter().map(|(name, _)| name);
+    Ok(names.filter(is_former).map(|name| marker(group, &name)).collect())
+}
+
+/// Whether an id belongs or has belonged to a hosted group.
+fn was_hosted(view: View<'_>, group: &GroupKey) -> StoreResult<bool> {
+    Ok(view.store.fact(&marker(group, HOSTED))?.is_some())
 }
 
 fn named(prefix: &str, rest: &str) -> String {
@@ -110,14 +139,12 @@ impl Group {
     /// # Errors
     /// If the store cannot be read.
     pub fn read(view: View<'_>, key: &GroupKey) -> StoreResult<Option<Self>> {
-        let mut records = BTreeMap::from_iter(records::facts(view, Table::HOSTED_GROUPS, &key.key)?);
-        let created = records.get(CREATED).and_then(|fact| Some((records::value(fact)?, fact.at)));
-        let Some((created, begin)) = created else { return Ok(None) };
-        if begin < read::dismissed(view, key)? {
-            return Ok(None);
-        }
-        // An import dates each record just after its own previous version.
-        records.retain(|_, fact| fact.at >= begin || begin <= Fact::IMPORTED_UNTIL);
+        let generation = read::dismissed(view, key)?;
+        let prefix = named(&generation.0.to_string(), "");
+        let found = records::facts(view, Table::HOSTED_GROUPS, &key.key, &prefix)?.into_iter();
+        let mut records: BTreeMap<Arc<str>, _> =
+            found.map(|(name, fact)| (name[prefix.len()..].into(), fact)).collect();
+        let Some(created) = records.get(CREATED).and_then(records::value) else { return Ok(None) };
         for fact in records.values_mut() {
             if let Some(FactValue::Attribute { by, .. }) = &fact.value
                 && Some(fact.at) <= view.store.erasure(UserId::in_app(key.key.app(), by))?
@@ -126,7 +153,7 @@ impl Group {
             }
         }
         let name = read::group_name(view, key)?.unwrap_or_default();
-        let mut group = Self::new(key, name, created, begin);
+        let mut group = Self::new(key, name, created, generation);
         group.records = records;
         let permissions = group
             .below(PERMISSION)
@@ -154,7 +181,7 @@ impl Group {
         Why::NoGroup.because(NOT_HOSTED)
     }
 
-    fn new(key: &GroupKey, name: Arc<str>, created: Created, begin: Timestamp) -> Self {
+    fn new(key: &GroupKey, name: Arc<str>, created: Created, generation: Timestamp) -> Self {
         Self {
             key: key.clone(),
             name,
@@ -162,10 +189,14 @@ impl Group {
             owner: None,
             managers: Vec::new(),
             permissions: Permissions::default(),
-            begin,
+            generation,
             has_successor: false,
             records: BTreeMap::new(),
         }
+    }
+
+    fn record(&self, name: &str) -> FactKey {
+        key_of(&self.key, self.generation, name)
     }
 
     fn value<T: DeserializeOwned>(&self, name: &str) -> Option<T> {
@@ -198,7 +229,10 @@ impl Group {
             members.sort_by(|a, b| (a.1, &a.0).cmp(&(b.1, &b.0)));
             let members: Vec<_> = members.into_iter().map(|(user, _)| user).collect();
             let any = || named.as_ref().or_else(|| members.first()).cloned();
-            self.owner = self.first_active(view, &members)?.or_else(any);
+            self.owner = self.first_registered(view, &members)?;
+            if self.owner.is_none() {
+                self.owner = self.first_active(view, &members)?.or_else(any);
+            }
         }
         self.has_successor = self.owner != named;
         self.managers.retain(|manager| Some(manager) != self.owner.as_ref());
@@ -223,6 +257,26 @@ impl Group {
             }
         }
         Ok(None)
+    }
+
+    /// Back ends can add ids that nobody uses yet.
+    fn first_registered(&self, view: View<'_>, ids: &[Arc<str>]) -> StoreResult<Option<Arc<str>>> {
+        for id in ids {
+            if let Ok(user) = self.key.key.sibling(id)
+                && read::profile(view, &user)?.registered.is_some()
+                && !Account::read(view, &user)?.is_gone()
+            {
+                return Ok(Some(id.clone()));
+            }
+        }
+        Ok(None)
+    }
+
+    /// Its picture and the user who has set it. `None` if it has none, or the back end has set it.
+    #[must_use]
+    pub fn picture(&self) -> Option<(Arc<str>, UserKey)> {
+        let Text { text, by, .. } = self.text(TextField::Portrait);
+        Some((text, self.key.key.sibling(&by).ok()?))
     }
 
     /// The role of a user who is a member.
@@ -276,7 +330,8 @@ impl Group {
     /// One of its texts.
     #[must_use]
     pub fn text(&self, field: TextField) -> Text {
-        self.records.get(field.name()).and_then(text_of).unwrap_or_default()
+        let text = self.records.get(field.name()).and_then(text_of);
+        text.map(|text| Text { at: text.at.max(self.created.time), ..text }).unwrap_or_default()
     }
 
     /// The app's custom keys.
@@ -286,7 +341,7 @@ impl Group {
     }
 }
 
-/// The same sentence for both reasons, because clients must not learn which groups exist.
+/// The same sentence for both reasons, because clients get one code for them.
 const NOT_HOSTED: &str = "there is no group with an owner and this id";
 
 /// Texts have their author in the value, so that an erasure finds them.
@@ -303,9 +358,10 @@ fn text_value(text: &Arc<str>, by: &str) -> Option<FactValue> {
     })
 }
 
-/// Whether a group has a name or members.
+/// Whether a group has members or a name. A node can rename a hosted group while another one dismisses it, and that name does not count.
 fn exists(view: View<'_>, key: &GroupKey) -> StoreResult<bool> {
-    Ok(read::group_name(view, key)?.is_some() || !read::members(view, key, "", 1)?.0.is_empty())
+    Ok(!read::members(view, key, "", 1)?.0.is_empty()
+        || read::group_name(view, key)?.is_some() && !was_hosted(view, key)?)
 }
 
 impl Plan<'_> {
@@ -315,8 +371,11 @@ impl Plan<'_> {
         // Without a record, a successor would lose the group to the first manager whom he or she appoints. A concurrent transfer wins.
         if let Some(owner) = group.owner.as_ref().filter(|_| group.has_successor && !self.is_full()) {
             let appointment = self.appointment(&group, owner)?;
-            let after = group.records.get(OWNER).map_or(group.begin, |fact| fact.at);
-            self.revise(key_of(key, OWNER), &appointment, after);
+            let after = group.records.get(OWNER).map_or(Fact::IMPORTED_UNTIL, |fact| fact.at);
+            self.succession = Some((
+                key.key.clone(),
+                Request::Revise(group.record(OWNER), plan::encode(&appointment), after),
+            ));
         }
         Ok(group)
     }
@@ -329,7 +388,7 @@ impl Plan<'_> {
     /// Sets or removes a record of a group.
     fn set_in(&mut self, group: &Group, name: &str, value: Option<FactValue>) -> Result<(), Refused> {
         self.hint_members(&group.key);
-        self.set_after(key_of(&group.key, name), value, group.begin)
+        self.set_after(group.record(name), value, Timestamp::ZERO)
     }
 
     /// The role of the user who makes the change. The back end may do what the owner may.
@@ -347,14 +406,15 @@ impl Plan<'_> {
         }
     }
 
-    /// Fails if the change is a user's, and that user cannot send messages to the group.
+    /// Fails if the change is a user's, and that user is muted in the group. Owner and managers still manage a group that is muted as a whole.
     fn check_unmuted_in(&self, group: &Group) -> Result<(), Refused> {
-        match self.by {
-            Some(by) if read::is_muted(self.view, &group.key, by, self.now)? => {
-                Err(Refused::Muted { group: group.key.key.id().into() })
-            }
-            _ => Ok(()),
+        let Some(by) = self.by else { return Ok(()) };
+        let is_muted =
+            if group.role_of_member(by.id()) == Role::Member { read::is_muted } else { read::is_muted_alone };
+        if is_muted(self.view, &group.key, by, self.now)? {
+            return Err(Refused::Muted { group: group.key.key.id().into() });
         }
+        Ok(())
     }
 
     fn group_event(&mut self, name: &'static str, group: &Group, users: Vec<Arc<str>>) {
@@ -363,11 +423,23 @@ impl Plan<'_> {
 
     /// Notes that a group has a new request, so that its approvers read its list.
     pub(super) fn mark_requested(&mut self, group: &Group) -> Result<(), Refused> {
-        let key = key_of(&group.key, REQUESTED);
-        let is_marked = self.decision.requests.iter().any(|(_, request)| {
-            matches!(request, crate::replica::Request::Set { key: written, .. } if *written == key)
-        });
+        let key = marker(&group.key, REQUESTED);
+        let is_marked = self
+            .decision
+            .requests
+            .iter()
+            .any(|(_, request)| matches!(request, Request::Set { key: written, .. } if *written == key));
         if is_marked { Ok(()) } else { self.put(key, &true) }
+    }
+
+    /// Tells the members of a group that it has changed in another way. It may have another owner, who gets its requests.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn hint_group(&mut self, key: &GroupKey) -> Result<(), Refused> {
+        self.hint_members(key);
+        Group::read(self.view, key)?.inspect(|group| self.hint_approvers(group));
+        Ok(())
     }
 
     pub(super) fn hint_approvers(&mut self, group: &Group) {

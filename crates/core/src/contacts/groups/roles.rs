@@ -2,7 +2,6 @@
 
 use super::{Group, Keep, MANAGER, OWNER, Role, Who, named};
 use crate::{
-    account::Account,
     contacts::{
         Plan, Why,
         plan::{encode, ids},
@@ -25,22 +24,19 @@ impl Plan<'_> {
     /// Makes a member the owner. With `leaving`, the previous owner leaves. Otherwise, he or she becomes an ordinary member.
     pub fn transfer(&mut self, key: &GroupKey, user: &UserKey, leaving: Option<Keep>) -> Result<(), Refused> {
         let group = self.open_group(key)?;
+        if leaving.is_some() && group.owner.as_deref() == Some(user.id()) && self.has_left(key)? {
+            return Ok(());
+        }
         self.role(&group)?;
         if group.require_member(self.view, user.id())? == Role::Owner {
             let is_own = leaving.is_some() && self.by == Some(user);
             return if is_own { Err(super::members::owner_stays()) } else { Ok(()) };
         }
         self.require(&group, Who::Owner, "transfer the group")?;
-        if Account::read(self.view, user)?.is_gone() {
-            return Err(Why::NoUser.because(format!("{} is removed or deactivated", user.id())));
-        }
+        self.check_active(user)?;
         // The record of a successor can be up to one microsecond later than the stored one.
-        let floor = group.records.get(OWNER).map_or(group.begin, |fact| fact.at).plus(1);
-        self.set_after(
-            super::key_of(key, OWNER),
-            Some(encode(&self.appointment(&group, user.id())?)),
-            floor,
-        )?;
+        let floor = group.records.get(OWNER).map_or(crate::log::Fact::IMPORTED_UNTIL, |fact| fact.at).plus(1);
+        self.set_after(group.record(OWNER), Some(encode(&self.appointment(&group, user.id())?)), floor)?;
         self.hint_members(key);
         let previous = group.owner.as_ref().and_then(|id| user.sibling(id).ok());
         for user in previous.iter().chain([user]) {

@@ -21,7 +21,8 @@ impl Request {
 }
 
 impl Plan<'_> {
-    /// Answers a request as the user `by`, and returns its new state. The same answer can be given again.
+    /// Answers a request as the user `by`, and returns its new state. The same answer can be given again. A refusal by
+    /// the sender withdraws it.
     ///
     /// # Errors
     /// If the user cannot answer it, somebody has decided otherwise, a limit is reached, or the store cannot be read.
@@ -38,7 +39,15 @@ impl Plan<'_> {
         let state = request.state(self.view, group.as_ref(), self.now)?;
         let is_asked = request.subject.user == *by && request.subject.from != *by;
         let approves = group.as_ref().is_some_and(|group| group.approvers().any(|id| **id == *by.id()));
+        let withdraws = request.subject.from == *by && !accepts;
         let has_same_result = match state {
+            State::Approval | State::Consent | State::Expired if withdraws => {
+                if request.stored.state.is_open() {
+                    self.decide(&request, State::Expired);
+                    group.inspect(|group| self.hint_approvers(group));
+                }
+                return Ok(State::Expired);
+            }
             State::Consent if is_asked => return self.consent(&request, group.as_ref(), accepts),
             State::Approval | State::Refused if is_asked => return Err(no_request()),
             State::Approval => {

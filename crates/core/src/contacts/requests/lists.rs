@@ -22,7 +22,7 @@ use std::{collections::BTreeMap, sync::Arc};
 /// What the names of a list's entries begin with.
 const SENT: &str = "s";
 const RECEIVED: &str = "r";
-/// The number of requests among which [`is_invited`] looks.
+/// The number of requests among which [`invitations`] looks.
 const MAX_SEARCHED: usize = 5_000;
 
 /// A request as one user sees it.
@@ -56,24 +56,25 @@ pub(super) fn count_sent(view: View<'_>, user: &UserKey, since: Timestamp, max: 
     Ok(positions(view, (Table::REQUEST_LISTS, user, SENT), "", since, max)?.len())
 }
 
-/// Whether one of the latest requests to a user is an open invitation to a group.
-pub(in crate::contacts) fn is_invited(
+/// The invitations to a group that wait for the consent of a user, among the latest requests to that user.
+pub(in crate::contacts) fn invitations(
     view: View<'_>,
     user: &UserKey,
     group: &Group,
     now: Timestamp,
-) -> StoreResult<bool> {
+) -> StoreResult<Vec<Request>> {
     let suffix = format!("{}{}", crate::contacts::SEPARATOR, group.key.key.id());
     let latest =
         positions(view, (Table::REQUEST_LISTS, user, RECEIVED), "", now.minus(super::OPEN), MAX_SEARCHED)?;
+    let mut open = Vec::new();
     for position in latest.iter().filter(|position| position.ends_with(&suffix)) {
         if let Some(request) = Request::at(view, user.app(), position)?
             && request.state(view, Some(group), now)? == State::Consent
         {
-            return Ok(true);
+            open.push(request);
         }
     }
-    Ok(false)
+    Ok(open)
 }
 
 /// The requests that a user has sent.
@@ -141,7 +142,7 @@ fn page(
         }
         // The requests to a dismissed group are not those of a new group with the same id.
         let group = key.as_ref().and_then(|key| groups[key].as_ref());
-        let group = group.filter(|group| group.created.time == request.stored.basis.0);
+        let group = group.filter(|group| group.generation == request.stored.basis.0);
         if is_of_group && group.is_none() {
             continue;
         }
@@ -172,6 +173,16 @@ impl Plan<'_> {
         self.mark_requested(group)?;
         self.hint_approvers(group);
         Ok(())
+    }
+
+    /// Removes a request that is replaced from the lists of its receivers. Its entry in the sender's list counts for the daily limit.
+    pub(super) fn unlist(&mut self, Request { subject, stored, .. }: &Request) -> Result<(), Refused> {
+        let name = format!("{RECEIVED}{}", subject.position(stored.made));
+        self.remove(record(Table::REQUEST_LISTS, &subject.user, &name))?;
+        subject
+            .group
+            .as_ref()
+            .map_or(Ok(()), |group| self.remove(record(Table::GROUP_LISTS, &group.key, &name)))
     }
 
     pub(super) fn list_for_user(&mut self, subject: &Subject, made: Timestamp) -> Result<(), Refused> {

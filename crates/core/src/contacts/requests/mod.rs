@@ -6,7 +6,7 @@
 mod answers;
 mod lists;
 
-pub(super) use lists::is_invited;
+pub(super) use lists::invitations;
 pub use lists::{Listed, received, sent};
 
 use super::{
@@ -20,7 +20,7 @@ use crate::{
     account::Account,
     log::{FactKey, GroupKey, Hint, Table},
     model::{Kind, Timestamp, UserId, UserKey},
-    read::{View, friends, permissions, records},
+    read::{View, friends, records},
     refused::Refused,
     store::Result as StoreResult,
 };
@@ -33,8 +33,9 @@ const OPEN: u64 = 7 * DAY;
 const LISTED: u64 = 30 * DAY;
 /// Maximum number of requests that a user sends in a day.
 const MAX_DAILY: usize = crate::small_in_tests(500, 12);
-/// Maximum number of invitations from one user to another that are younger than [`OPEN`], and were not accepted.
-const MAX_INVITATIONS: usize = crate::small_in_tests(10, 2);
+/// Maximum number of requests from one user to another that were not accepted, until [`OPEN`] has passed. Friend requests and
+/// invitations each have this limit, and so have the applications to one group.
+const MAX_UNACCEPTED: usize = crate::small_in_tests(10, 3);
 /// Longest text, in characters.
 const MAX_TEXT: usize = 128;
 
@@ -50,10 +51,10 @@ pub enum State {
     Consent,
     /// That user has declined it.
     Declined,
+    /// It was withdrawn. Readers also derive this state for an open request that cannot be accepted.
+    Expired,
     /// The users have become friends, or the user has joined.
     Accepted,
-    /// It can no longer be answered. Readers derive this state.
-    Expired,
 }
 
 impl State {
@@ -135,8 +136,17 @@ pub struct Stored {
     pub state: State,
     /// Who has last decided.
     pub by: Option<Arc<str>>,
-    /// For a group: when it was created, and when the user last left it. The request ends if one of them changes.
+    /// For a group: its generation, and when the user last left it. The request ends if one of them changes.
     basis: (Timestamp, Timestamp),
+    /// The number of requests with this subject since one was accepted, or since a pause of `OPEN`. It includes this one.
+    attempts: usize,
+}
+
+impl Stored {
+    /// What it adds to the count for [`MAX_UNACCEPTED`].
+    fn unaccepted(&self, now: Timestamp) -> usize {
+        if self.state != State::Accepted && now.since(self.made) < OPEN { self.attempts } else { 0 }
+    }
 }
 
 /// A request.
@@ -152,7 +162,14 @@ pub struct Request {
 
 fn basis(view: View<'_>, group: Option<&Group>, user: &UserKey) -> StoreResult<(Timestamp, Timestamp)> {
     let Some(group) = group else { return Ok(Default::default()) };
-    Ok((group.created.time, view.store.member(group.key.conversation(), user.id())?.term()))
+    Ok((group.generation, view.store.member(group.key.conversation(), user.id())?.term()))
+}
+
+/// Whether one of two users has blocked the other at any time since `since`.
+fn was_blocked(view: View<'_>, one: &UserKey, other: &UserKey, since: Timestamp) -> StoreResult<bool> {
+    let keys =
+        [(one, other), (other, one)].map(|(by, blocked)| FactKey::Blocked(by.clone(), blocked.id().into()));
+    Ok(view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.value.is_some() || fact.at > since))
 }
 
 pub(super) fn check_text(text: &str) -> Result<(), Refused> {
@@ -196,7 +213,11 @@ impl Request {
             return Ok(stored.state);
         }
         let is_fulfilled = match group {
-            Some(group) => group.role(view, user.id())?.is_some(),
+            Some(group) => {
+                let changes = view.store.member(group.key.conversation(), user.id())?;
+                let has_joined = changes.iter().any(|(at, joined)| joined && at > stored.made);
+                changes.is_member() || has_joined && group.generation == stored.basis.0
+            }
             None => self.subject.group.is_none() && friends::are_friends(view, from, user)?,
         };
         if is_fulfilled {
@@ -207,8 +228,7 @@ impl Request {
             && basis(view, group, user)? == stored.basis
             && !Account::read(view, from)?.is_gone()
             && !Account::read(view, user)?.is_gone()
-            && !permissions::has_blocked(view, user, from.id())?
-            && !permissions::has_blocked(view, from, user.id())?;
+            && !was_blocked(view, from, user, stored.made)?;
         let is_authorised = match group.filter(|_| from != user) {
             Some(group) => {
                 let is_approved = stored.state == State::Approval || stored.by.is_some();
@@ -254,8 +274,12 @@ impl Plan<'_> {
             return Err(Why::TooMany.because(format!("a user can send {MAX_DAILY} requests in 24 hours")));
         }
         for subject in &new {
-            self.check_invitations(subject)?;
             let known = Request::read(self.view, subject)?;
+            let attempts = known.as_ref().map_or(0, |known| known.stored.unaccepted(self.now)) + 1;
+            self.check_attempts(subject, attempts)?;
+            if let Some(known) = &known {
+                self.unlist(known)?;
+            }
             // The position has to be new, and the record later than all decisions on the previous request.
             let made = known.as_ref().map_or(self.now, |known| self.now.max(known.stored.made.plus(1)));
             let floor = known.map_or(Timestamp::ZERO, |known| known.at.plus(State::Accepted as u64));
@@ -264,6 +288,7 @@ impl Plan<'_> {
                 text: text.into(),
                 state,
                 by: None,
+                attempts,
                 basis: basis(self.view, group, &subject.user)?,
             };
             self.list(subject, &stored, group)?;
@@ -278,23 +303,29 @@ impl Plan<'_> {
         Ok(())
     }
 
-    fn check_invitations(&self, subject: &Subject) -> Result<(), Refused> {
-        if subject.kind() != "invitation" {
-            return Ok(());
+    fn check_attempts(&self, subject: &Subject, mut attempts: usize) -> Result<(), Refused> {
+        if subject.kind() == "invitation" {
+            let prefix = format!("{}{SEPARATOR}", subject.user.id());
+            let all = records::below::<Stored>(self.view, Table::REQUESTS, &subject.from, &prefix)?;
+            attempts += all
+                .iter()
+                .filter(|of| *of.name != subject.name())
+                .map(|of| of.value.unaccepted(self.now))
+                .sum::<usize>();
         }
-        let prefix = format!("{}{SEPARATOR}", subject.user.id());
-        let earlier = records::below::<Stored>(self.view, Table::REQUESTS, &subject.from, &prefix)?;
-        let counts = |of: &&records::Record<Stored>| {
-            of.value.state != State::Accepted
-                && self.now.since(of.value.made) < OPEN
-                && *of.name != subject.name()
-        };
-        if earlier.iter().filter(counts).count() >= MAX_INVITATIONS {
-            let user = subject.user.id();
+        if attempts > MAX_UNACCEPTED {
             return Err(Why::TooMany.because(format!(
-                "{user} has not accepted {MAX_INVITATIONS} invitations of this user in the last 7 days"
+                "{MAX_UNACCEPTED} such requests of this user were not accepted. Wait seven days"
             )));
         }
+        Ok(())
+    }
+
+    /// Withdraws the invitations to a group that wait for the consent of a user.
+    pub(super) fn withdraw_invitations(&mut self, group: &Group, user: &UserKey) -> Result<(), Refused> {
+        invitations(self.view, user, group, self.now)?
+            .iter()
+            .for_each(|request| self.decide(request, State::Expired));
         Ok(())
     }
 

@@ -62,7 +62,7 @@ impl Sessions {
         let sibling = |id: &str| UserId::in_app(key.user().app(), id);
         match key {
             FactKey::Record(Table::WHITE_LISTS, _, name) if name.is_empty() => self.receiver_changes += 1,
-            FactKey::Record(Table::DEACTIVATED, ..) => self.receiver_changes += 1,
+            FactKey::Record(Table::DEACTIVATED, ..) | FactKey::Level(_) => self.receiver_changes += 1,
             FactKey::Record(Table::FRIENDS, owner, other) => {
                 self.check_again(sibling(other), Kind::Private, Some(owner.id()));
                 self.check_again(UserId::of(owner), Kind::Private, Some(other));

@@ -175,3 +175,33 @@ fn a_request_expires_after_seven_days_and_is_listed_for_thirty() {
     let answered = story.world.change(0, Some(&ann), |plan| plan.answer(&ann, &id, true));
     assert!(matches!(answered, Err(Refused::Rule(crate::contacts::Why::NoRequest, _))), "{answered:?}");
 }
+
+#[test]
+fn a_creation_that_is_repeated_elsewhere_undoes_no_change() {
+    let mut story = Story::new();
+    story.group = GroupKey::new(Kind::Group, user("new"));
+    let named = |name: &str| Edit { name: Some(name.into()), ..Edit::default() };
+    let create = |plan: &mut Plan<'_>, group: &GroupKey| {
+        plan.create_group(group, &user("ann"), &["bo", "cy"].map(user), &named("First"))
+    };
+    story.on(0, "ann", create);
+    story.on(0, "ann", |plan, group| plan.edit_group(group, &named("Second")));
+    story.on(0, "ann", |plan, group| plan.add_managers(group, &[user("cy")]));
+    story.on(0, "ann", |plan, group| plan.transfer(group, &user("bo"), None));
+    story.on(1, "ann", create);
+    assert_eq!(story.roles(), ["bo", "cy"]);
+    assert_eq!(&*story.world.hosted(1, &story.group).unwrap().name, "Second");
+}
+
+#[test]
+fn changes_of_a_dismissed_group_do_not_reach_a_new_one_with_its_id() {
+    let mut story = Story::new();
+    story.on(0, "ann", |plan, _| plan.dismiss_group(&GroupKey::new(Kind::Group, user("club"))));
+    let edit = Edit { name: Some("New".into()), ..Edit::default() };
+    story.on(0, "", |plan, group| plan.create_group(group, &user("ed"), &[user("bo")], &edit));
+    let permissions = PermissionsEdit { join: Some(Joining::Open), ..PermissionsEdit::default() };
+    story.on(1, "ann", |plan, group| plan.edit_group(group, &Edit { permissions, ..Edit::default() }));
+    story.on(1, "ann", |plan, group| plan.transfer(group, &user("cy"), None));
+    assert_eq!(story.roles(), ["ed"]);
+    assert_eq!(story.world.hosted(1, &story.group).unwrap().permissions.join, Joining::Owner);
+}

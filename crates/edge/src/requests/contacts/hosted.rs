@@ -17,7 +17,7 @@ use hongyan_core::{
         paging::{self, Page, Wanted},
         requests::State,
     },
-    log::{GroupKey, MemberSetting},
+    log::GroupKey,
     model::{MessageId, Timestamp, UserKey},
     read::{self, View},
     replica::{Answer, Refused},
@@ -48,7 +48,6 @@ fn describe(
     });
     let Some(role) = role else { return Ok(fields) };
     let (announcement, permissions) = (group.text(TextField::Announcement), &group.permissions);
-    let remark = read::member_setting(view, &group.key, MemberSetting::Remark, me.id())?;
     let pins =
         group.pins(view)?.into_iter().map(|pin| json!({ "id": pin.id, "by": pin.by, "at": pin.at.millis() }));
     let for_members = json!({
@@ -62,7 +61,7 @@ fn describe(
         "permissions": permissions,
         "role": role,
         "nickname": MemberDetails::read(view, &group.key, me)?.nickname,
-        "remark": remark.as_ref().and_then(|fact| fact.text()).map_or("", |text| text),
+        "remark": group.remark(view, me)?,
         "followed": groups::follows(view, &group.key, me)?.into_keys().collect::<Vec<_>>(),
         "pins": pins.collect::<Vec<_>>(),
         "can": {
@@ -95,32 +94,19 @@ fn states(states: Vec<(UserKey, State)>) -> Value {
     states.into_iter().map(|(user, state)| (user.id().to_owned(), json!(state))).collect()
 }
 
-/// The picture in a change of a group.
-struct Picture {
-    new: Option<FileId>,
-    /// The previous one, and its uploader.
-    old: Option<(FileId, UserKey)>,
-}
-
 impl Asker {
-    /// Converts a change. Checks its picture, and exempts it from `files.retention`.
-    async fn checked(&self, key: &GroupKey, edit: GroupEdit) -> Result<(Edit, Picture)> {
+    /// Converts a change. Checks its picture, and exempts it from `files.retention`. Returns the picture if it is new.
+    async fn checked(&self, key: &GroupKey, edit: GroupEdit) -> Result<(Edit, Option<FileId>)> {
         let GroupEdit { name, introduction, announcement, mut portrait, attributes, permissions } = edit;
-        let mut picture = Picture { new: None, old: None };
-        if let Some(link) = portrait.take() {
+        let mut picture = None;
+        if let Some(link) = portrait.take_if(|link| !link.is_empty()) {
             let key = key.clone();
             let known = self.read(move |view, _, _| Ok(Group::read(view, &key)?)).await?;
-            let known = known.map(|group| group.text(TextField::Portrait)).unwrap_or_default();
-            if link.is_empty()
-                || FileId::in_link(&link).is_none_or(|id| FileId::in_link(&known.text) != Some(id))
-            {
-                picture.old = FileId::in_link(&known.text).zip(self.me().sibling(&known.by).ok());
-                picture.new = FileId::in_link(&link);
-                portrait = Some(if link.is_empty() {
-                    link
-                } else {
-                    profile::keep_picture(&self.session, &link).await?
-                });
+            let known = known.and_then(|group| FileId::in_link(&group.text(TextField::Portrait).text));
+            // A client can send back the picture that another member has set.
+            if known.is_none() || known != FileId::in_link(&link) {
+                portrait = Some(profile::keep_picture(&self.session, &link).await?);
+                picture = FileId::in_link(&link);
             }
         }
         let texts = [
@@ -132,13 +118,10 @@ impl Asker {
         Ok((Edit { name: name.map(|name| name.trim().into()), texts, attributes, permissions }, picture))
     }
 
-    /// Lets the picture expire that a group does not use: the previous one after a change, and the new one after a refusal.
-    async fn release(&self, picture: Picture, is_changed: bool) -> Result<()> {
-        let unused = if is_changed { picture.old } else { picture.new.map(|id| (id, self.me().clone())) };
-        match unused {
-            Some((id, uploader)) => profile::release_picture(&self.session, id, uploader).await,
-            None => Ok(()),
-        }
+    /// Lets a new picture expire again if no group has got it.
+    async fn release(&self, picture: Option<FileId>) -> Result<()> {
+        let Some(id) = picture else { return Ok(()) };
+        profile::release_picture(&self.session.edge, &self.session.hub, id, self.me().clone()).await
     }
 
     pub(super) async fn create(
@@ -159,8 +142,26 @@ impl Asker {
                 states => states,
             })
             .await;
-        self.release(picture, created.is_ok()).await?;
+        self.release(picture).await?;
         Ok(json!({ "target": format!("g{id}"), "states": states(created?) }))
+    }
+
+    pub(super) async fn groups(&self, wanted: Wanted) -> Result {
+        self.read(move |view, me, _| {
+            let all = groups::of_user(view, me)?.into_iter().map(|(key, _)| (key.key.id().to_owned(), key));
+            let (Page { rows: keys, next }, mut rows) = (wanted.of(all.collect()), Vec::new());
+            for key in keys {
+                let Some(group) = Group::read(view, &key)? else { continue };
+                rows.push(json!({
+                    "target": key.key.id(),
+                    "name": group.name,
+                    "portrait": group.text(TextField::Portrait).text,
+                    "remark": group.remark(view, me)?,
+                }));
+            }
+            Ok(listing("groups", Page { rows, next }))
+        })
+        .await
     }
 
     pub(super) async fn show(&self, target: &str, link: Arc<str>) -> Result {
@@ -173,7 +174,7 @@ impl Asker {
     pub(super) async fn edit(&self, target: &str, edit: GroupEdit) -> Result {
         let (edit, picture) = self.checked(&self.group(target)?, edit).await?;
         let changed = self.change_group(target, move |plan, group, _| plan.edit_group(group, &edit)).await;
-        self.release(picture, changed.is_ok()).await?;
+        self.release(picture).await?;
         changed?;
         self.show(target, Arc::default()).await
     }
@@ -257,12 +258,11 @@ pub(in crate::requests) async fn join_or_leave(
     let of = key.clone();
     let Some(group) = session.hub.read(move |view| Group::read(view, &of)).await? else { return Ok(None) };
     let refused = || {
-        ClientError::new(
-            Code::NotAllowed,
-            "this group has an owner, and users cannot join or leave it in this way",
-        )
+        ClientError::new(Code::NotAllowed, "this group has an owner, and users cannot join it in this way")
     };
-    let asker = Asker::new(session).ok_or_else(refused)?;
+    // Members can leave even while the functions are off.
+    let leaver = || (!joins).then(|| Asker { session: session.clone(), rules: Arc::default() });
+    let asker = Asker::new(session).or_else(leaver).ok_or_else(refused)?;
     if !joins {
         asker.leave(key.key.id()).await?;
     } else if group.permissions.join != Joining::Open

@@ -130,6 +130,8 @@ pub(super) fn cost(request: &ContactRequest) -> Cost {
         Of::Card { .. } => return Cost { lookups: 1, ..Cost::default() },
         Of::Directory { .. } => return Cost { lookups: super::FOUND, ..Cost::default() },
         Of::Contacts { .. }
+        | Of::FriendRemarks { .. }
+        | Of::HostedGroups { .. }
         | Of::Requests { .. }
         | Of::Hosted { .. }
         | Of::HostedMembers { .. }
@@ -180,6 +182,10 @@ pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Resp
             asker.directory(text.as_deref(), wanted(after.as_deref(), limit, USERS_PAGE)?).await
         }
         Of::FriendAdd { user, text } => asker.add_friend(&user, text.unwrap_or_default()).await,
+        Of::FriendRemarks { after, limit } => {
+            asker.remarks(wanted(after.as_deref(), limit, (1_000, 1_000))?).await
+        }
+        Of::HostedGroups { after, limit } => asker.groups(wanted(after.as_deref(), limit, USERS_PAGE)?).await,
         Of::FriendRemove { users } => asker.remove_friends(&users).await,
         Of::FriendSet { user, set } => asker.edit_friend(&user, set).await,
         Of::Requests { sent, after, limit } => {
@@ -229,9 +235,7 @@ pub(super) async fn answer(asker: Asker, request: ContactRequest) -> Result<Resp
                 .await
         }
         Of::HostedRemark { target, text } => {
-            asker
-                .change_group(&target, move |plan, group, me| plan.set_group_remark(group, me, text.trim()))
-                .await
+            asker.change_group(&target, move |plan, group, me| plan.set_group_remark(group, me, &text)).await
         }
         Of::HostedFollow { target, users, on } => {
             let users = asker.users(&users)?;

@@ -170,6 +170,24 @@ impl Asker {
         .await
     }
 
+    pub(super) async fn remarks(&self, wanted: Wanted) -> Result {
+        self.read(move |view, me, _| {
+            let all = records::of::<Arc<str>>(view, Table::REMARKS, me)?.into_iter();
+            let Page { rows: found, next } =
+                wanted.of(all.map(|record| (record.name.to_string(), record)).collect());
+            let mut rows = Vec::new();
+            for record in found {
+                if let Ok(user) = me.sibling(&record.name)
+                    && friends::are_friends(view, me, &user)?
+                {
+                    rows.push(json!({ "id": record.name, "remark": record.value }));
+                }
+            }
+            Ok(listing("users", Page { rows, next }))
+        })
+        .await
+    }
+
     pub(super) async fn add_friend(&self, user: &str, text: Arc<str>) -> Result {
         let user = self.user("user", user)?;
         let state = self
@@ -193,10 +211,8 @@ impl Asker {
         FriendEdit { remark, attributes }: FriendEdit,
     ) -> Result {
         let user = self.user("user", user)?;
-        self.change(vec![], move |plan, me| {
-            plan.edit_friend(me, &user, remark.as_deref().map(str::trim), &attributes)
-        })
-        .await?;
+        self.change(vec![], move |plan, me| plan.edit_friend(me, &user, remark.as_deref(), &attributes))
+            .await?;
         Ok(json!({}))
     }
 }

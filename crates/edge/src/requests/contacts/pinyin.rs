@@ -3,32 +3,37 @@
 use hongyan_core::text::fold;
 use pinyin::{ToPinyin as _, ToPinyinMulti as _};
 
-/// Family names whose first character is usually read otherwise. Those of two characters come first.
-const FAMILY_NAMES: [(&str, &str); 24] = [
-    ("尉迟", "yu"),
-    ("长孙", "zhang"),
-    ("万俟", "mo"),
-    ("单于", "chan"),
-    ("曾", "zeng"),
-    ("单", "shan"),
-    ("單", "shan"),
-    ("解", "xie"),
-    ("仇", "qiu"),
-    ("朴", "piao"),
-    ("查", "zha"),
-    ("区", "ou"),
-    ("區", "ou"),
-    ("乐", "yue"),
-    ("樂", "yue"),
-    ("翟", "zhai"),
-    ("缪", "miao"),
-    ("覃", "qin"),
-    ("盖", "ge"),
-    ("种", "chong"),
-    ("秘", "bi"),
-    ("折", "she"),
-    ("繁", "po"),
-    ("召", "shao"),
+/// Readings of a name's first character that are not its usual one, with the family names and words that have them. The first match
+/// applies, so words precede single characters.
+const READINGS: [(&str, &str); 28] = [
+    ("yu", "尉迟 尉遲"),
+    ("zhang", "长孙 長孫"),
+    ("mo", "万俟 萬俟"),
+    ("chan", "单于 單于"),
+    ("tan", "澹台 澹臺"),
+    ("chong", "重庆 重慶"),
+    ("chang", "长沙 長沙 长春 長春 长江 長江 长安 長安 长城 長城"),
+    ("xia", "厦门 廈門"),
+    ("dan", "单位 單位 单身 單身"),
+    ("qu", "区块 區塊 区域 區域"),
+    ("le", "乐乐 樂樂"),
+    ("cha", "查理 查尔 查爾"),
+    ("jie", "解放"),
+    ("gai", "盖茨 蓋茨"),
+    ("zeng", "曾"),
+    ("shan", "单 單"),
+    ("xie", "解"),
+    ("qiu", "仇"),
+    ("piao", "朴"),
+    ("zha", "查"),
+    ("ou", "区 區"),
+    ("yue", "乐 樂"),
+    ("zhai", "翟"),
+    ("miao", "缪 繆"),
+    ("qin", "覃"),
+    ("ge", "盖 蓋"),
+    ("kan", "阚 闞"),
+    ("chong", "种 種"),
 ];
 /// Sorts the names that begin with no letter after all others.
 const OTHERS: char = '~';
@@ -38,8 +43,11 @@ const SORTED: usize = 32;
 /// The text by which a name is sorted: its syllables, each followed by its character, so that equal family names stay together.
 pub(super) fn sort_key(name: &str) -> String {
     let name = fold(name.trim());
-    let family =
-        FAMILY_NAMES.iter().find(|(family, _)| name.starts_with(family)).map(|(_, reading)| *reading);
+    let has_reading = |beginnings: &str| beginnings.split(' ').any(|beginning| name.starts_with(beginning));
+    let family = READINGS
+        .iter()
+        .find(|(_, beginnings)| !name.is_ascii() && has_reading(beginnings))
+        .map(|(reading, _)| *reading);
     let mut key = String::with_capacity(3 * name.len());
     for (place, character) in name.chars().take(SORTED).enumerate() {
         if let Some(syllable) = family.filter(|_| place == 0).or_else(|| Some(character.to_pinyin()?.plain()))
@@ -63,15 +71,14 @@ pub(super) fn letter(key: &str) -> char {
 /// A text to search for.
 pub(super) struct Search {
     folded: String,
-    /// Its characters without spaces and apostrophes. At most 127.
+    /// Its letters, digits and Chinese characters. At most 127.
     typed: Vec<char>,
 }
 
 impl Search {
     pub(super) fn new(text: &str) -> Self {
         let folded = fold(text.trim());
-        let typed =
-            folded.chars().filter(|c| !matches!(c, ' ' | '\'')).take(u128::BITS as usize - 1).collect();
+        let typed = folded.chars().filter(|c| c.is_alphanumeric()).take(u128::BITS as usize - 1).collect();
         Self { folded, typed }
     }
 
@@ -87,7 +94,7 @@ impl Search {
         }
         // Bit n: the first n typed characters match the characters of the name that end here.
         let mut matched = 0_u128;
-        for character in name.chars().filter(|c| *c != ' ') {
+        for character in name.chars().filter(|c| c.is_alphanumeric()) {
             let mut next = 0;
             for start in (0..self.typed.len()).filter(|start| (matched | 1) >> start & 1 == 1) {
                 next |= self.lengths(character, start) << start;
@@ -133,6 +140,24 @@ mod tests {
     }
 
     #[test]
+    fn traditional_family_names_and_common_words_have_the_right_letter() {
+        let names = [
+            "尉遲恭",
+            "萬俟卨",
+            "阚清子",
+            "澹台",
+            "秘书小王",
+            "繁星",
+            "乐乐",
+            "查理",
+            "单位",
+            "重庆火锅",
+            "长沙老王",
+        ];
+        assert_eq!(names.map(|name| letter(&sort_key(name))).iter().collect::<String>(), "YMKTMFLCDCC");
+    }
+
+    #[test]
     fn a_name_is_found_by_syllables_initials_and_characters() {
         let finds = |text, name| Search::new(text).matches(name);
         for text in ["zhangsan", "ZS", "zhsan", "zhang san", "张s", "三", "sanf", "zsf", "zhangsanfe"] {
@@ -141,9 +166,17 @@ mod tests {
         for text in ["zf", "hang", "zhangsi", "zsfx", "'"] {
             assert!(!finds(text, "张三丰"), "{text}");
         }
-        for (text, name) in
-            [("lvbu", "吕布"), ("lubu", "吕布"), ("zengyi", "曾毅"), ("emile", "Émile"), ("annli", "Ann 李")]
-        {
+        for (text, name) in [
+            ("lvbu", "吕布"),
+            ("abdrhm", "阿卜杜·热合曼"),
+            ("liming", "李❤️明"),
+            ("jean luc", "Jean-Luc"),
+            ("xi’an", "西安"),
+            ("lubu", "吕布"),
+            ("zengyi", "曾毅"),
+            ("emile", "Émile"),
+            ("annli", "Ann 李"),
+        ] {
             assert!(finds(text, name), "{text}");
         }
         assert!(finds(&"z".repeat(64), &"张".repeat(128)));
