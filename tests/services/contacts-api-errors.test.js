@@ -165,8 +165,8 @@ describe('the functions', { concurrency: 3 }, () => {
       assert.match(errorMessage, /contacts\.enabled/);
     }
     const fields = { id: newId(), user: 'bo', users: ['bo'], target: 'club', name: 'Club', text: 'x', set: {}, on: true };
-    const types = ['card', 'card_set', 'contacts', 'directory', 'friend_add', 'friend_remove', 'friend_set', 'requests', 'hosted'];
-    const ofGroups = ['create', 'set', 'members', 'join', 'invite', 'remove', 'leave', 'dismiss', 'transfer', 'managers', 'member_set', 'remark', 'follow', 'pin', 'pins', 'link'];
+    const types = ['card', 'card_set', 'contacts', 'directory', 'friend_add', 'friend_remove', 'friend_set', 'friend_remarks', 'requests', 'hosted'];
+    const ofGroups = ['create', 'groups', 'set', 'members', 'join', 'invite', 'remove', 'leave', 'dismiss', 'transfer', 'managers', 'member_set', 'remark', 'follow', 'pin', 'pins', 'link'];
     for (const type of [...types, ...ofGroups.map((name) => `hosted_${name}`)]) await ann.refused(type, fields, 'not_supported');
 
     await setApp(node, 'test', 'contacts.enabled=on');

@@ -3,10 +3,8 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { Links } from '../generated/cluster/links.js';
-import { becomes, start } from './support/contacts.js';
+import { becomes, start, startWithRelay } from './support/contacts.js';
 import { eventually } from './support/users.js';
-import { freePort } from './support/webhooks.js';
 
 /** Makes a change, and waits until each of the devices has a hint after which `read` shows it. */
 async function expectHint(devices, hint, change, read) {
@@ -19,26 +17,6 @@ async function expectHint(devices, hint, change, read) {
       return hints.length > 0 && read(one);
     }).catch(() => assert.fail(`${one.id} has no hint ${JSON.stringify(hint)} for ${change}`));
   }
-}
-
-/** Two nodes whose packets pass a relay. `setCut` returns when both have noticed the change. */
-async function startWithRelay(t) {
-  const links = new Links();
-  t.after(() => links.stop());
-  const prepare = async (nodes) => {
-    for (const node of nodes) node.ports = { mesh: node.meshPort, advertised: await freePort() };
-    for (const node of nodes) {
-      const other = nodes.find((one) => one !== node);
-      node.settings = { 'mesh.advertise': `127.0.0.1:${node.ports.advertised}`, 'mesh.seeds': `127.0.0.1:${other.ports.advertised}` };
-    }
-    await links.start(nodes);
-  };
-  const all = await start(t, { count: 2, prepare });
-  const setCut = async (isCut) => {
-    links.setCut(all.node, isCut);
-    for (const node of all.nodes) await eventually(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? 0 : 1), 60_000);
-  };
-  return { ...all, setCut };
 }
 
 describe('two nodes', { concurrency: true }, () => {

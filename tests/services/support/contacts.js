@@ -3,11 +3,12 @@
 import assert from 'node:assert/strict';
 import { devNull } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
+import { Links } from '../../generated/cluster/links.js';
 import { Backend } from './backend.js';
 import { PNG } from './files.js';
 import { Device, PushService } from './push.js';
 import { eventually } from './users.js';
-import { Nodes, Receiver } from './webhooks.js';
+import { Nodes, Receiver, freePort } from './webhooks.js';
 import { messages, newId, say, to } from './wire.js';
 
 const below = (prefix, names) => names.split(' ').map((name) => `${prefix}/${name}`);
@@ -183,6 +184,26 @@ export async function start(t, { count = 1, contacts = {}, hooks = [], webhooks 
     return new Person(id, device);
   }));
   return { node, nodes, receiver, service, connect, backend: node.backend, api: node.forms };
+}
+
+/** Two nodes whose packets pass a relay. `setCut` returns when both have noticed the change. */
+export async function startWithRelay(t) {
+  const links = new Links();
+  t.after(() => links.stop());
+  const prepare = async (nodes) => {
+    for (const node of nodes) node.ports = { mesh: node.meshPort, advertised: await freePort() };
+    for (const node of nodes) {
+      const other = nodes.find((one) => one !== node);
+      node.settings = { 'mesh.advertise': `127.0.0.1:${node.ports.advertised}`, 'mesh.seeds': `127.0.0.1:${other.ports.advertised}` };
+    }
+    await links.start(nodes);
+  };
+  const all = await start(t, { count: 2, prepare });
+  const setCut = async (isCut) => {
+    links.setCut(all.node, isCut);
+    for (const node of all.nodes) await eventually(async () => (await node.metric('hongyan_mesh_links')) === (isCut ? 0 : 1), 60_000);
+  };
+  return { ...all, setCut };
 }
 
 /** Creates a group with one owner, one manager and further members, and returns its id. */
