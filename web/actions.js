@@ -68,6 +68,7 @@ export class Actions {
       hint: () => this.ui.t(everybody ? 'new.nobody' : this.search.idsOnly ? 'new.search.id' : 'new.search'),
       idsOnly: () => this.search.idsOnly,
       incomplete: () => this.search.incomplete,
+      friends: async () => (this.page.sdk.contacts.settings?.friends_only ? this.page.contacts?.friends.ids() : undefined),
     };
   }
 
@@ -231,9 +232,13 @@ export class Actions {
     }
     if (!only) actions.push({ label: t('list.remove'), icon: 'trash', danger: true, run: () => this.hide(key) });
     if (c.kind === KIND.discussion && !store.people.isFormer(c)) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#leave(c) });
-    const hosted = store.people.group(key)?.hosted;
-    if (hosted) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#contactsDialog((views, contacts) => views.leaveGroup(contacts, hosted)) });
+    if (store.people.group(key)?.isHosted) actions.push({ label: t('group.leave'), icon: 'logout', danger: true, run: () => this.#leaveHosted(key) });
     return actions;
+  }
+
+  /** @param {string} key */
+  #leaveHosted(key) {
+    this.#contactsDialog((views, contacts) => this.page.whenLoaded(contacts.hosted.get(key), (group) => group && views.leaveGroup(contacts, group)));
   }
 
   /** @param {Conversation} c */

@@ -15,8 +15,8 @@ import {
   watchLogin,
 } from './service/login.js';
 import {
-  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, deviceCodeInAddress, finishSignIn, invitationInAddress, joinDevices, keepJoinLink,
-  readInvitation, signOut, takeJoinLink,
+  acceptInvitation, beginSignIn, callbackInAddress, clearAddress, deviceCodeInAddress, finishSignIn, hasJoinLink, invitationInAddress, joinDevices,
+  keepJoinLink, readInvitation, signOut, takeJoinLink,
 } from './service/sign-in.js';
 import { forgetStored } from './service/stored.js';
 import { local } from './storage.js';
@@ -66,6 +66,7 @@ const login = new LoginView(ui, {
     else logOut();
   },
   logout: askToLogOut,
+  hasJoinLink,
   signIn,
   accept,
   decline() {
@@ -238,6 +239,7 @@ async function showChat(own, account) {
 /** Shows the preview of the group to which the address has led. Before the login, the link waits. */
 function followJoinLink() {
   keepJoinLink();
+  login.render();
   const wanted = isStarted && current && takeJoinLink();
   if (!wanted || !page) return;
   if (page.hasContacts) page.withContacts((contacts) => contacts.join(wanted));

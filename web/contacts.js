@@ -32,6 +32,7 @@ export class Contacts {
     this.friends = new Friends(sdk.contacts, store.people);
     this.hosted = new HostedGroups(sdk.hosted, store, names);
     page.search.friends = async (text, limit) => (sdk.contacts.settings ? (await sdk.contacts.list({ text, limit })).users : []);
+    page.search.byHandle = async (handle) => (page.hasContacts ? [await sdk.contacts.cardByHandle(handle)] : []);
     this.#tabs = new Tabs(ui, { contacts: () => this.#showBook(), prepare: () => this.#load().catch(() => {}) });
     this.#bars = new GroupBars(ui, store, ui.isPage ? page.host.keeping.login : ui.preferences, {
       jump: (id) => page.show(id, ui.t('search.gone')),
@@ -54,6 +55,7 @@ export class Contacts {
     sdk.addEventListener('live', () => this.#outdate());
     sdk.addEventListener('recall', ({ detail }) => hosted.messageChanged(detail));
     sdk.addEventListener('amended', ({ detail }) => detail.what !== 'react' && hosted.messageChanged(detail));
+    friends.addEventListener('friends', () => this.#reviewRefused());
     friends.addEventListener('count', () => this.draw());
     ui.byId('log', HTMLElement).addEventListener('click', (e) => this.#linkClicked(e));
   }
@@ -68,9 +70,20 @@ export class Contacts {
   /** @param {string} target */
   #groupChanged(target) {
     const key = keyOf(KIND.group, target);
-    this.hosted.outdate(target);
+    this.hosted.hint(target);
     // Changes of the back end come without a notice.
-    if (this.store.people.group(key)?.total) this.page.groups.loadMembers(key).catch(() => {});
+    if (this.store.people.group(key)?.total) this.page.groups.outdate(key);
+  }
+
+  /** Changes the hint below the messages that were refused, once their receiver is a friend. */
+  async #reviewRefused() {
+    const { sdk, store } = this;
+    for (const { key, items } of [...store.threads.values()]) {
+      const refused = items.filter((item) => item.kind === KIND.private && item.error === 'not_friends');
+      const card = refused.length > 0 && (await sdk.contacts.card(refused[0].target).catch(() => null));
+      if (!card || !card.friend) continue;
+      for (const { state, local = '' } of refused) if (state === 'failed') store.setSending(key, local, 'failed', 'now_friends');
+    }
   }
 
   /** A link to a group of this service opens its preview here, not in another tab. @param {MouseEvent} e */
@@ -136,7 +149,7 @@ export class Contacts {
     return this.ui.attempt(this.#load().then((views) => views.showPreview(this, link)));
   }
 
-  /** @param {import('./model/types.js').Message} item @param {boolean} on */
+  /** @param {import('../sdk/js/client.js').MessageRef} item @param {boolean} on */
   pin(item, on) {
     const pinning = this.hosted.after(item.target, this.sdk.hosted.pin(item, on));
     return pinning.catch((e) => this.ui.toast(e.code === 'full' ? this.ui.t('pins.full') : this.ui.explain(e)));

@@ -422,6 +422,7 @@ export class Page {
     const { ui, store: { people } } = this;
     if (!this.list || !this.root.isConnected) return;
     people.unnamed = ui.t('group');
+    people.former = ui.t('group.former.name');
     people.notes = ui.t('notes');
     ui.applyTexts();
     this.root.classList.toggle('single', this.only !== '');

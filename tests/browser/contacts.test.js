@@ -17,13 +17,18 @@ describe('contacts on the chat page', () => {
   it('are found by handle, asked, accepted, given a remark, and removed', async () => {
     const [ann, bo] = await Promise.all([login('Anna'), login('Boris', { ...PHONE, ...CHINESE })]);
     await Person.server.api('user/profile/set', { userId: 'boris', userProfile: JSON.stringify({ uniqueId: 'Bear7' }) });
+    await ann.page.locator('#new').click();
+    await dialog(ann, 'New chat').getByRole('searchbox').fill('bear7');
+    await shows(dialog(ann, 'New chat').locator('.person-name, .people-status .link'), ['Boris']);
+    await press(dialog(ann, 'New chat'), 'Close');
     await ann.page.locator('#tab-contacts').click();
     await press(book(ann), 'Add friends');
     await dialog(ann, 'Add friends').getByRole('searchbox').fill('bear7');
-    await press(dialog(ann, 'Add friends'), 'Boris');
+    await ann.page.keyboard.press('Enter');
     const card = dialog(ann, 'Contact info');
     await press(card, 'Add as friend');
     await write(ann, 'Hi <b>Boris</b>');
+    await card.getByText('Your friend request awaits an answer.').waitFor();
 
     await bo.page.locator('#tab-contacts .badge', { hasText: '1' }).tap();
     await press(book(bo), '新的朋友');
@@ -125,7 +130,11 @@ describe('contacts on the chat page', () => {
   it('are needed for a message if the app says so', async (t) => {
     configure(t, 'contacts.friends_only=true', 'contacts.directory=off');
     const [fay, gus] = await Promise.all([login('Fay'), connect(t, 'gus')]);
-    await fay.begin('gus');
+    await fay.page.locator('#new').click();
+    await dialog(fay, 'New chat').getByRole('searchbox').fill('gus');
+    await shows(dialog(fay, 'New chat').locator('.person-name, .tag'), ['Gus', 'Not a friend']);
+    await fay.page.keyboard.press('Enter');
+    await shows(fay.page.locator('#peer-name'), ['Gus']);
     await fay.say('Are you there?');
     const refused = fay.message('Are you there?');
     await refused.getByText('You can write only to friends.').waitFor();
@@ -140,9 +149,13 @@ describe('contacts on the chat page', () => {
     await press(book(fay), 'Requests');
     await press(dialog(fay, 'Requests'), 'Sent');
     await shows(fay.page.locator('.request-state'), ['Awaiting an answer']);
-    await gus.contacts.answer(request.id, true);
-    await shows(fay.page.locator('.request-state'), ['Accepted']);
+    await inspect(fay, 'requests-sent-desk');
+    await press(dialog(fay, 'Requests'), 'Withdraw');
+    await shows(fay.page.locator('.request-state'), ['Expired']);
+    await assert.rejects(gus.contacts.answer(request.id, true), { code: 'not_found' });
     await fay.page.keyboard.press('Escape');
+    await befriend('fay', 'gus');
+    await refused.getByText('You are friends now').waitFor();
     await press(refused, 'Try again');
     await until('the message arrives', () => gus.texts().includes('Are you there?'));
     await fay.leave();

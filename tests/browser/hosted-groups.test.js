@@ -49,6 +49,8 @@ describe('hosted groups on the chat page', () => {
     await panel.locator('input[type=file]').setInputFiles(PICTURE);
     await panel.locator('.info-head img').waitFor();
     await inspect(ann, 'panel-desk');
+    await panel.getByRole('button', { name: 'Dismiss the group' }).focus();
+    await ann.shot('panel-scrolled-desk');
     await ann.page.keyboard.press('Escape');
     await bo.item('Rome').locator('img').waitFor();
     await bo.open('Rome');
@@ -162,6 +164,8 @@ describe('hosted groups on the chat page', () => {
     await iris.page.locator('#login-input').waitFor();
     assert.equal(iris.page.url(), `${Person.server.origin}/`);
     await iris.page.reload();
+    await iris.page.getByText('Log in to see the group').waitFor();
+    await inspect(iris, 'login-join-phone');
     await enter(iris);
     const preview = dialog(iris, 'Join a group');
     await preview.getByText('Tuesdays at <i>eight</i>').waitFor();
@@ -183,8 +187,44 @@ describe('hosted groups on the chat page', () => {
 
     await owner.hosted.remove(target, ['iris']);
     await iris.page.evaluate((address) => location.assign(address), link);
-    await preview.getByText('This link has expired or was revoked.').waitFor();
+    await preview.getByText('This link no longer works.').waitFor();
     for (const one of [hank, iris]) await one.leave();
+  });
+
+  it('show pins from before joining as placeholders, and never their id after their end', async (t) => {
+    const [owner] = await Promise.all([connect(t, 'nora'), Person.server.token('otto', 'Otto')]);
+    const { target } = await owner.hosted.create('Band', { introduction: 'We play jazz', permissions: { edit: 'members', consent: true } });
+    await owner.hosted.pin(await say(owner, target, 'Old news'));
+    await owner.hosted.invite(target, ['otto']);
+    const otto = await login('Otto');
+    await otto.page.locator('#tab-contacts').click();
+    await press(otto.page.locator('#book'), 'Requests');
+    await otto.page.locator('.request .person').click();
+    await dialog(otto, 'Join a group').getByText('We play jazz').waitFor();
+    await press(dialog(otto, 'Join a group'), 'Join the group');
+    await press(otto.page.locator('#bars'), 'All (1)');
+    await shows(dialog(otto, 'Pinned messages').locator('li'), ['A message from before you joined']);
+    await inspect(otto, 'pins-unseen-desk');
+    await press(dialog(otto, 'Pinned messages'), 'Unpin');
+    await dialog(otto, 'Pinned messages').getByText('No message is pinned.').waitFor();
+    assert.deepEqual((await owner.hosted.get(target)).pins, []);
+    await otto.page.keyboard.press('Escape');
+
+    await press(await openPanel(otto), 'Group name');
+    const form = dialog(otto, 'Group name');
+    await form.getByRole('textbox').fill('  ');
+    await otto.page.mouse.click(5, 5);
+    await press(form, 'Save');
+    await form.getByText('Enter a name.').waitFor();
+    await write(otto, 'Big band');
+    await otto.leave();
+
+    await owner.hosted.dismiss(target);
+    const later = await login('Otto');
+    await later.item('Former group').locator('.chat-open').click();
+    await notice(later, 'Nora dismissed the group');
+    await shows(later.page.locator('#peer-name'), ['Big band']);
+    await later.leave();
   });
 
   it('leave discussions and the plain groups of the back end as they are', async (t) => {

@@ -71,7 +71,9 @@ function attempt(read, value) {
 const optional = (value) => attempt(label, value) ?? '';
 
 const mentionedInfo = record({ type: number, userIdList: labels });
-const groupData = record({ operatorNickname: label, targetUserIds: labels, targetUserDisplayNames: labels, targetGroupName: label, bulletin: label });
+const groupData = record({
+  operatorNickname: label, targetUserIds: labels, targetUserDisplayNames: labels, targetGroupName: label, bulletin: label, approved: (value) => value === true,
+});
 
 /** Applications send it as an object or as JSON text, and choose their own fields. @param {unknown} value */
 function embeddedGroupData(value) {

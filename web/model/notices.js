@@ -10,7 +10,7 @@ import { KIND } from './conversation.js';
 
 /**
  * @typedef {'created' | 'joined' | 'added' | 'left' | 'removed' | 'renamed' | 'open' | 'closed' | 'announced' | 'dismissed'
- *   | 'unannounced' | 'transferred' | 'promoted' | 'demoted' | 'pinned' | 'unpinned'} What
+ *   | 'unannounced' | 'transferred' | 'promoted' | 'demoted' | 'pinned' | 'unpinned' | 'approved'} What
  *
  * @typedef {object} Change
  * @property {'change'} as
@@ -82,7 +82,7 @@ export function groupNotice(m, { operation, operatorUserId, data, message }) {
   const lacksUsers = WITH_USERS.has(what) && !users.length;
   const lacksName = (what === 'renamed' || what === 'announced') && !name;
   if (!what || lacksUsers || lacksName) return plainNotice(m, message);
-  return change(m, what, operatorUserId || data.operatorNickname || m.from, users, name);
+  return change(m, what === 'added' && data.approved ? 'approved' : what, operatorUserId || data.operatorNickname || m.from, users, name);
 }
 
 /** @param {Message} m @param {What} what @param {string} operator @param {string[]} [users] @param {string} [name] @returns {Change} */
@@ -112,8 +112,11 @@ export function noticeText(notice, t, names) {
 /** @param {Change} c @param {Translate} t @param {Names} names */
 function changeText({ what, by, users, name }, t, names) {
   const others = users.filter((id) => id !== names.me.id).map((id) => names.name(id));
-  if (others.length < users.length) others.unshift(t('you.object'));
-  return t(`change.${what}`, { who: subject(by, t, names), users: joinNames(others, t), name });
+  // The sentence about an approval begins with those who have joined.
+  const isPassive = what === 'approved';
+  if (others.length < users.length) others.unshift(t(isPassive ? 'you.subject' : 'you.object'));
+  const who = isPassive && by === names.me.id ? t('you.object') : subject(by, t, names);
+  return t(`change.${what}`, { who, users: joinNames(others, t), name });
 }
 
 /** `Ann, Bo and Cy`. @param {string[]} names @param {Translate} t */

@@ -10,6 +10,12 @@ import { hasMembers, keyOf, KIND, parseKey } from './conversation.js';
 /** @typedef {import('./types.js').Person} Person */
 /** @typedef {import('./types.js').Group} Group */
 
+/** The id of a group that a client has created. It means nothing to a user. */
+const GENERATED_ID = /^g[0-7][0-9A-HJKMNP-TV-Z]{25}$/u;
+
+/** The fields of a group that is not hosted. */
+export const NOT_HOSTED = { isHosted: false, hosted: null, pinned: [], unseenPins: [], portrait: '', remark: '' };
+
 export class People {
   me = /** @type {Person} */ ({ id: '', name: '', portrait: '' });
   blocked = /** @type {Set<string>} */ (new Set());
@@ -32,6 +38,8 @@ export class People {
   away = false;
   /** Name of discussions that the user has left, which is not known after a reload. */
   unnamed = '';
+  /** Name of groups that the user has left, if no notice has their name. */
+  former = '';
   /** Name of the user's conversation with themselves. */
   notes = '';
   #changed;
@@ -201,9 +209,9 @@ export class People {
 
   /** The app has no contacts, so there are no remarks, nicknames and hosted groups. */
   forgetHosted() {
-    const groups = [...this.#groups.values()].filter(({ hosted, portrait, remark }) => hosted || portrait || remark);
-    for (const group of groups) Object.assign(group, { hosted: null, pinned: [], portrait: '', remark: '' });
-    if (!groups.length && !this.#remarks.size && !this.#nicknames.size) return;
+    const keys = this.hostedKeys();
+    for (const key of keys) this.#merge(key, NOT_HOSTED);
+    if (!keys.length && !this.#remarks.size && !this.#nicknames.size) return;
     this.#remarks.clear();
     this.#nicknames.clear();
     this.#changed();
@@ -212,6 +220,11 @@ export class People {
   /** @param {string} key */
   group(key) {
     return this.#groups.get(key);
+  }
+
+  /** The keys of the groups that the page shows as hosted ones. */
+  hostedKeys() {
+    return [...this.#groups].filter(([, { isHosted, portrait, remark }]) => isHosted || portrait || remark).map(([key]) => key);
   }
 
   /** The keys of the groups and discussions of which the user is a member. */
@@ -244,7 +257,9 @@ export class People {
     if (this.isNotes({ kind, target })) return { id: target, name: this.notes, portrait: '', symbol: 'bookmark' };
     if (kind === KIND.private || kind === KIND.system) return this.person(target);
     const group = this.#groups.get(keyOf(kind, target));
-    const name = group?.remark || group?.name || (kind === KIND.discussion && this.unnamed) || target;
+    const former = group?.member === false && group.lastName !== undefined && (group.lastName || this.former);
+    const hasOpaqueId = kind === KIND.discussion || (kind === KIND.group && GENERATED_ID.test(target));
+    const name = group?.remark || group?.name || former || (hasOpaqueId && this.unnamed) || target;
     return { id: target, name, portrait: group?.portrait ?? '', symbol: kind === KIND.room ? 'room' : 'people' };
   }
 }

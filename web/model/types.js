@@ -99,10 +99,13 @@
  * @property {boolean} more whether there are more members than `users`
  * @property {string} admin user id; only discussions
  * @property {boolean} open whether all members may add others; only discussions
- * @property {import('../../sdk/js/hosted.js').HostedGroup | null} [hosted] the settings of a hosted group, once they are loaded
+ * @property {string} [lastName] only former groups without a `name`: the one from their notices, or ''
+ * @property {boolean} [isHosted]
+ * @property {import('../../sdk/js/hosted.js').HostedGroup | null} [hosted] the settings of a hosted group, as of when it was last open
  * @property {string} [portrait] only hosted groups
  * @property {string} [remark] the user's own name for a hosted group
  * @property {Message[]} [pinned] the pinned messages of a hosted group, newest pin first
+ * @property {string[]} [unseenPins] ids of the pinned messages that the user does not see
  */
 
 /**

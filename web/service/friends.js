@@ -6,6 +6,7 @@
 
 /** Entries per request: the most that the server allows. */
 const FRIENDS_PAGE = 500;
+const REMARKS_PAGE = 1000;
 const REQUESTS_PAGE = 100;
 /** Pages of requests that are counted. */
 const COUNTED_PAGES = 5;
@@ -35,6 +36,8 @@ function coalesced(load) {
 export class Friends extends EventTarget {
   /** Requests that the user can answer. */
   waiting = 0;
+  /** @type {Promise<Set<string>> | undefined} */
+  #ids;
   #loadRemarks = coalesced(() => this.#remarks());
   #countRequests = coalesced(() => this.#count());
 
@@ -48,7 +51,16 @@ export class Friends extends EventTarget {
     this.people = people;
   }
 
+  /** The ids of all friends. They are loaded on first use after a change. */
+  ids() {
+    return (this.#ids ??= this.#loadIds().catch((e) => {
+      this.#ids = undefined;
+      throw e;
+    }));
+  }
+
   friendsChanged() {
+    this.#ids = undefined;
     this.dispatchEvent(new Event('friends'));
     return this.#loadRemarks();
   }
@@ -58,13 +70,31 @@ export class Friends extends EventTarget {
     return this.#countRequests();
   }
 
+  /** Whether a friend request to this user waits, among the newest requests. @param {string} user */
+  async hasAsked(user) {
+    const { requests } = await this.api.requests({ sent: true, limit: REQUESTS_PAGE });
+    return requests.some((request) => request.kind === 'friend' && request.user === user && request.state === 'consent');
+  }
+
+  async #loadIds() {
+    /** @type {Set<string>} */
+    const ids = new Set();
+    let after;
+    do {
+      const page = await this.api.list({ after, limit: FRIENDS_PAGE });
+      for (const { id } of page.users) ids.add(id);
+      after = page.next;
+    } while (after);
+    return ids;
+  }
+
   async #remarks() {
     /** @type {Map<string, string>} */
     const remarks = new Map();
     let after;
     do {
-      const page = await this.api.list({ after, limit: FRIENDS_PAGE });
-      for (const { id, remark } of page.users) if (remark) remarks.set(id, remark);
+      const page = await this.api.remarks({ after, limit: REMARKS_PAGE });
+      for (const { id, remark } of page.users) remarks.set(id, remark);
       after = page.next;
     } while (after);
     this.people.setRemarks(remarks);

@@ -3,6 +3,7 @@
  */
 
 import { hasMembers, keyOf, KIND } from '../model/conversation.js';
+import { pauseFor, throttled } from './throttle.js';
 
 /** Members per request. */
 const PAGE = 300;
@@ -12,6 +13,8 @@ const MOST = 3000;
 export class Groups {
   /** @type {Map<string, Promise<void>>} running calls of `loadManyMembers`, by key */
   #loading = new Map();
+  /** A group has changed. Loads again what the page has of it. */
+  outdate = throttled((key) => this.#reload(key), (key) => pauseFor(this.store.people.group(key)?.total));
 
   /**
    * @param {import('../model/types.js').Client} client
@@ -30,6 +33,11 @@ export class Groups {
     const key = keyOf(m.kind, m.target);
     // The server API adds members without a notice. Any message of a former group is a sign of that.
     if (m.type !== 'RC:DizNtf' && m.type !== 'RC:GrpNtf' && !this.store.people.isFormer({ key, kind: m.kind })) return;
+    this.outdate(key);
+  }
+
+  /** @param {string} key */
+  #reload(key) {
     this.names.loadGroups(); // the name, and whether the user is still a member
     if (this.store.people.group(key)?.total) this.loadMembers(key).catch(() => {});
   }

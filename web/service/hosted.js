@@ -1,5 +1,6 @@
 /**
- * Keeps what the page shows of hosted groups up to date: their settings, the nicknames in view, and the pins of the open one.
+ * Keeps what the page shows of hosted groups up to date: the pictures and remarks of all, the nicknames in view, and the settings and pins
+ * of those that are open, as a conversation or in a dialog.
  *
  * The server only hints that a group has changed. One request runs at a time, and the open conversation comes first.
  */
@@ -8,11 +9,17 @@ import { code } from '../errors.js';
 import { isId } from '../format.js';
 import { usersIn } from '../model/content.js';
 import { keyOf, KIND, parseKey } from '../model/conversation.js';
+import { NOT_HOSTED } from '../model/people.js';
+import { pauseFor, throttled } from './throttle.js';
 
 /** @typedef {import('../../sdk/js/hosted.js').HostedGroup} HostedGroup */
 
-/** Groups whose pictures and remarks are loaded before they are opened, from the top of the list. */
-const LISTED = 100;
+/** Conversations at the top of the list whose previews have nicknames. */
+const LISTED = 30;
+/** Groups per request: the most that the server allows. */
+const LIST_PAGE = 500;
+/** Pause between the hints that count for a group that is not open, ms. */
+const BACKGROUND = 1500;
 /** Users per request. */
 const BATCH = 100;
 /** The group is not hosted, or the user is not a member. */
@@ -29,6 +36,14 @@ const RETRY = 3000;
 export class HostedGroups {
   /** @type {Map<string, Loaded>} by conversation key */
   #loaded = new Map();
+  /** Keys of the changed groups whose names, pictures and remarks are not loaded again yet. '': any group. @type {Set<string>} */
+  #changed = new Set();
+  /** The groups that dialogs show. @type {Set<{key: string}>} */
+  #watched = new Set();
+  #hinted = throttled((key) => this.outdate(parseKey(key).target), (key) => {
+    const pause = pauseFor(this.store.people.group(key)?.hosted?.total);
+    return this.#openKeys().includes(key) ? pause : Math.max(pause, BACKGROUND);
+  });
   #isRunning = false;
   #isStopped = false;
 
@@ -48,11 +63,25 @@ export class HostedGroups {
     this.#isStopped = true;
   }
 
+  /** The server hints that a group has changed. @param {string} target */
+  hint(target) {
+    this.#hinted(keyOf(KIND.group, target));
+  }
+
+  /** Keeps the settings of a group up to date, also if its conversation is not open. @param {string} key @returns {() => void} ends that */
+  watch(key) {
+    const watcher = { key };
+    this.#watched.add(watcher);
+    this.#run();
+    return () => this.#watched.delete(watcher);
+  }
+
   /** A group has changed. @param {string} [target] default: any group can have changed */
   outdate(target) {
-    if (target === undefined) this.#loaded.clear();
+    const key = target === undefined ? '' : keyOf(KIND.group, target);
+    this.#changed.add(key);
+    if (!key) this.#loaded.clear();
     else {
-      const key = keyOf(KIND.group, target);
       this.#loaded.delete(key);
       if (!this.store.people.group(key)?.member) this.names.loadGroups();
     }
@@ -64,6 +93,7 @@ export class HostedGroups {
     const key = keyOf(kind, target);
     const pins = this.store.people.group(key)?.hosted?.pins ?? [];
     if (!pins.some((pin) => pin.id === id || what === 'clear')) return;
+    if (what === undefined) return this.outdate(target); // a recall also ends the pin
     this.#state(key).pins = false;
     this.#run();
   }
@@ -75,6 +105,13 @@ export class HostedGroups {
       state.settings = undefined;
       throw e;
     }));
+  }
+
+  /** Whether the user follows a member of a group. @param {string} key @param {string} user */
+  async follows(key, user) {
+    if (!this.store.people.group(key)?.isHosted) return false;
+    const group = await this.get(key).catch(() => null);
+    return group?.followed.includes(user) === true;
   }
 
   /** Waits for a change of the user, and then for the group as it is afterwards. @template T @param {string} target @param {Promise<T>} change */
@@ -111,16 +148,63 @@ export class HostedGroups {
   #next() {
     const { store } = this;
     if (this.#isStopped) return undefined;
-    const keys = [store.open, ...store.list().map((c) => c.key), ...store.people.groupKeys()];
-    for (const key of [...new Set(keys)].filter((one) => parseKey(one).kind === KIND.group).slice(0, LISTED)) {
+    const open = this.#openKeys();
+    for (const key of open) {
       const state = this.#state(key);
       if (!state.settings) return this.get(key);
-      if (!store.people.group(key)?.hosted) continue;
-      if (key === store.open && !state.pins) return this.#loadPins(key, state);
+      if (store.people.group(key)?.hosted && !state.pins) return this.#loadPins(key, state);
+    }
+    if (this.#changed.size) return this.#loadList();
+    for (const key of [...open, ...store.list().slice(0, LISTED).map((c) => c.key)]) {
+      if (!store.people.group(key)?.isHosted) continue;
+      const state = this.#state(key);
       const users = this.#inView(key).filter((id) => !state.nicknames.has(id));
       if (users.length) return this.#loadNicknames(key, state, users.slice(0, BATCH));
     }
     return undefined;
+  }
+
+  /** The groups that are open, as a conversation or in a dialog. */
+  #openKeys() {
+    return [this.store.open, ...[...this.#watched].map(({ key }) => key)].filter((key) => parseKey(key).kind === KIND.group);
+  }
+
+  async #loadList() {
+    this.#changed.clear();
+    /** @type {Map<string, import('../../sdk/js/hosted.js').ListedGroup>} */
+    const listed = new Map();
+    try {
+      let after;
+      do {
+        const page = await this.api.list({ after, limit: LIST_PAGE });
+        for (const group of page.groups) listed.set(keyOf(KIND.group, group.target), group);
+        after = page.next;
+      } while (after);
+    } catch (e) {
+      if (UNAVAILABLE.has(code(e)) || code(e) === 'bad_frame') return;
+      this.#changed.add('');
+      throw e;
+    }
+    const { people } = this.store;
+    for (const [key, { name, portrait, remark }] of listed) {
+      const old = people.group(key);
+      const isSame = old?.isHosted && old.name === name && old.portrait === portrait && old.remark === remark;
+      if (!isSame) people.setGroup(key, { isHosted: true, name, portrait, remark, member: true });
+    }
+    // An open group can be newer than this list, and has its own request.
+    const open = this.#openKeys();
+    for (const key of people.hostedKeys().filter((one) => !listed.has(one) && !open.includes(one))) {
+      this.#loaded.delete(key);
+      this.#drop(key);
+    }
+  }
+
+  /** The group is not hosted, or the user is not a member. @param {string} key */
+  #drop(key) {
+    const { people } = this.store;
+    const old = people.group(key);
+    if (old?.isHosted) this.names.loadGroups(); // the user is probably no longer a member
+    if (old?.isHosted || old?.portrait || old?.remark) people.setGroup(key, NOT_HOSTED);
   }
 
   /** The users whose names the page shows for this group. @param {string} key */
@@ -138,15 +222,15 @@ export class HostedGroups {
   /** @param {string} key */
   async #loadSettings(key) {
     const { people } = this.store;
+    this.#changed.delete(key);
     const found = await this.api.get(parseKey(key).target).catch((e) => (UNAVAILABLE.has(code(e)) ? null : Promise.reject(e)));
     const old = people.group(key);
     if (found?.member) {
       const { name, portrait, remark, total } = found;
-      people.setGroup(key, { hosted: found, name, portrait, remark, member: true, ...(old?.total && { total }) });
+      people.setGroup(key, { isHosted: true, hosted: found, name, portrait, remark, member: true, ...(old?.total && { total }) });
       return found;
     }
-    if (old?.hosted) this.names.loadGroups(); // the user is probably no longer a member
-    if (old?.hosted || old?.portrait || old?.remark) people.setGroup(key, { hosted: null, pinned: [], portrait: '', remark: '' });
+    this.#drop(key);
     return null;
   }
 
@@ -155,9 +239,10 @@ export class HostedGroups {
     const { people } = this.store;
     state.pins = true;
     try {
-      const messages = people.group(key)?.hosted?.pins.length ? await this.api.pins(parseKey(key).target) : [];
+      const ids = people.group(key)?.hosted?.pins.map(({ id }) => id) ?? [];
+      const messages = ids.length ? await this.api.pins(parseKey(key).target) : [];
       const pinned = /** @type {import('../model/types.js').Message[]} */ (messages).filter((m) => !m.recalled);
-      people.setGroup(key, { pinned });
+      people.setGroup(key, { pinned, unseenPins: ids.filter((id) => !messages.some((m) => m.id === id)) });
       this.names.load(pinned.flatMap(usersIn));
     } catch (e) {
       if (UNAVAILABLE.has(code(e))) return;

@@ -3,7 +3,7 @@
  */
 
 import { isId } from '../format.js';
-import { reactors, usersIn } from '../model/content.js';
+import { describe, reactors, usersIn } from '../model/content.js';
 import { hasMembers, KIND } from '../model/conversation.js';
 
 /** Maximum number of users per request. */
@@ -16,6 +16,12 @@ const LISTED = 30;
 const SUPPLY_WAIT = 1000;
 
 /** @typedef {(ids: string[]) => unknown} Supply returns a list of users, or a promise of one */
+
+/** The name that the server's notice gives to a group, or ''. @param {import('../model/types.js').Message} m */
+function groupNameIn(m) {
+  const notice = m.type === 'RC:GrpNtf' && describe(m);
+  return notice && notice.as === 'change' && !notice.sender && (notice.what === 'created' || notice.what === 'renamed') ? notice.name : '';
+}
 
 /** Emits `erased` when a user has ceased to exist. */
 export class Names extends EventTarget {
@@ -67,8 +73,21 @@ export class Names extends EventTarget {
     }
     for (const item of store.threads.get(store.open)?.items ?? []) for (const user of [...usersIn(item), ...reactors(item)]) users.add(user);
     if (newGroup) this.loadGroups();
+    if (!this.#loadingGroups) this.#nameFormerGroups();
     this.load(users);
     this.renew();
+  }
+
+  /** The server has no names for the groups that the user has left. The notices that the page has loaded can have them. */
+  #nameFormerGroups() {
+    const { conversations, threads, people } = this.store;
+    for (const c of conversations.values()) {
+      const group = people.group(c.key);
+      if (c.kind !== KIND.group || !c.last || group?.name || !people.isFormer(c)) continue;
+      const names = [...(threads.get(c.key)?.items ?? []), c.last].map(groupNameIn);
+      const lastName = names.findLast(Boolean) ?? group?.lastName ?? '';
+      if (lastName !== group?.lastName) people.setGroup(c.key, { lastName, member: false });
+    }
   }
 
   /** Requests the names in the open conversation again, if they are old. @param {{listed?: boolean}} [options] `listed`: also those in the list */

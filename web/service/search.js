@@ -28,6 +28,8 @@ export class Search {
   incomplete = false;
   /** Finds the user's friends, also by remark and pinyin. @type {(text: string, limit: number) => Promise<import('../model/types.js').Person[]>} */
   friends = async () => [];
+  /** Finds the user who has this handle. @type {(handle: string) => Promise<import('../model/types.js').Person[]>} */
+  byHandle = async () => [];
   /** Number of the newest search. Earlier ones stop. */
   #turn = 0;
 
@@ -89,16 +91,18 @@ export class Search {
     return { messages, next };
   }
 
-  /** Users other than the current one: first those that the page knows. @param {string} text */
+  /** Users other than the current one: first the one with this handle, then those that the page knows. @param {string} text */
   async find(text) {
     const { people } = this.store;
     const query = text.trim();
     const turn = ++this.#turn;
     if (!query) return [];
     const known = matching(people.others(), query);
-    const [{ found, more }, friends] = await Promise.all([this.#ask(query, turn), this.friends(query, LIMIT).catch(() => [])]);
-    people.add([...friends, ...found]);
-    const ids = new Set([...known, ...friends, ...found].map((p) => p.id));
+    const [{ found, more }, friends, exact] = await Promise.all([
+      this.#ask(query, turn), this.friends(query, LIMIT).catch(() => []), this.byHandle(query).catch(() => []),
+    ]);
+    people.add([...exact, ...friends, ...found]);
+    const ids = new Set([...exact, ...known, ...friends, ...found].map((p) => p.id));
     ids.delete(people.me.id);
     if (turn === this.#turn) this.incomplete = more || ids.size > LIMIT;
     return [...ids].slice(0, LIMIT).map((id) => people.person(id));

@@ -47,6 +47,9 @@ export function keepJoinLink() {
   history.replaceState(history.state, '', location.pathname + location.search);
 }
 
+/** Whether the tab has kept a link to a group. */
+export const hasJoinLink = () => session.getItem(scoped(JOIN)) !== null;
+
 /** Returns the link to a group that the tab has kept, once. */
 export function takeJoinLink() {
   const link = findJoinLink(session.getItem(scoped(JOIN)) ?? '');

@@ -14,10 +14,11 @@ import { restoreSnapshot, takeSnapshot } from '../model/snapshot.js';
 import { Store } from '../model/store.js';
 import { Friends } from '../service/friends.js';
 import { HostedGroups } from '../service/hosted.js';
+import { Names } from '../service/names.js';
 import { en } from '../texts/contacts-en.js';
 import { zh } from '../texts/contacts-zh.js';
 import { mentionable } from '../view/formatted.js';
-import { annsStore, error, groupMessage, message, settle, ui } from './support/client.js';
+import { annsStore, error, FakeClient, groupMessage, message, settle, ui } from './support/client.js';
 
 const CLUB = '3:club';
 const club = (more = {}) => ({
@@ -78,6 +79,9 @@ test('the notices of hosted groups are described in words, with nicknames', () =
   assert.equal(notice('en', 'Pin', { messageId: 'm1' }), 'Captain pinned a message');
   assert.equal(notice('en', 'Unpin', { messageId: 'm1' }), 'Captain unpinned a message');
   assert.equal(notice('en', 'Bulletin', { bulletin: '' }), 'Captain removed the announcement');
+  assert.equal(notice('en', 'Add', { ...ann, approved: true }), 'You joined, approved by Captain');
+  assert.equal(notice('zh', 'Add', { ...ann, approved: true }), '你经 Captain 同意加入了群聊');
+  assert.equal(notice('en', 'Add', ann), 'Captain added you');
   assert.equal(notice('en', 'Transfer', {}), '[Notice]');
   assert.equal(notice('en', 'Transfer', ann, 'client'), 'Captain sent a notice: Captain made you the owner');
 });
@@ -137,11 +141,11 @@ test('an announcement is new until the user has seen it, and never for its autho
 test('remarks come from all pages, and hints during a request lead to one more', async () => {
   const { people } = annsStore();
   const asked = [];
-  const list = async ({ after }) => {
+  const remarks = async ({ after }) => {
     asked.push(after);
-    return after ? { users: [{ id: 'cy', remark: 'C' }] } : { users: [{ id: 'bo', remark: 'B' }, { id: 'di', remark: '' }], next: 'n' };
+    return after ? { users: [{ id: 'cy', remark: 'C' }] } : { users: [{ id: 'bo', remark: 'B' }], next: 'n' };
   };
-  const friends = new Friends({ list }, people);
+  const friends = new Friends({ remarks }, people);
   await Promise.all([friends.friendsChanged(), friends.friendsChanged(), friends.friendsChanged()]);
   assert.deepEqual(asked, [undefined, 'n', undefined, 'n']);
   assert.deepEqual(['bo', 'cy', 'di'].map((id) => people.name(id)), ['B', 'C', 'di']);
@@ -168,6 +172,10 @@ function hostedGroups(groups) {
   };
   const api = {
     get: answer('get', (target) => groups[target] ?? error('not_found')),
+    list: async () => {
+      asked.push('list');
+      return { groups: Object.values(groups) };
+    },
     members: answer('members', (target, { users }) => ({ members: users.map((id) => ({ id, nickname: `${id} of ${target}` })) })),
     pins: answer('pins', () => [groupMessage(1)]),
   };
@@ -175,7 +183,7 @@ function hostedGroups(groups) {
   return { store, asked, hosted: new HostedGroups(api, store, names) };
 }
 
-test('each group is requested once, the open one first, and again after a hint', async () => {
+test('only the open group is requested, once, and again after a hint', async () => {
   const groups = { club: club({ remark: 'Tuesdays', pins: [{ id: 'm001' }] }) };
   const { store, asked, hosted } = hostedGroups(groups);
   store.addMessage(groupMessage(1), false);
@@ -185,13 +193,13 @@ test('each group is requested once, the open one first, and again after a hint',
   await settle();
   store.addMessage(groupMessage(4), true);
   await settle();
-  assert.deepEqual(asked.splice(0), ['get club', 'pins club', 'members club', 'get plain']);
+  assert.deepEqual(asked.splice(0), ['get club', 'pins club', 'members club']);
   assert.equal(store.people.peer({ kind: 3, target: 'club' }).name, 'Tuesdays');
   assert.equal(store.people.name('bo', CLUB), 'bo of club');
   assert.equal(store.people.group(CLUB).pinned.length, 1);
 
   hosted.messageChanged({ kind: 3, target: 'club', id: 'm004' });
-  hosted.messageChanged({ kind: 3, target: 'club', id: 'm001' });
+  hosted.messageChanged({ kind: 3, target: 'club', id: 'm001', what: 'edit' });
   await settle();
   assert.deepEqual(asked.splice(0), ['pins club']);
 
@@ -203,11 +211,64 @@ test('each group is requested once, the open one first, and again after a hint',
   assert.equal(store.people.peer({ kind: 3, target: 'club' }).name, 'Club');
 });
 
+test('the other groups come from one list, and their settings only when they are needed', async () => {
+  const groups = { club: club({ remark: 'Tuesdays', followed: ['bo'] }), choir: club({ target: 'choir', name: 'Choir' }) };
+  const { store, asked, hosted } = hostedGroups(groups);
+  hosted.outdate();
+  await settle();
+  assert.deepEqual(asked.splice(0), ['list']);
+  assert.deepEqual(store.people.groups().map(({ name }) => name), ['Choir', 'Tuesdays']);
+  assert.deepEqual([await hosted.follows(CLUB, 'bo'), await hosted.follows(CLUB, 'cy'), await hosted.follows('3:plain', 'bo')], [true, false, false]);
+  assert.deepEqual(asked.splice(0), ['get club']);
+
+  delete groups.choir;
+  hosted.outdate('choir');
+  await settle();
+  assert.deepEqual(asked, ['list', 'groups']);
+  assert.deepEqual(store.people.hostedKeys(), [CLUB]);
+});
+
+test('a burst of hints in a large group causes few requests, and the last change is loaded', async (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const groups = { club: club({ total: 3000 }) };
+  const { store, asked, hosted } = hostedGroups(groups);
+  store.setOpen(CLUB);
+  await settle();
+  asked.length = 0;
+  for (let n = 1; n <= 100; n++) {
+    groups.club = club({ total: 3000, name: `Club ${n}` });
+    hosted.hint('club');
+    await settle();
+    t.mock.timers.tick(50);
+  }
+  t.mock.timers.tick(3000);
+  await settle();
+  assert.equal(asked.filter((request) => request === 'get club').length, 3);
+  assert.equal(store.people.group(CLUB).name, 'Club 100');
+});
+
+test('a former group has the last name that the server has announced, and never its id', async () => {
+  const store = annsStore();
+  const target = 'g01MB0000000000000000000000';
+  const notice = (n, operation, targetGroupName, origin = 'server') =>
+    groupMessage(n, { target, type: 'RC:GrpNtf', origin, content: { operation, operatorUserId: 'bo', data: { targetGroupName } } });
+  const name = () => store.people.peer({ kind: 3, target }).name;
+  Object.assign(store.people, { unnamed: 'Group', former: 'Former group' });
+  new Names(new FakeClient(), store);
+  store.addMessage(notice(4, 'Dismiss'), false);
+  assert.equal(name(), 'Group');
+  await settle();
+  assert.equal(name(), 'Former group');
+  store.addHistory(`3:${target}`, [notice(1, 'Create', 'Club'), notice(2, 'Rename', 'Choir'), notice(3, 'Rename', 'Forged', 'client')], false, true);
+  await settle();
+  assert.equal(name(), 'Choir');
+});
+
 test('a request that has failed for the moment is repeated after a pause', async (t) => {
   t.mock.timers.enable({ apis: ['setTimeout'] });
   const groups = { club: error('busy') };
   const { store, asked } = hostedGroups(groups);
-  store.addMessage(groupMessage(1), false);
+  store.setOpen(CLUB);
   await settle();
   store.addMessage(groupMessage(2), false);
   await settle();

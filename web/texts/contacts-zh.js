@@ -3,6 +3,7 @@
 /** @type {Record<string, string>} */
 export const zh = {
   'unset': '未设置',
+  'name.empty': '请输入名称。',
   'refused.blocked': '对方在你的黑名单中，或你已被对方加入黑名单。',
   'refused.word': '内容包含敏感词，请修改。',
   'refused.invalid': '内容过长或包含不支持的字符。',
@@ -53,6 +54,7 @@ export const zh = {
   'friend.text': '发给 {name} 的验证消息',
   'friend.greeting': '我是 {name}',
   'friend.pending': '已向 {name} 发送朋友申请，等待验证。',
+  'friend.waiting': '已发送朋友申请，等待验证。',
   'friend.accepted': '你已添加了 {name}，现在可以开始聊天了。',
   'friend.closed': '由于对方的隐私设置，你无法添加对方为朋友。',
   'friend.full': '你或对方的朋友数量已达上限，或今天发送的申请过多。',
@@ -74,6 +76,7 @@ export const zh = {
   'request.accept': '接受',
   'request.approve': '同意',
   'request.decline': '拒绝',
+  'request.withdraw': '撤回',
   'request.answer': '{answer}：{name}，{about}',
   'request.state.approval': '等待审核',
   'request.state.consent': '等待验证',
@@ -145,7 +148,7 @@ export const zh = {
   'link.paste': '群邀请链接',
   'link.next': '下一步',
   'link.other': '这不是群邀请链接。',
-  'link.invalid': '链接已失效，请向群成员获取新的链接。',
+  'link.invalid': '链接已失效：可能已过期、已停用，或群聊已解散。',
   'join.title': '加入群聊',
   'join.text': '申请理由',
   'join.yes': '加入群聊',

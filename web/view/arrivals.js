@@ -19,11 +19,11 @@ export function announceArrivals(page) {
 }
 
 /** @param {import('../page.js').Page} page @param {import('../model/types.js').Message} m @param {string} key */
-function announce(page, m, key) {
+async function announce(page, m, key) {
   const { ui, store, alerts } = page;
   const c = store.conversations.get(key);
-  const isFollowed = store.people.group(key)?.hosted?.followed.includes(m.from);
-  if (!c || (c.dnd && c.mention !== m.id && !isFollowed) || ui.signal.aborted) return;
+  const isMuted = c?.dnd && c.mention !== m.id && !(await page.contacts?.hosted.follows(key, m.from));
+  if (!c || isMuted || ui.signal.aborted) return;
   if (ui.has('sound') && (key !== store.open || page.reading.attention() !== 'reading')) alerts.sound();
   const group = m.kind === KIND.private || m.kind === KIND.system ? '' : store.people.peer(c).name;
   ui.announce(ui.t(group ? 'arrived.group' : 'arrived', { name: store.people.name(m.from, key), group, text: previewIn(ui, m, store.people) }));

@@ -9,6 +9,8 @@ import { h, iconButton, isComposing } from './dom.js';
 /** Emits `close`, after the focus has returned to where it was. */
 export class Dialog extends EventTarget {
   returnValue = '';
+  /** The user has entered something, so a click beside the dialog does not close it. */
+  hasInput = false;
   #before;
   #veil;
 
@@ -30,7 +32,7 @@ export class Dialog extends EventTarget {
     // A selection that begins in the dialog and ends beside it also causes a click.
     let isBeside = false;
     this.#veil.addEventListener('pointerdown', (e) => (isBeside = e.target === this.#veil));
-    this.#veil.addEventListener('click', (e) => isBeside && e.target === this.#veil && !blocking && this.close());
+    this.#veil.addEventListener('click', (e) => isBeside && e.target === this.#veil && !blocking && !this.hasInput && this.close());
     element.open = true;
     if (ui.isPage) element.ariaModal = 'true';
     ui.frame.append(this.#veil);

@@ -36,15 +36,16 @@ export class GroupBars {
 
   draw() {
     const { ui, store: { people, open } } = this;
-    const { hosted, pinned = [] } = people.group(open) ?? {};
+    const { hosted, pinned = [], unseenPins = [] } = people.group(open) ?? {};
     const announcement = hosted && hasNewAnnouncement(hosted, people.me.id, this.#seen[open]) ? beginning(hosted.announcement, 200) : '';
     const pin = hosted ? pinned[0] : undefined;
-    const text = pin && ui.t('list.from', { name: people.name(pin.from, open), text: previewIn(ui, pin, people) });
-    const sign = JSON.stringify([open, announcement, pin?.id, text, pinned.length, ui.texts.lang]);
+    const count = hosted ? pinned.length + unseenPins.length : 0;
+    const text = pin ? ui.t('list.from', { name: people.name(pin.from, open), text: previewIn(ui, pin, people) }) : ui.t('pins.unseen');
+    const sign = JSON.stringify([open, announcement, pin?.id, text, count, ui.texts.lang]);
     if (sign === this.#drawn) return;
     this.#drawn = sign;
     if (this.#element.contains(ui.focused)) ui.byId('log', HTMLElement).focus({ preventScroll: true });
-    fill(this.#element, announcement && this.#announcement(announcement), pin && this.#pin(pin.id, text ?? '', pinned.length));
+    fill(this.#element, announcement && this.#announcement(announcement), count > 0 && this.#pin(pin?.id, text, count));
   }
 
   /** @param {string} text */
@@ -59,11 +60,11 @@ export class GroupBars {
       iconButton('close', t('announcement.hide'), () => this.#markSeen()));
   }
 
-  /** @param {string} id @param {string} text @param {number} n all pinned messages */
+  /** @param {string | undefined} id none if the user sees no pinned message @param {string} text @param {number} n all pinned messages */
   #pin(id, text, n) {
     const { t } = this.ui;
     return h('div', { class: 'bar bar-pin' },
-      h('button', { type: 'button', class: 'bar-text', onclick: () => this.actions.jump(id) },
+      h('button', { type: 'button', class: 'bar-text', onclick: () => (id ? this.actions.jump(id) : this.actions.pins()) },
         icon('pushpin'), h('strong', {}, t('pins.one')), ' ', h('span', { dir: 'auto' }, text)),
       h('button', { type: 'button', class: 'link', onclick: this.actions.pins }, t('pins.all', { n })));
   }

@@ -19,6 +19,7 @@ export class LoginView {
   #invitation = null;
   /** The digits that the other device has to confirm. */
   #check = '';
+  #joining = h('p', { class: 'login-join', hidden: true });
   /** Functions, because the language can change. @type {() => string} */
   #error = () => '';
   /** @type {() => string} */
@@ -34,6 +35,7 @@ export class LoginView {
    * @param {(app: string) => void} actions.signIn
    * @param {() => void} actions.accept the invitation
    * @param {() => void} actions.decline
+   * @param {() => boolean} actions.hasJoinLink whether a link to a group waits for the login
    */
   constructor(ui, actions) {
     const { t, byId } = ui;
@@ -48,6 +50,7 @@ export class LoginView {
     this.retry = byId('login-retry', HTMLButtonElement);
     this.cancel = byId('login-cancel', HTMLButtonElement);
     this.leave = byId('login-leave', HTMLButtonElement);
+    byId('login-invitation', HTMLElement).before(this.#joining);
     this.leave.addEventListener('click', () => actions.logout());
     this.form.addEventListener('submit', (e) => {
       e.preventDefault();
@@ -159,6 +162,7 @@ export class LoginView {
     const busy = this.root.classList.contains('busy');
     const error = this.#error();
     this.#renderChoices(busy);
+    Object.assign(this.#joining, { hidden: busy || !this.actions.hasJoinLink(), textContent: t('login.join') });
     Object.assign(byId('login-check', HTMLElement), { hidden: !busy || !this.#check, textContent: this.#check });
     this.form.hidden = !mode || this.#isFolded || (busy && this.#status() !== t('login.busy'));
     const suspended = this.#isSuspended && !busy;

@@ -20,6 +20,7 @@ import { fill, h, icon, isComposing } from './dom.js';
  * @property {() => string} hint shown if there are no suggestions
  * @property {() => boolean} idsOnly whether the server finds users only by their full id
  * @property {() => boolean} incomplete whether the last search has left out users
+ * @property {() => Promise<Set<string> | undefined>} friends their ids, if the app allows messages only between friends
  *
  * @typedef {object} PickerOptions
  * @property {PeopleSource} source
@@ -39,6 +40,8 @@ export class PeoplePicker {
   #chosen = new Map();
   /** @type {Person[]} */
   #people = [];
+  /** @type {Set<string> | undefined} */
+  #friends;
   #query = '';
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   #timer;
@@ -82,8 +85,9 @@ export class PeoplePicker {
     /** @type {import('./dom.js').Child} */
     let note = '';
     try {
-      const people = query ? await source.find(query) : await source.suggest();
+      const [people, friends] = await Promise.all([query ? source.find(query) : source.suggest(), source.friends().catch(() => undefined)]);
       if (query !== this.#query) return;
+      this.#friends = friends;
       this.#people = people.filter((p) => !exclude?.has(p.id));
       if (!this.#people.length) note = query ? this.#unknown(query) : source.hint();
       else if (query && source.incomplete()) note = t('new.more');
@@ -121,6 +125,7 @@ export class PeoplePicker {
   #row(p) {
     const { t, avatar } = this.ui;
     const { several } = this.options;
+    const isStranger = !p.peer?.symbol && this.#friends?.has(p.peer?.id ?? p.id) === false;
     return h('button', {
       type: 'button', class: 'person', 'data-id': p.id, onclick: () => this.#pick(p),
       role: several ? 'checkbox' : null, 'aria-checked': several ? String(this.#chosen.has(p.id)) : null,
@@ -128,7 +133,7 @@ export class PeoplePicker {
     several && h('span', { class: 'tick', 'aria-hidden': 'true' }, icon('check')),
     avatar(p.peer ?? p, { online: p.online }),
     h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, p.name), h('span', { class: 'person-id' }, !p.peer && distinctId(p))),
-    p.online && h('span', { class: 'person-state' }, t('online')));
+    isStranger ? h('span', { class: 'tag' }, t('friend.not')) : p.online && h('span', { class: 'person-state' }, t('online')));
   }
 
   // ---- selection ----

@@ -47,7 +47,7 @@ function peopleList(contacts, source, before) {
     text = query;
     if (before) before.hidden = text !== '';
     list.restart();
-  }, () => list.focus());
+  }, list);
   return { list, search };
 }
 

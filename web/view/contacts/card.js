@@ -31,6 +31,7 @@ export function askFriend({ ui, sdk, friends, store: { people } }, user) {
     async submit() {
       const state = await sdk.contacts.add(user, { text: input.value.trim() });
       if (state === 'accepted') friends.friendsChanged();
+      else friends.requestsChanged();
       ui.toast(t(`friend.${state}`, { name: people.name(user) }));
     },
   });
@@ -47,6 +48,8 @@ class CardView {
   #card = null;
   /** Whether the user is a member of the hosted group. */
   #isMember = false;
+  /** Whether the reader's friend request waits. */
+  #isAsked = false;
   #turn = 0;
   /** What the dialog shows, as JSON. */
   #shown = '';
@@ -62,7 +65,7 @@ class CardView {
     this.isMe = user === store.people.me.id;
     this.dialog = dialog(ui, 'card-dialog', ui.t('card'), this.#body, this.#error);
     whileOpen(this.dialog, store, 'change', () => this.#draw());
-    whileOpen(this.dialog, friends, 'friends', () => this.#load());
+    for (const name of ['friends', 'requests']) whileOpen(this.dialog, friends, name, () => this.#load());
     this.#draw();
     this.#load();
   }
@@ -72,17 +75,19 @@ class CardView {
   }
 
   async #load() {
-    const { contacts: { sdk, hosted, page }, ui, user } = this;
+    const { contacts: { sdk, hosted, friends, page }, ui, user } = this;
     const turn = ++this.#turn;
     const target = this.#group?.target;
     try {
-      const [card, found] = await Promise.all([
+      const [card, found, isAsked] = await Promise.all([
         sdk.contacts.card(user).catch((e) => (code(e) === 'not_found' ? null : Promise.reject(e))),
         target ? sdk.hosted.members(target, { users: [user] }).then(({ members }) => members, () => []) : [],
+        !this.isMe && friends.hasAsked(user).catch(() => false),
         page.names.supplyFor([user]),
       ]);
       if (turn !== this.#turn) return;
       this.#card = card;
+      this.#isAsked = isAsked;
       this.#isMember = found.length > 0;
       setText(this.#error, card ? '' : ui.t('card.unknown'));
       hosted.takeMembers(this.key, found);
@@ -97,7 +102,7 @@ class CardView {
     const { ui, people, user, key } = this;
     const own = people.own(user);
     const nickname = people.nickname(user, key);
-    const shown = JSON.stringify([own, nickname, this.#card, this.#isMember, this.#group, people.blocked.has(user)]);
+    const shown = JSON.stringify([own, nickname, this.#card, this.#isAsked, this.#isMember, this.#group, people.blocked.has(user)]);
     if (shown === this.#shown) return;
     this.#shown = shown;
     refill(ui, this.#body, this.#head(own, nickname), this.#details(), this.#buttons(), this.#inGroup(nickname), this.#endings());
@@ -144,9 +149,10 @@ class CardView {
     const needsFriend = contacts.sdk.contacts.settings?.friends_only === true && !card?.friend;
     const canWrite = !contacts.page.only && ui.has('new-chat') && !needsFriend;
     const isStranger = card !== null && !card.friend;
+    const obstacle = this.#isAsked ? t('friend.waiting') : card?.adding === 'nobody' && t('friend.closed');
     return h('div', { class: 'card-buttons' },
       canWrite && button('chat', t('card.write'), () => contacts.enter(keyOf(KIND.private, user)), true),
-      isStranger && (card.adding === 'nobody' ? h('p', { class: 'hint' }, t('friend.closed')) : button('invite', t('friend.add'), () => askFriend(contacts, user), !canWrite)));
+      isStranger && (obstacle ? h('p', { class: 'hint' }, obstacle) : button('invite', t('friend.add'), () => askFriend(contacts, user), !canWrite)));
   }
 
   /** @param {string} nickname */

@@ -14,6 +14,8 @@ import { fill, h, icon, isComposing, setText } from '../dom.js';
 
 /** The server is asked this long after the last key, ms. */
 const TYPING = 200;
+/** A name without such a character counts as empty. */
+const VISIBLE = /[^\s\p{Default_Ignorable_Code_Point}]/u;
 
 /** The texts of the chat for these codes are about messages. @type {Reasons} */
 const REASONS = {
@@ -124,10 +126,10 @@ export function segments(labels, first, choose) {
  *
  * @param {string} label
  * @param {(text: string) => void} search is called when the user pauses, and for Enter
- * @param {() => void} down moves the focus to the results
+ * @param {{focus(): void, pickSingle(): unknown}} results
  * @param {string} [value]
  */
-export function searchField(label, search, down, value = '') {
+export function searchField(label, search, results, value = '') {
   const input = h('input', { type: 'search', value, autocomplete: 'off', autocapitalize: 'off', spellcheck: 'false', maxlength: 64, 'aria-label': label, placeholder: label });
   /** @type {ReturnType<typeof setTimeout> | undefined} */
   let timer;
@@ -145,9 +147,11 @@ export function searchField(label, search, down, value = '') {
   input.addEventListener('compositionend', typed);
   input.addEventListener('keydown', (e) => {
     if (isComposing(e)) return;
-    if (e.key === 'ArrowDown') down();
-    else if (e.key === 'Enter') flush();
-    else if (e.key === 'Escape' && input.value) {
+    if (e.key === 'ArrowDown') results.focus();
+    else if (e.key === 'Enter') {
+      flush();
+      if (last) results.pickSingle();
+    } else if (e.key === 'Escape' && input.value) {
       input.value = '';
       flush();
     } else return;
@@ -187,6 +191,7 @@ export function formDialog(ui, { title, fields, button, submit, reasons, name = 
     result?.();
   } }, ...fields, error, h('div', { class: 'dialog-actions' }, go));
   const opened = dialog(ui, name, title, form);
+  form.addEventListener('input', ({ target }) => (opened.hasInput ||= !(target instanceof HTMLInputElement && target.type === 'search')));
   /** @type {HTMLElement | null} */ (form.querySelector('input, textarea, select'))?.focus({ preventScroll: true });
   return { opened, button: go };
 }
@@ -199,14 +204,17 @@ export function formDialog(ui, { title, fields, button, submit, reasons, name = 
  * @param {(text: string) => Promise<unknown>} save
  */
 export function editText(ui, { title, value, max, hint, lines, required }, save) {
-  const props = { maxlength: max, required, dir: 'auto', autocomplete: 'off', 'aria-label': title };
+  const props = { maxlength: max, 'aria-required': required && 'true', dir: 'auto', autocomplete: 'off', 'aria-label': title };
   const input = lines ? h('textarea', { ...props, rows: lines }, value) : h('input', { ...props, type: 'text', value });
   formDialog(ui, {
     title,
     fields: [h('div', { class: 'field' }, input), hint && h('p', { class: 'hint' }, hint)],
     button: ui.t('save'),
     async submit() {
-      if (input.value.trim() !== value) await save(input.value.trim());
+      const text = input.value.trim();
+      if (required && !VISIBLE.test(text)) return ui.t('name.empty');
+      if (text !== value) await save(text);
+      return undefined;
     },
   });
   if (!lines) input.select();

@@ -2,7 +2,6 @@
  * The dialog that finds people who are not friends yet: by handle, by id, and by name where the server allows that.
  */
 
-import { code } from '../../errors.js';
 import { dialog } from '../dialogs.js';
 import { h } from '../dom.js';
 import { personContent, searchField } from './controls.js';
@@ -11,11 +10,9 @@ import { PagedList } from './paged-list.js';
 /** @typedef {import('../../contacts.js').Contacts} Contacts */
 /** @typedef {import('../../model/types.js').Person} Person */
 
-/** The user with this handle comes first. @param {Contacts} contacts @param {string} text @returns {Promise<Person[]>} */
-export async function searchPeople({ sdk, page, store: { people } }, text) {
-  const byHandle = sdk.contacts.cardByHandle(text).then((card) => [card], (e) => (['not_found', 'bad_frame'].includes(code(e)) ? [] : Promise.reject(e)));
-  const [cards, found] = await Promise.all([byHandle, page.search.find(text)]);
-  return [...cards, ...found.filter(({ id }) => id !== cards[0]?.id).map(({ id }) => people.own(id))];
+/** The users with their own names. @param {Contacts} contacts @param {string} text @returns {Promise<Person[]>} */
+export async function searchPeople({ page, store: { people } }, text) {
+  return (await page.search.find(text)).map(({ id }) => people.own(id));
 }
 
 /** @param {Contacts} contacts @param {string} [first] the text to search for */
@@ -37,7 +34,7 @@ export function findPeople(contacts, first = '') {
   const search = searchField(t('find.label'), (query) => {
     text = query;
     list.restart();
-  }, () => list.focus(), first);
+  }, list, first);
   dialog(ui, 'picker-dialog', t('friend.find'), h('div', { class: 'picker' }, search.element, list.element));
   search.input.focus({ preventScroll: true });
   list.restart();

@@ -16,7 +16,7 @@ import { inviteMembers, listMembers, memberRow, NAME_LENGTH } from './members.js
 /** @typedef {import('../../../sdk/js/hosted.js').HostedGroup} HostedGroup */
 
 /** Members that the dialog shows itself. */
-const SHOWN = 5;
+const SHOWN = 3;
 const INTRODUCTION_LENGTH = 512;
 
 /** The owner first chooses a successor, or dismisses a group without other members. @param {Contacts} contacts @param {HostedGroup} group */

@@ -3,6 +3,7 @@
  */
 
 import { fullTime } from '../../format.js';
+import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
 import { h, iconButton } from '../dom.js';
 import { formatted } from '../formatted.js';
@@ -22,7 +23,7 @@ const ANNOUNCEMENT_LENGTH = 1024;
  * @param {{name: string, title: string, depends(group: HostedGroup): unknown, draw(group: HostedGroup): import('../dom.js').Child[]}} view
  *   `name`: CSS class; `depends` returns all that `draw` shows
  */
-export function groupDialog({ ui, store }, key, { name, title, depends, draw }) {
+export function groupDialog({ ui, store, hosted }, key, { name, title, depends, draw }) {
   const body = h('div', { class: 'info' });
   const opened = dialog(ui, name, title, body);
   let shown = '';
@@ -33,6 +34,7 @@ export function groupDialog({ ui, store }, key, { name, title, depends, draw }) 
     if (sign !== shown) refill(ui, body, ...draw(group));
     shown = sign;
   }
+  opened.addEventListener('close', hosted.watch(key));
   whileOpen(opened, store, 'change', update);
   update();
   return { opened, update };
@@ -68,6 +70,7 @@ export function showPins(contacts, key) {
   const { ui, page, store: { people } } = contacts;
   const { t } = ui;
   const pins = () => (people.group(key)?.pinned ?? []).map((m) => ({ m, person: people.person(m.from, key), text: previewIn(ui, m, people) }));
+  const unseen = () => people.group(key)?.unseenPins ?? [];
   const jump = (/** @type {string} */ id) => {
     ui.closeAll();
     page.show(id, t('search.gone'));
@@ -75,14 +78,17 @@ export function showPins(contacts, key) {
   groupDialog(contacts, key, {
     name: 'pins-dialog',
     title: t('pins.title'),
-    depends: (group) => [group.can.edit, pins().map(({ m, person, text }) => [m.id, person, text])],
+    depends: (group) => [group.can.edit, unseen(), pins().map(({ m, person, text }) => [m.id, person, text])],
     draw: (group) => [
-      !pins().length && h('p', { class: 'hint' }, t('pins.none')),
+      !group.pins.length && h('p', { class: 'hint' }, t('pins.none')),
       h('ul', { class: 'people' }, pins().map(({ m, person, text }) => h('li', { class: 'member' },
         h('button', { type: 'button', class: 'person', 'data-focus': m.id, onclick: () => jump(m.id) },
           ui.avatar(person),
           h('span', { class: 'person-text' }, h('span', { class: 'person-name' }, person.name), h('span', { class: 'request-text', dir: 'auto' }, text))),
-        group.can.edit && iconButton('close', t('pins.remove', { text }), () => contacts.pin(m, false))))),
+        group.can.edit && iconButton('close', t('pins.remove', { text }), () => contacts.pin(m, false)))),
+      unseen().map((id) => h('li', { class: 'member' },
+        h('p', { class: 'pin-unseen' }, t('pins.unseen')),
+        group.can.edit && iconButton('close', t('pins.remove', { text: t('pins.unseen') }), () => contacts.pin({ kind: KIND.group, target: group.target, id }, false))))),
     ],
   });
 }

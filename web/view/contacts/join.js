@@ -16,6 +16,7 @@ import { attempt, explain, field, formDialog } from './controls.js';
 const TEXT_LENGTH = 128;
 /** The server does not say whether the group exists. */
 const INVALID = { not_found: 'link.invalid', not_allowed: 'link.invalid', not_member: 'link.invalid', bad_frame: 'link.invalid' };
+const GONE = { not_found: 'request.gone', not_allowed: 'request.gone', not_member: 'request.gone' };
 
 /** @param {Contacts} contacts @param {HostedGroup} group */
 export function showLink(contacts, group) {
@@ -66,8 +67,14 @@ export function pasteLink(contacts) {
   });
 }
 
-/** Only a click joins the group, so opening a link tells its members nothing. @param {Contacts} contacts @param {import('../../model/join-link.js').JoinLink} link */
-export async function showPreview(contacts, { target, code: secret }) {
+/**
+ * Only a click joins the group, so opening a link tells its members nothing.
+ *
+ * @param {Contacts} contacts
+ * @param {import('../../model/join-link.js').JoinLink} link
+ * @param {string} [invitation] the id of one that the user can accept
+ */
+export async function showPreview(contacts, { target, code: secret }, invitation) {
   const { ui, sdk, hosted, friends } = contacts;
   const { t } = ui;
   const key = keyOf(KIND.group, target);
@@ -76,16 +83,17 @@ export async function showPreview(contacts, { target, code: secret }) {
   try {
     group = await sdk.hosted.get(target, { link });
   } catch (e) {
-    dialog(ui, 'join-dialog', t('join.title'), h('p', { role: 'alert' }, explain(ui, e, INVALID)));
+    dialog(ui, 'join-dialog', t('join.title'), h('p', { role: 'alert' }, explain(ui, e, invitation ? GONE : INVALID)));
     return;
   }
   if (group.member) return contacts.enter(key);
   const { name, portrait, introduction, total, join } = group;
   const head = h('div', { class: 'info-head' },
     ui.avatar({ id: target, name, portrait, symbol: 'people' }, { size: 'large' }),
-    h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, name || target)),
+    h('div', { class: 'info-name' }, h('h3', { dir: 'auto' }, name || t('group'))),
     h('p', { class: 'hint' }, t('group.total', { n: total })),
     introduction && h('p', { class: 'introduction', dir: 'auto' }, introduction));
+  if (invitation) return offerInvitation(contacts, target, invitation, head);
   if (join === 'closed') {
     dialog(ui, 'join-dialog', t('join.title'), head, h('p', { class: 'hint' }, t('link.closed')));
     return;
@@ -102,6 +110,23 @@ export async function showPreview(contacts, { target, code: secret }) {
       if (state === 'accepted') return () => contacts.enter(key);
       friends.requestsChanged();
       return () => ui.toast(t('join.applied'));
+    },
+  });
+}
+
+/** @param {Contacts} contacts @param {string} target @param {string} invitation its id @param {HTMLElement} head describes the group */
+function offerInvitation(contacts, target, invitation, head) {
+  const { ui, sdk, hosted, friends } = contacts;
+  formDialog(ui, {
+    title: ui.t('join.title'),
+    name: 'join-dialog',
+    fields: [head],
+    button: ui.t('join.yes'),
+    reasons: GONE,
+    async submit() {
+      await hosted.after(target, sdk.contacts.answer(invitation, true));
+      friends.requestsChanged();
+      return () => contacts.enter(keyOf(KIND.group, target));
     },
   });
 }

@@ -134,7 +134,7 @@ export function listMembers(contacts, target, { title, others, choose }) {
   const search = searchField(ui.t('list.search'), (query) => {
     text = query;
     list.restart();
-  }, () => list.focus());
+  }, list);
   const opened = dialog(ui, 'picker-dialog', title, h('div', { class: 'picker' }, search.element, list.element));
   const current = () => people.group(keyOf(KIND.group, target))?.hosted;
   let shown = current();

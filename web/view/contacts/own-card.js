@@ -28,10 +28,12 @@ function cardForm({ ui, sdk }, { profile, settings, defaults }, saved) {
   ]);
   // The back end can have stored the birthday in another form.
   const isDate = /^(?:\d{4}-\d\d-\d\d)?$/u.test(profile.birthday);
+  const now = new Date();
+  const today = new Date(now.getTime() - now.getTimezoneOffset() * 60_000).toISOString().slice(0, 10);
   const controls = {
     gender: select(String(profile.gender), [['0', t('unset')], ['1', t('card.gender.1')], ['2', t('card.gender.2')]]),
     location: h('input', { type: 'text', maxlength: SHORT, autocomplete: 'off', value: profile.location }),
-    birthday: h('input', { type: isDate ? 'date' : 'text', maxlength: !isDate && SHORT, autocomplete: 'bday', value: profile.birthday }),
+    birthday: h('input', { type: isDate ? 'date' : 'text', max: isDate && today, maxlength: !isDate && SHORT, autocomplete: 'bday', value: profile.birthday }),
     email: h('input', { type: 'text', inputmode: 'email', maxlength: EMAIL, autocomplete: 'email', value: profile.email }),
     visibility: choice('visibility', ['everybody', 'friends', 'nobody']),
     adding: choice('adding', ['anybody', 'consent', 'nobody']),

@@ -30,6 +30,8 @@ export class PagedList {
   /** Number of the newest load. Earlier ones have no effect. */
   #turn = 0;
   #isLoading = false;
+  /** The newest `restart`. @type {Promise<void> | undefined} */
+  #started;
   #status = h('div', { class: 'paged-status', role: 'status' });
   #list;
 
@@ -44,7 +46,7 @@ export class PagedList {
 
   /** Shows the first page of another list. */
   restart() {
-    return this.#load(0, () => (this.element.scrollTop = 0));
+    return (this.#started = this.#load(0, () => (this.element.scrollTop = 0)));
   }
 
   /** Loads the rows again, and keeps the position. */
@@ -62,6 +64,14 @@ export class PagedList {
 
   focus() {
     focusIn(this.#buttons()[0], this.element);
+  }
+
+  /** Waits for the first page, and clicks its row if the list has no other. */
+  async pickSingle() {
+    const turn = this.#turn;
+    await this.#started;
+    const isSingle = turn === this.#turn && !this.#isLoading && !this.#next && this.items.length === 1;
+    if (isSingle && this.element.isConnected) this.#buttons()[0]?.click();
   }
 
   /** Replaces the rows. @param {number} count at least this many, if there are @param {() => void} [shown] @returns {Promise<void>} */

@@ -54,7 +54,7 @@ export function pickPeople({ ui, page, store: { people } }, { title, sources, fi
   const search = searchField(t('book.search'), (query) => {
     text = query;
     list.restart();
-  }, () => list.focus());
+  }, list);
   const choice = sources.length > 1 && segments(sources.map(({ label }) => label), first, (index) => {
     source = sources[index];
     list.restart();

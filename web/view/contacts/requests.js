@@ -6,6 +6,7 @@ import { listTime } from '../../format.js';
 import { dialog } from '../dialogs.js';
 import { h } from '../dom.js';
 import { attempt, segments, whileOpen } from './controls.js';
+import { showPreview } from './join.js';
 import { PagedList } from './paged-list.js';
 
 /** @typedef {import('../../contacts.js').Contacts} Contacts */
@@ -51,13 +52,16 @@ function requestRow(contacts, request) {
   const person = people.person(other);
   const about = t(key, { group: request.name || request.target || '', name: people.name(request.user) });
   const isApproval = state === 'approval';
+  const canWithdraw = request.from === people.me.id && (isApproval || state === 'consent');
+  const isInvited = kind === 'invitation' && request.user === people.me.id && state === 'consent' && answerable;
+  const open = () => (isInvited ? showPreview(contacts, { target: request.target ?? '', code: '' }, id) : contacts.card(other));
   /** @param {boolean} accept @param {string} label */
   const button = (accept, label) => h('button', {
     type: 'button', class: accept ? 'button primary' : 'button', 'aria-label': t('request.answer', { answer: label, name: person.name, about }),
     onclick: () => answer(contacts, request, accept),
   }, label);
   return h('div', { class: `request request-${kind}` },
-    h('button', { type: 'button', class: 'person', 'data-focus': id, onclick: () => contacts.card(other) },
+    h('button', { type: 'button', class: 'person', 'data-focus': id, onclick: open },
       ui.avatar(person),
       h('span', { class: 'person-text' },
         h('span', { class: 'person-name' }, person.name),
@@ -65,10 +69,10 @@ function requestRow(contacts, request) {
         text && h('span', { class: 'request-text', dir: 'auto' }, text))),
     answerable
       ? h('div', { class: 'request-answers' }, button(false, t('request.decline')), button(true, t(isApproval ? 'request.approve' : 'request.accept')))
-      : h('span', { class: 'request-state' }, t(`request.state.${state}`)));
+      : h('div', { class: 'request-answers' }, h('span', { class: 'request-state' }, t(`request.state.${state}`)), canWithdraw && button(false, t('request.withdraw'))));
 }
 
-/** @param {Contacts} contacts @param {Request} request @param {boolean} accept */
+/** Answers a request. The sender's refusal withdraws it. @param {Contacts} contacts @param {Request} request @param {boolean} accept */
 async function answer({ ui, sdk, friends, hosted }, { id, kind, target }, accept) {
   /** @type {HTMLElement | null | undefined} */ (ui.focused?.closest('.request')?.querySelector('.person'))?.focus({ preventScroll: true }); // the button disappears
   const reasons = { not_found: 'request.gone', not_allowed: 'request.decided', ...(kind === 'friend' && { full: 'friend.full' }) };
