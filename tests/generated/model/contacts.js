@@ -46,6 +46,14 @@ export function friendField(model, account, friend, name) {
 /** The fact of the open request with these parties. Its value is `approval`, `consent` or `NO`. An application to a group is from its `user`. */
 export const openRequest = (model, from, user, group) => model.fact('open request', from, user, group ?? 'friend');
 
+/** The changes when `account` blocks or unblocks the user `id`. The requests between them end for good, also those that a block has overtaken. */
+export function blocking(model, account, id, isOn) {
+  const block = model.fact('blocks', account, id);
+  const ends = isOn ? YES : block.value;
+  const open = [...model.facts('open request', account, id), ...model.facts('open request', id, account)].filter(({ value }) => value !== NO);
+  return [[block, truth(isOn)], ...(ends === NO ? [] : open.map((fact) => [fact, ends === YES ? NO : MAYBE]))];
+}
+
 /** The text of a friend request, or of an application to `group`. */
 export function requestField(model, from, user, group) {
   const isShownTo = (viewer) => {
@@ -76,5 +84,5 @@ export function erasingContacts(model, account) {
   const received = others.flatMap((other) => model.facts('open request', other, account));
   const ofOthers = others.flatMap((other) => ['friend', 'request'].flatMap((name) => model.facts(name, other, account)));
   const friendships = others.map((other) => model.friendship(account, other));
-  return [...clearing([...own, ...received, ...friendships]), ...forgetting(ofOthers)];
+  return [...clearing([...own, ...received, ...friendships]), ...forgetting([...ofOthers, ...model.facts('barred', account)])];
 }

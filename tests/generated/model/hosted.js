@@ -45,7 +45,10 @@ export class Roles {
     return this.#value('manager', this.group, account);
   }
 
-  /** The fact `owner` has the id of the named owner, or `NO` after that user has left. Of the successor, the test only knows that managers come first. */
+  /**
+   * The fact `owner` has the id of the named owner, or `NO` after that user has left. Of the successor, the test only knows that managers come first,
+   * and then registered users.
+   */
   owner(account) {
     const named = this.#value('owner', this.group);
     const holder = this.model.account(named);
@@ -53,7 +56,9 @@ export class Roles {
     if (stays === YES) return truth(account === holder);
     if (stays === MAYBE) return and(this.member(account), MAYBE);
     const hasManager = or(...this.model.accounts.map((other) => and(this.#isPresent(other), this.#isAppointed(other))));
-    return and(this.member(account), MAYBE, or(this.#isAppointed(account), not(hasManager)));
+    const hasRegistered = or(...this.model.accounts.map((other) => and(this.#isPresent(other), this.#value('registered', other))));
+    const isInLine = and(not(hasManager), or(this.#value('registered', account), not(hasRegistered)));
+    return and(this.member(account), MAYBE, or(this.#isAppointed(account), isInLine));
   }
 
   manager(account) {
@@ -125,6 +130,45 @@ export function endingRoles(model, account, group, ends = YES) {
   ];
 }
 
+/** The facts of the applications and invitations of `account` that may be open. */
+export function openRequestsFor(model, account, group) {
+  return model.accounts.flatMap((from) => model.facts('open request', from, account, group)).filter(({ value }) => value !== NO);
+}
+
+/** A join ends the open requests of its user for good. `fulfilled` says that one then shows as accepted, until `open request` changes again. */
+function fulfilling(model, account, group, joins) {
+  if (!group.hostedBy || joins === NO) return [];
+  const isNew = not(model.membership(account, group).at());
+  return openRequestsFor(model, account, group).flatMap((open) => [
+    [open, joins === YES ? NO : MAYBE],
+    [model.fact('fulfilled', ...open.key.slice(1)), and(joins, isNew, is(open.at(), 'approval', 'consent'))],
+  ]);
+}
+
+/** The changes when `node` removes `account`, apart from leaving: the link no longer works for a member, and ends for all at a full disk. */
+export function barring(model, node, account, group) {
+  const was = new Roles(model, group, node).member(account);
+  if (was === NO) return [];
+  const link = model.fact('link', group);
+  const bars = group.links.map(({ code }) => [model.fact('barred', account, group, code), and(was, is(link.at(node), code))]);
+  // A node notices a full disk a little later than the test.
+  const ending = node.state === 'full' ? forgetting([link]) : [];
+  return [...bars.filter(([fact, value]) => value > fact.value), ...ending];
+}
+
+/** Whether the account has an invitation that waits for consent. */
+export function isAsked(model, node, account, group) {
+  return or(...openRequestsFor(model, account, group).map((open) => is(open.at(node), 'consent')));
+}
+
+/** The changes when `node` removes a non-member: the invitations that wait for consent are withdrawn. */
+export function uninviting(model, node, account, group) {
+  const isOutside = not(new Roles(model, group, node).member(account));
+  const invitations = openRequestsFor(model, account, group).filter(({ key: [, from] }) => `${from}` !== account.id);
+  const ends = (open) => and(isOutside, is(open.at(node), 'consent'));
+  return invitations.filter((open) => ends(open) !== NO).map((open) => [open, ends(open) === YES ? NO : MAYBE]);
+}
+
 /** The changes that make `account` a member, if `joins` is not `NO`. */
 export function joining(model, account, conversation, joins = YES) {
   if (joins !== NO) {
@@ -134,7 +178,7 @@ export function joining(model, account, conversation, joins = YES) {
   const membership = model.membership(account, conversation);
   const isNew = membership.isShared ? not(membership.value) : MAYBE;
   if (model.fact('dismissed', conversation).value !== NO) doubtHistory(model, account, conversation);
-  return [[membership, or(membership.value, joins)], ...endingRoles(model, account, conversation, isNew)];
+  return [[membership, or(membership.value, joins)], ...endingRoles(model, account, conversation, isNew), ...fulfilling(model, account, conversation, joins)];
 }
 
 export function leaving(model, account, conversation) {

@@ -174,6 +174,8 @@ export class Model {
   probes = [];
   /** The requests that clients have listed, by id. Each has its `entry`, the `states` that answers have returned, and their `steps`. */
   requests = new Map();
+  /** One key for each request that may have waited for an answer. Those with the same key share a limit. */
+  attempts = [];
   /** The events that the webhook `contacts` has to get, unless their node has stopped. */
   events = [];
   /** The number of sessions that readers have opened. Each has a device name of its own. */

@@ -21,6 +21,11 @@ export function absence(model, node, accounts) {
   return doubt(or(...accounts.flatMap((account) => [model.fact('removed', account).at(node), not(model.fact('registered', account).at(node))])));
 }
 
+/** The back end cannot make a removed user an owner or a friend. */
+export function removalRules(model, node, accounts) {
+  return accounts.map((account) => model.fact('removed', account)).map((fact) => rule('is for a removed user', fact.at(node), fact));
+}
+
 /** The rules for a private message or an invitation. */
 export function contactRules(model, node, from, to) {
   const blocks = model.fact('blocks', to, from);

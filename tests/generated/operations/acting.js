@@ -121,6 +121,7 @@ function obstacle(step, { node, device }, { group, input, rules = [], clientRule
  * @param {object} [plan.input] the result of `anyValue`
  * @param {object[]} [plan.rules] for all callers
  * @param {object[]} [plan.clientRules]
+ * @param {boolean} [plan.isRepeatable] whether a client sends it a second time, which has to be accepted as well
  * @param {() => unknown[][]} [plan.changes] as for `step.change`
  * @param {[string, object[], (outcome: object) => number][]} [plan.events] for the webhook `contacts`: name, accounts, and whether it is due
  * @returns {Promise<{outcome: object, done: number}>}
@@ -147,6 +148,10 @@ export async function act(step, caller, plan) {
   for (const [event, accounts] of events.filter(([, , isDue]) => done === YES && isDue(outcome) === YES)) {
     const parties = { operatorId: device?.account.id ?? null, userIds: accounts.map(String), groupId: group?.target ?? null };
     model.events.push({ event, ...parties, since, node, starts: node.starts, step });
+  }
+  if (plan.isRepeatable && device && done === YES && step.cluster.isHealthy) {
+    const again = await send();
+    if (again.done === NO && !again.isBusy) step.violation(`${step.name}: a repeated request is refused`, `${again}`, ...(group?.steps ?? []));
   }
   return { outcome, done };
 }

@@ -3,7 +3,7 @@
 import { CHOICES, FRIEND_FIELDS, PROFILE_FIELDS, befriending, friendField, profileField, unfriending } from '../model/contacts.js';
 import { clearing } from '../model/fields.js';
 import { MAYBE, NO, YES, not, or, truth } from '../model/logic.js';
-import { absence, doubt, rule } from '../model/rules.js';
+import { absence, doubt, removalRules, rule } from '../model/rules.js';
 import { act, anyValue, forCallers, otherWho, overwriting, preferSubject, setting } from './acting.js';
 
 /** Makes two accounts friends through the server API, whatever they have chosen. */
@@ -12,7 +12,7 @@ export function befriend(step, caller, a, b) {
   const were = model.friendship(a, b).at(caller.node);
   return act(step, caller, {
     api: ['friend/add', { userId: a.id, targetId: b.id, optType: 2 }],
-    rules: [doubt(were), absence(model, caller.node, [a, b])],
+    rules: [doubt(were), absence(model, caller.node, [a, b]), ...removalRules(model, caller.node, [a, b])],
     changes: () => befriending(model, a, b),
     events: [['friend.added', [a, b], () => not(were)]],
   });

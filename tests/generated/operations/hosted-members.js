@@ -1,10 +1,10 @@
 /** The life of hosted groups, and their members and roles. `requests.js` has applications and invitations. */
 
 import { forgetting } from '../model/fields.js';
-import { PERMISSIONS, Roles, doubtHistory, groupField, joining, leaving } from '../model/hosted.js';
+import { PERMISSIONS, Roles, barring, doubtHistory, groupField, isAsked, joining, leaving, uninviting } from '../model/hosted.js';
 import { MAYBE, NO, YES, and, not, or, truth } from '../model/logic.js';
 import { Conversation, KIND } from '../model/model.js';
-import { absence, doubt, rule } from '../model/rules.js';
+import { absence, doubt, removalRules, rule } from '../model/rules.js';
 import { States, act, anyValue, forCallers, inHostedGroup, otherWho, setting } from './acting.js';
 import { anyPermissions, changeLink, numbered } from './hosted-settings.js';
 import { newId } from './inputs.js';
@@ -21,6 +21,9 @@ const ownerOnly = (roles, account) => rule('is not from the owner', not(roles.ow
 
 /** Like `leaving`, but `entrust/*` and a dismissal can also end the user's mute. A client cannot. */
 const expelling = (model, account, group) => [...leaving(model, account, group), ...forgetting([model.fact('muted in', account, group)])];
+
+/** What a removal changes beyond leaving. */
+const removing = (model, node, account, group) => [...barring(model, node, account, group), ...uninviting(model, node, account, group)];
 
 /** A client learns the id of its group from the answer. So the group enters the model only then, and `act` gets no changes. */
 export async function createHosted(step, caller, owner) {
@@ -40,7 +43,7 @@ export async function createHosted(step, caller, owner) {
     frame,
     api: ['entrust/group/create', { groupId: group.target, name: input.value, owner: owner.id, userIds: users.join(','), permissions: numbered(permissions) }],
     input,
-    rules: [absence(model, node, [owner, ...accounts])],
+    rules: [absence(model, node, [owner, ...accounts]), ...removalRules(model, node, [owner])],
     clientRules: [rule('a muted user has written', muted.at(node), muted), ...(device ? invitationRules(step, node, undefined, accounts) : [])],
   });
   if (done !== NO) for (const id of [owner.id, ...users]) group.ids.add(id);
@@ -72,25 +75,31 @@ export async function createHosted(step, caller, owner) {
 /** The ways in which the back end removes a member, and their events. Only the last two work for the owner. */
 const EXITS = [
   { path: 'entrust/group/quit', event: 'group.left' },
-  { path: 'entrust/group/member/kick', event: 'group.removed' },
+  { path: 'entrust/group/member/kick', event: 'group.removed', isRemoval: true },
   { path: 'entrust/group/member/kick/all', isEverywhere: true },
-  { path: 'group/quit' },
+  { path: 'group/quit', keepsMute: true },
 ];
 
 function removeAsBackEnd(step, caller, group) {
   const { model, random, subject } = step;
-  const { path, event, isEverywhere } = random.pick(EXITS);
-  const roles = new Roles(model, group, caller.node);
+  const { node } = caller;
+  const { path, event, isEverywhere, isRemoval, keepsMute } = random.pick(EXITS);
+  const roles = new Roles(model, group, node);
   const was = roles.member(subject);
   const fields = event ? { groupId: group.target, userIds: subject.id } : { userId: subject.id, ...(!isEverywhere && { groupId: group.target }) };
   // A user stays in a group that has lost its owner in a dismissal.
-  const leavingAll = (one) => expelling(model, subject, one).map((change) => [...change, () => or(MAYBE, new Roles(model, one).exists)]);
+  const leavingAll = (one) => [
+    ...expelling(model, subject, one).map((change) => [...change, () => or(MAYBE, new Roles(model, one).exists)]),
+    ...barring(model, node, subject, one),
+  ];
+  const leavingOne = () => [...(keepsMute ? leaving : expelling)(model, subject, group), ...(isRemoval ? removing(model, node, subject, group) : [])];
+  const hasEffect = or(was, isRemoval ? isAsked(model, node, subject, group) : NO);
   if (isEverywhere) for (const one of model.hosted) one.steps.push(step);
   return act(step, caller, {
     api: [path, fields],
     group: isEverywhere ? undefined : group,
-    rules: event ? [rule('removes the owner', roles.owner(subject)), doubt(not(was))] : [],
-    changes: () => (isEverywhere ? model.hosted.flatMap(leavingAll) : expelling(model, subject, group)),
+    rules: event ? [rule('removes the owner', roles.owner(subject)), doubt(not(hasEffect))] : [],
+    changes: () => (isEverywhere ? model.hosted.flatMap(leavingAll) : leavingOne()),
     events: event ? [[event, [subject], () => was]] : [],
   });
 }
@@ -129,9 +138,11 @@ export const HOSTED_MEMBERS = [
       if (roles.exists === NO && model.membership(subject, group).value !== NO) return undefined;
       if (!caller.device) return removeAsBackEnd(step, caller, group);
       const was = roles.member(subject);
+      const frame = step.random.chance(0.7) ? { t: 'hosted_leave', target: group.target } : { t: 'group_remove', ...group.address(), users: [subject.id] };
       return act(step, caller, {
-        frame: step.random.chance(0.7) ? { t: 'hosted_leave', target: group.target } : { t: 'group_remove', ...group.address(), users: [subject.id] },
+        frame,
         group,
+        isRepeatable: frame.t === 'hosted_leave',
         rules: [rule('is from the owner', roles.owner(subject)), doubt(not(was))],
         changes: () => leaving(model, subject, group),
         events: [['group.left', [subject], () => was]],
@@ -145,7 +156,7 @@ export const HOSTED_MEMBERS = [
     run(step, caller, group) {
       const { model, subject } = step;
       const roles = new Roles(model, group, caller.node);
-      const account = otherWho(step, (other) => model.membership(other, group).value);
+      const account = otherWho(step, (other) => or(model.membership(other, group).value, isAsked(model, caller.node, other, group)));
       const was = roles.member(account);
       return act(step, caller, {
         frame: { t: 'hosted_remove', target: group.target, users: [account.id] },
@@ -154,9 +165,9 @@ export const HOSTED_MEMBERS = [
           rule('lacks the permission', not(roles.may(subject, 'remove'))),
           rule('removes the owner', roles.owner(account)),
           rule('removes a manager', and(roles.manager(account), not(roles.owner(subject)))),
-          doubt(not(was)),
+          doubt(not(or(was, isAsked(model, caller.node, account, group)))),
         ],
-        changes: () => leaving(model, account, group),
+        changes: () => [...leaving(model, account, group), ...removing(model, caller.node, account, group)],
         events: [['group.removed', [account], () => was]],
       });
     },
@@ -174,8 +185,8 @@ export const HOSTED_MEMBERS = [
       const wasOwner = new Map(model.accounts.map((account) => [account, caller.device && isNew === YES ? truth(account === subject) : roles.owner(account)]));
       const leaves = random.chance(0.25) && [...wasOwner.values()].includes(YES);
       const owner = model.fact('owner', group);
-      // A transfer to a successor finds nothing to do.
-      const isCertain = model.membership(heir, group).isShared && (isNew === YES || step.cluster.isHealthy);
+      // A transfer to a successor finds nothing to do, and so does not record the succession.
+      const isCertain = model.membership(heir, group).isShared && (isNew === YES || (step.cluster.isHealthy && owner.value === heir.id));
       const ofAccount = (account) => {
         const departure = (caller.device ? leaving : expelling)(model, account, group).filter(([fact]) => fact !== owner);
         if (leaves && account !== heir && wasOwner.get(account) === YES) return departure;
@@ -187,7 +198,13 @@ export const HOSTED_MEMBERS = [
         frame: { t: 'hosted_transfer', target: group.target, user: heir.id, leave: leaves },
         api: ['entrust/group/transfer/owner', { groupId: group.target, newOwner: heir.id, isQuit: Number(leaves) }],
         group,
-        rules: [rule('is to a non-member', not(roles.member(heir))), doubt(roles.owner(heir)), absence(model, caller.node, [heir])],
+        isRepeatable: leaves,
+        rules: [
+          rule('is to a non-member', not(roles.member(heir))),
+          doubt(roles.owner(heir)),
+          absence(model, caller.node, [heir]),
+          ...removalRules(model, caller.node, [heir]),
+        ],
         clientRules: [ownerOnly(roles, subject)],
         changes: () => [[owner, isCertain ? heir.id : MAYBE], ...model.accounts.flatMap(ofAccount)],
         events: [['group.transferred', [heir], () => isNew]],
@@ -226,18 +243,24 @@ export const HOSTED_MEMBERS = [
     choose: asOwner,
     run(step, caller, group) {
       const { model, subject } = step;
-      const existed = new Roles(model, group, caller.node).exists;
+      const roles = new Roles(model, group, caller.node);
+      // A former member gets `ok`, as for a repeated request.
+      const isMember = caller.device ? roles.member(subject) : YES;
+      const isDue = and(roles.exists, isMember);
       const dismissing = (account) => {
-        if (!model.membership(account, group).isShared) doubtHistory(model, account, group);
-        return expelling(model, account, group);
+        const membership = model.membership(account, group);
+        if (!membership.isShared) doubtHistory(model, account, group);
+        // The nodes remove an earlier member of the other side some time after they meet again. `dismissed from` is for that end.
+        return [...expelling(model, account, group), [model.fact('dismissed from', account, group), and(membership.value, roles.exists)]];
       };
       return act(step, caller, {
         frame: { t: 'hosted_dismiss', target: group.target },
         api: ['entrust/group/dismiss', { groupId: group.target }],
         group,
-        clientRules: [ownerOnly(new Roles(model, group, caller.node), subject)],
-        changes: () => [[model.fact('dismissed', group), YES], ...model.accounts.flatMap(dismissing)],
-        events: [['group.dismissed', [], () => existed]],
+        isRepeatable: true,
+        clientRules: [ownerOnly(roles, subject)],
+        changes: () => [[model.fact('dismissed', group), YES], ...model.accounts.flatMap(dismissing)].map((change) => [...change, () => isMember]),
+        events: [['group.dismissed', [], () => isDue]],
       });
     },
   }),

@@ -28,14 +28,17 @@ export async function changeLink(step, caller, group, action) {
   if (outcome.isOk && done === NO && outcome.body.link) step.violation('a user gets a link without the permission', `${subject}`, ...group.steps);
   if (done === NO) return;
   const code = outcome.body?.link;
-  if (code && !group.links.some((link) => link.code === code)) group.links.push({ code, by: subject });
-  await step.change(caller.node, [[fact, code || NO]], () => outcome);
+  const isNew = code && !group.links.some((link) => link.code === code);
+  if (isNew) group.links.push({ code, by: subject });
+  // A request without an answer may have made this link, before some removals.
+  const bars = isNew && action === 'get' && fact.value === MAYBE ? model.accounts.map((account) => [model.fact('barred', account, group, code), MAYBE]) : [];
+  await step.change(caller.node, [[fact, outcome.isOk ? code || NO : MAYBE], ...bars], () => outcome);
 }
 
 /** The rules for a client's text in a group. The documentation leaves open whether a mute forbids to clear one. */
 function muteRules({ model, subject }, node, group, input) {
   const mutedHere = model.fact('muted in', subject, group);
-  return [rule('a muted user has written', and(mutedHere.at(node), input.text ? YES : MAYBE), mutedHere), doubt(model.fact('muted', subject).at(node))];
+  return [rule('a muted user has written', and(mutedHere.at(node), input.text ? YES : MAYBE), mutedHere)];
 }
 
 /** Frames that would change something, if a node overlooked a wrong type. */

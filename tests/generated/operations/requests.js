@@ -1,4 +1,4 @@
-/** Friend requests, applications, invitations and their answers. The model says in which states each can end, so nobody joins without approval. */
+/** Friend requests, applications, invitations and their answers and withdrawals. The model says in which states each can end. */
 
 import { befriending, choiceOf, openRequest, requestField } from '../model/contacts.js';
 import { clearing } from '../model/fields.js';
@@ -9,6 +9,19 @@ import { States, act, anyValue, forCallers, inHostedGroup, otherWho } from './ac
 
 /** The `processCode` of a friend request that waits. */
 const PENDING = 25461;
+/** The requests that were not accepted, of one kind and from one user, to the same user or group. */
+const MAX_UNACCEPTED = 10;
+const OPEN = ['approval', 'consent'];
+const CLOSED = ['accepted', 'refused', 'declined'];
+
+/** A seed seldom comes near the limit, so the model only knows when it cannot be reached. */
+const limitRule = (model, ...key) => doubt(truth(model.attempts.filter((one) => one === key.join('/')).length >= MAX_UNACCEPTED));
+
+/** The change that opens a request. It counts for the limit with this key. */
+function opening(model, open, state, ...key) {
+  model.attempts.push(key.join('/'));
+  return [[open, state]];
+}
 
 /** The change of a request's text. Only the first one is certain: a later request replaces a closed one, but not an open one. */
 function asking({ field, text }, waits) {
@@ -26,7 +39,8 @@ export function invitationRules(step, node, group, accounts) {
     const isNew = group ? not(model.membership(account, group).at(node)) : YES;
     return contactRules(model, node, subject, account).map((one) => ({ ...one, applies: and(one.applies, or(isNew, MAYBE)) }));
   };
-  return [...accounts.flatMap(ofAccount), absence(model, node, accounts)];
+  const limits = accounts.map((account) => limitRule(model, 'invitation', subject, account));
+  return [...accounts.flatMap(ofAccount), ...limits, absence(model, node, accounts)];
 }
 
 /** Whether the rules may let `from` invite the account. */
@@ -38,8 +52,8 @@ export function isInvitable(model, node, from, account) {
 export function inviting(model, states, from, account, group) {
   const open = openRequest(model, from, account, group);
   return [
-    ...states.upon('accepted', () => [...joining(model, account, group), [open, NO]]),
-    ...['approval', 'consent'].flatMap((state) => states.upon(state, () => [[open, state]])),
+    ...states.upon('accepted', () => joining(model, account, group)),
+    ...OPEN.flatMap((state) => states.upon(state, () => opening(model, open, state, 'invitation', from, account))),
   ];
 }
 
@@ -77,6 +91,33 @@ function answerStates(model, entry, { roles, user, approves, consents }, accept)
   return new States({ accepted, consent: and(approves, or(roles.has('consent', true), truth(entry.state === 'consent'))) });
 }
 
+/** Notes the result of an answer or a withdrawal, for the reader of requests. */
+function noteDecision(step, entry, { outcome, done }) {
+  step.note(`${entry.kind} from ${entry.from} for ${entry.user} in state ${entry.state}`);
+  const known = step.model.requests.get(entry.id);
+  known.steps.push(step);
+  if (done === YES) known.states.push(outcome.body.state);
+}
+
+/** The sender's refusal. `isCurrent`: whether this step has listed the entry. */
+async function withdraw(step, caller, entry, isCurrent) {
+  const { model } = step;
+  const { node } = caller;
+  const { group, from, user, roles, open } = partiesOf(step, node, entry);
+  if (entry.target && !group) return;
+  const isFulfilled = roles ? roles.member(user) : model.friendship(from, user).at(node);
+  const isOpen = and(truth(isCurrent && OPEN.includes(entry.state)), is(open.at(node), ...OPEN), not(isFulfilled));
+  const result = await act(step, caller, {
+    frame: { t: 'request_answer', request: entry.id, accept: false },
+    group,
+    isRepeatable: true,
+    rules: [rule('is closed', truth(isCurrent && CLOSED.includes(entry.state))), doubt(not(isOpen))],
+    changes: () => [[open, NO]],
+  });
+  new States({ expired: YES }).check(step, result, group?.steps);
+  noteDecision(step, entry, result);
+}
+
 async function answer(step, caller, entry, accept) {
   const { model } = step;
   const { node } = caller;
@@ -91,34 +132,51 @@ async function answer(step, caller, entry, accept) {
     group,
     rules: [
       rule('may not decide', not(or(approves, consents))),
-      rule('is closed', truth(['accepted', 'refused', 'declined'].includes(entry.state))),
-      accept ? rule('has ended with the rights of its sender', not(mayInvite)) : doubt(not(mayInvite)),
-      doubt(or(truth(!entry.answerable), model.fact('blocks', from, user).at(node), model.fact('blocks', user, from).at(node))),
+      rule('is closed', truth(CLOSED.includes(entry.state))),
+      accept ? rule('is from a sender who may not invite now', not(mayInvite)) : doubt(not(mayInvite)),
+      ...[model.fact('blocks', from, user), model.fact('blocks', user, from)].map((fact) => rule('a block has ended', fact.at(node), fact)),
+      doubt(truth(!entry.answerable)),
       absence(model, node, [from, user]),
     ],
     changes: () => [
-      ...states.upon('accepted', () => [...(group ? joining(model, user, group) : befriending(model, from, user)), [open, NO]]),
+      ...states.upon('accepted', () => (group ? joining(model, user, group) : [...befriending(model, from, user), [open, NO]])),
       ...states.upon('consent', () => [[open, 'consent']]),
       ...['refused', 'declined'].flatMap((state) => states.upon(state, () => [[open, NO]])),
     ],
     events: [[group ? 'group.joined' : 'friend.added', [user], (outcome) => and(isNew, states.reach('accepted')(outcome))]],
   });
-  step.note(`${entry.kind} from ${from} for ${user} in state ${entry.state}`);
   states.check(step, result, group?.steps);
-  const known = model.requests.get(entry.id);
-  known.steps.push(step);
-  if (result.done === YES) known.states.push(result.outcome.body.state);
+  noteDecision(step, entry, result);
 }
 
-/** A `choose` after which the subject usually has a request to answer. */
-function withOpenRequest(step) {
-  const { model, random } = step;
+/** The fact of a recent request that may be open. */
+function anyOpenRequest({ model, random }) {
   // A request that one side has answered is still open on the other.
   const isOpen = ({ key: [, from, user, group], value, isShared }) => {
     const isFulfilled = group.hostedBy ? or(model.membership(user, group).value, model.fact('dismissed', group).value) : model.friendship(from, user).value;
     return !isShared || (value !== NO && isFulfilled !== YES);
   };
-  const fact = random.recent(model.facts('open request').filter(isOpen).sort((a, b) => a.step.number - b.step.number));
+  return random.recent(model.facts('open request').filter(isOpen).sort((a, b) => a.step.number - b.step.number));
+}
+
+/** A `choose` after which the subject usually has a request to withdraw. */
+function withSentRequest(step) {
+  const fact = anyOpenRequest(step);
+  if (fact) step.subject = step.model.account(`${fact.key[1]}`);
+  return true;
+}
+
+/** Whether all who approve applications have blocked the account. */
+function isUnheard(model, roles, account) {
+  const blocks = (other) => model.fact('blocks', other, account).at(roles.node);
+  const byOne = or(...model.accounts.map((other) => and(roles.approves(other), blocks(other))));
+  return and(byOne, ...model.accounts.map((other) => or(not(roles.approves(other)), blocks(other))));
+}
+
+/** A `choose` after which the subject usually has a request to answer. */
+function withOpenRequest(step) {
+  const { model, random } = step;
+  const fact = anyOpenRequest(step);
   if (!fact) return true;
   const [, , user, group] = fact.key;
   const approvers = group.hostedBy ? model.accounts.filter((account) => new Roles(model, group).approves(account) !== NO) : [];
@@ -140,7 +198,8 @@ export const REQUESTS = [
       const hasAsked = and(MAYBE, is(reverse.at(node), 'consent'));
       const isFirst = is(open.at(node), NO);
       const adding = choiceOf(model, user, 'adding', node);
-      const possible = { accepted: or(were, is(adding, 'anybody'), hasAsked), pending: and(not(were), is(adding, 'consent')) };
+      const areActive = not(or(...[subject, user].map((account) => model.fact('removed', account).at(node))));
+      const possible = { accepted: or(were, and(areActive, or(is(adding, 'anybody'), hasAsked))), pending: and(not(were), is(adding, 'consent')) };
       const states = new States(possible, (body) => body.state ?? (body.processCode === PENDING ? 'pending' : 'accepted'));
       const blocks = [model.fact('blocks', subject, user), model.fact('blocks', user, subject)];
       const muted = model.fact('muted', subject);
@@ -153,11 +212,12 @@ export const REQUESTS = [
           rule('is to a user whom nobody can add', and(is(adding, 'nobody'), not(hasAsked)), model.fact('choice', user, 'adding')),
           doubt(or(device ? NO : were, ...[subject, user].map((account) => model.fact('has a white list', account).at(node)))),
           absence(model, node, [subject, user]),
+          limitRule(model, 'friend', subject, user),
         ],
         clientRules: [rule('a muted user has written', muted.at(node), muted)],
         changes: () => [
           asking(input, states.reach('pending')),
-          ...states.upon('pending', () => [[open, 'consent']]),
+          ...states.upon('pending', () => opening(model, open, 'consent', 'friend', subject, user)),
           ...states.upon('accepted', () => [...befriending(model, subject, user), ...(were === NO ? clearing([reverse]) : [])]),
         ],
         events: [
@@ -179,7 +239,7 @@ export const REQUESTS = [
       const roles = new Roles(model, group, node);
       const input = anyValue(step, caller, requestField(model, subject, subject, group), subject, { canClear: false });
       const link = random.chance(0.85) ? random.recent(group.links) : undefined;
-      const isLinked = link ? is(model.fact('link', group).at(node), link.code) : NO;
+      const isLinked = link ? and(is(model.fact('link', group).at(node), link.code), not(model.fact('barred', subject, group, link.code).at(node))) : NO;
       const member = roles.member(subject);
       const isInvited = and(MAYBE, or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'approval', 'consent'))));
       const isApproved = and(MAYBE, or(...model.accounts.map((from) => is(openRequest(model, from, subject, group).at(node), 'consent'))));
@@ -193,12 +253,15 @@ export const REQUESTS = [
           rule('lacks the link', and(truth(group.hostedBy === 'client'), not(or(isLinked, isInvited)))),
           rule('is to a closed group', and(roles.has('join', 'closed'), not(isApproved))),
           rule('is to an empty group', not(or(...model.accounts.map((account) => roles.member(account))))),
-          ...[muted, mutedHere].map((fact) => rule('a muted user has written', and(fact.at(node), or(MAYBE, not(states.possible.accepted))), fact)),
+          rule('is from a user who is muted in the group', and(mutedHere.at(node), not(member)), mutedHere),
+          rule('a muted user has written', and(muted.at(node), states.possible.approval), muted),
+          rule('is to approvers who have all blocked the user', and(isUnheard(model, roles, subject), states.possible.approval)),
+          limitRule(model, 'join', subject, group),
           doubt(link ? or(not(isLinked), link.by.erased, not(roles.may(link.by, 'invite'))) : NO),
         ],
         changes: () => [
           asking(input, states.reach('approval')),
-          ...states.upon('approval', () => [[openRequest(model, subject, subject, group), 'approval']]),
+          ...states.upon('approval', () => opening(model, openRequest(model, subject, subject, group), 'approval', 'join', subject, group)),
           ...states.upon('accepted', () => joining(model, subject, group)),
         ],
         events: [['group.joined', [subject], (outcome) => and(not(member), states.reach('accepted')(outcome))]],
@@ -219,7 +282,10 @@ export const REQUESTS = [
       return act(step, caller, {
         frame: { t: 'group_add', ...group.address(), users: [subject.id] },
         group,
-        rules: [rule('lacks an approval or the link', not(and(hasMembers, roles.has('join', 'open'), truth(group.hostedBy === 'back end'))))],
+        rules: [
+          rule('lacks an approval or the link', not(and(hasMembers, roles.has('join', 'open'), truth(group.hostedBy === 'back end')))),
+          rule('is from a user who is muted in the group', model.fact('muted in', subject, group).at(caller.node)),
+        ],
         changes: () => joining(model, subject, group),
       });
     },
@@ -275,7 +341,21 @@ export const REQUESTS = [
       const foreign = [...model.requests.values()].map(({ entry }) => entry).filter(isForbidden);
       const answerable = own.filter((entry) => entry.answerable);
       const entry = (random.chance(0.85) && random.pick(answerable)) || random.pick(random.chance(0.6) ? own : foreign);
-      if (entry) await answer(step, caller, entry, random.chance(0.7));
+      if (!entry) return;
+      const accept = random.chance(0.7);
+      await (!accept && entry.from === step.subject.id ? withdraw(step, caller, entry, own.includes(entry)) : answer(step, caller, entry, accept));
+    },
+  }),
+  ...forCallers({
+    name: 'withdraw a request',
+    weights: [1.2, 0],
+    inFailure: 1.5,
+    choose: withSentRequest,
+    async run(step, caller) {
+      const { random, subject } = step;
+      const sent = (await listRequests(step, caller.device)).filter(({ from }) => from === subject.id);
+      const entry = (random.chance(0.85) && random.pick(sent.filter(({ state }) => OPEN.includes(state)))) || random.pick(sent);
+      if (entry) await withdraw(step, caller, entry, true);
     },
   }),
 ];

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { APP, call } from '../clients/http.js';
 import { Outcome } from '../clients/outcome.js';
 import { appTable } from '../cluster/node.js';
+import { blocking } from '../model/contacts.js';
 import { MAYBE, NO, YES, and, truth } from '../model/logic.js';
 import { WORDS } from '../model/markers.js';
 import { KIND } from '../model/model.js';
@@ -44,7 +45,8 @@ export const RULES = [
       const user = blockedOrOther(step);
       const fact = step.model.fact('blocks', step.subject, user);
       const t = turnsOn(step, fact, 0.8) ? 'block' : 'unblock';
-      return step.change(device.node, [[fact, truth(t === 'block')]], async () => step.did(`${device} ${t}s ${user}`, await device.ask({ t, user })));
+      const changes = blocking(step.model, step.subject, user, t === 'block');
+      return step.change(device.node, changes, async () => step.did(`${device} ${t}s ${user}`, await device.ask({ t, user })));
     },
   }),
   {
@@ -54,7 +56,7 @@ export const RULES = [
       const fields = { userId: step.subject.id, blackUserId: blockedOrOther(step) };
       const fact = step.model.fact('blocks', fields.userId, fields.blackUserId);
       const isOn = turnsOn(step, fact, 0.8);
-      return set(step, [[fact, truth(isOn)]], `user/blacklist/${isOn ? 'add' : 'remove'}`, fields);
+      return set(step, blocking(step.model, step.subject, fields.blackUserId, isOn), `user/blacklist/${isOn ? 'add' : 'remove'}`, fields);
     },
   },
   {

@@ -9,7 +9,7 @@ import { allPages, marksOf } from './clients.js';
 const LIMITS = [2, 100];
 const FRIENDSHIP = ['shows a friendship that nobody has agreed to, or that has ended', 'lacks a friendship'];
 /** Of two decisions about a request, the later one in this list is valid. */
-const STATES = ['approval', 'refused', 'consent', 'declined', 'accepted'];
+const STATES = ['approval', 'refused', 'consent', 'declined', 'expired', 'accepted'];
 
 /** The entries `name` of all pages of a client's list. */
 export async function listOf(check, session, frame, name) {
@@ -72,9 +72,12 @@ function checkRequest(check, account, entry) {
   const open = openRequest(model, entry.from, entry.user, group);
   const finding = () => ({ subject: entry.id, detail: `read by ${account} at ${check.node}: ${JSON.stringify(entry)}`, steps: [open.step, ...(known?.steps ?? [])] });
   const decided = Math.max(-1, ...(known?.states ?? []).map((state) => STATES.indexOf(state)));
-  const isKept = STATES.indexOf(entry.state) >= decided || (entry.state === 'expired' && STATES[decided] !== 'accepted');
-  check.expect(isKept, 'has lost a decision', finding);
+  check.expect(STATES.indexOf(entry.state) >= decided, 'has lost a decision', finding);
   if (entry.target && !group) return;
+  const fulfilled = group && model.fact('fulfilled', entry.from, entry.user, group);
+  if (fulfilled?.value === YES && fulfilled.step === open.step && model.fact('dismissed', group).value === NO) {
+    check.expect(entry.state === 'accepted', 'does not show a request as accepted after its user has joined', finding);
+  }
   if (entry.answerable) check.expect(is(open.value, entry.state) !== NO, 'offers a request that nobody has made, or that is decided', finding);
 }
 
@@ -104,6 +107,20 @@ export const CONTACTS = [
         for (const person of [friend, entry].filter(Boolean)) check.compareFields(viewer, person, ['friend', viewer, account, 'remark']);
         const isOwed = isPresent(model, account) === YES && account !== viewer;
         if (isOwed) check.expect(entry, 'lacks a user', () => ({ subject: account.id, detail: `read by ${viewer} at ${check.node}` }));
+      }
+    }),
+  },
+  {
+    name: 'friend_remarks',
+    obeys: OBEYS.fields,
+    read: (check) => check.forEachSession(async (viewer, session) => {
+      const users = await listOf(check, session, { t: 'friend_remarks' }, 'users');
+      for (const account of check.model.accounts) {
+        const entries = users.filter(({ id }) => id === account.id);
+        const finding = () => ({ subject: account.id, detail: `read by ${viewer} at ${check.node}: ${JSON.stringify(entries)}` });
+        check.expect(entries.length <= 1 && entries.every(({ remark }) => remark), 'lists a friend twice, or without a remark', finding);
+        if (entries.length > 0) expectFriendship(check, viewer, account, true);
+        check.compareFields(viewer, entries, ['friend', viewer, account, 'remark']);
       }
     }),
   },

@@ -51,6 +51,10 @@ async function readGroup(check, viewer, session, group) {
   expectRole(check, group, viewer, found.role);
   if (!found.member) return;
   expectPermissions(check, group, (name) => found.permissions[name]);
+  const pins = found.pins.map(({ id }) => id);
+  for (const id of new Set([...pins, ...model.facts('pin', group).map(({ key }) => key[2])])) {
+    check.expectTruth(pins.includes(id), isPinned(model, group, id), ['shows a pin that is removed', 'lacks a pin'], about(check, group, id));
+  }
   for (const [name, can] of Object.entries(found.can)) {
     const expected = name === 'approve' ? roles.approves(viewer) : roles.may(viewer, name);
     check.expectTruth(can, expected, [`grants a permission (${name})`, `denies a permission (${name})`], about(check, group, viewer));
@@ -71,6 +75,17 @@ async function forOwnGroups(check, viewer, session, t, work) {
 function isPinned(model, group, id) {
   const { value, step } = model.fact('pin', group, id);
   return and(value, or(MAYBE, not(step?.subject.erased ?? NO)));
+}
+
+/** A dismissal removes all who have joined before it, also on the other side of a partition. */
+async function expectDismissals(check, viewer, session) {
+  const { model } = check;
+  const { groups } = check.need(await session.ask({ t: 'groups' }), 'groups');
+  for (const group of model.hosted) {
+    const { value, step } = model.fact('dismissed from', viewer, group);
+    if (value !== YES || step !== model.membership(viewer, group).step) continue;
+    check.expect(!groups.some(({ target }) => target === group.target), 'a user stays in a dismissed group', about(check, group, viewer));
+  }
 }
 
 async function queryGroup(check, group, profile) {
@@ -94,6 +109,23 @@ export const HOSTED = [
     name: 'hosted',
     obeys: OBEYS.fields,
     read: (check) => check.forEachSession((viewer, session) => Promise.all(check.model.hosted.map((group) => readGroup(check, viewer, session, group)))),
+  },
+  {
+    name: 'hosted_groups',
+    obeys: OBEYS.fields,
+    read: (check) => check.forEachSession(async (viewer, session) => {
+      const { model } = check;
+      const groups = await listOf(check, session, { t: 'hosted_groups' }, 'groups');
+      const targets = groups.map(({ target }) => target);
+      const isSorted = targets.every((target, index) => index === 0 || targets[index - 1] < target);
+      check.expect(isSorted, 'is not sorted by id', () => ({ subject: viewer.id, detail: `at ${check.node}: ${targets}` }));
+      for (const group of model.hosted) {
+        const entry = groups.find(({ target }) => target === group.target);
+        check.expectTruth(Boolean(entry), new Roles(model, group).member(viewer), ['shows a group to a non-member', 'lacks a group'], about(check, group, viewer));
+        if (entry) check.compareFields(viewer, entry, ['group', group, 'name'], ['group remark', group, viewer]);
+      }
+      await expectDismissals(check, viewer, session);
+    }),
   },
   {
     name: 'hosted_members',
