@@ -53,7 +53,7 @@ async function readGroup(check, viewer, session, group) {
   expectPermissions(check, group, (name) => found.permissions[name]);
   const pins = found.pins.map(({ id }) => id);
   for (const id of new Set([...pins, ...model.facts('pin', group).map(({ key }) => key[2])])) {
-    check.expectTruth(pins.includes(id), isPinned(model, group, id), ['shows a pin that is removed', 'lacks a pin'], about(check, group, id));
+    check.expectTruth(pins.includes(id), isListedPin(model, group, id), ['shows a pin that is removed', 'lacks a pin'], about(check, group, id));
   }
   for (const [name, can] of Object.entries(found.can)) {
     const expected = name === 'approve' ? roles.approves(viewer) : roles.may(viewer, name);
@@ -75,6 +75,13 @@ async function forOwnGroups(check, viewer, session, t, work) {
 function isPinned(model, group, id) {
   const { value, step } = model.fact('pin', group, id);
   return and(value, or(MAYBE, not(step?.subject.erased ?? NO)));
+}
+
+/** A group lists a pin even to members who do not see its message. The pin can end when the message is recalled or erased. */
+function isListedPin(model, group, id) {
+  const messages = model.messages.filter((message) => message.conversation === group && message.id === id);
+  const isGone = or(...messages.flatMap(({ recalled, from }) => [recalled, from.erased]));
+  return and(isPinned(model, group, id), or(MAYBE, not(isGone)));
 }
 
 /** A dismissal removes all who have joined before it, also on the other side of a partition. */
