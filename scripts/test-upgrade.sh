@@ -15,4 +15,4 @@ if git merge-base --is-ancestor e1cd786 "$1"; then
 fi
 cargo test --workspace --test mesh_faults -- --ignored --nocapture --test-threads 1 upgrade::
 # That run has built the program.
-(cd tests/services && npm ci --silent && node --test upgrade-features.test.js files-upgrade.test.js)
+(cd tests/services && npm ci --silent && node --test upgrade-features.test.js files-upgrade.test.js contacts-upgrade.test.js)

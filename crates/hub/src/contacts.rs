@@ -122,6 +122,15 @@ impl Hub {
         let _ = self.change_contacts(&Author::back_end("", Rules::default()), vec![], hint).await;
     }
 
+    /// Ends the open requests between a user and those whom the user has blocked.
+    pub async fn end_requests(&self, user: UserKey, blocked: Vec<UserKey>) {
+        let author = Author::back_end(user.app(), Rules::default());
+        let end =
+            move |plan: &mut Plan<'_>| blocked.iter().try_for_each(|other| plan.end_requests(&user, other));
+        // After an error, they still cannot be accepted during the block.
+        let _ = self.change_contacts(&author, vec![], end).await;
+    }
+
     /// Waits until no other change concerns these users or groups.
     async fn lock<'a>(
         &self,

@@ -102,7 +102,9 @@ call! {
 impl Block {
     pub(crate) async fn run(self, context: Context) -> Outcome {
         let value = Some(FactValue::Time(context.hub.now()));
-        context.set(blocks(&self.user, &self.others.0, value)).await
+        let outcome = context.set(blocks(&self.user, &self.others.0, value)).await?;
+        context.hub.end_requests(self.user, self.others.0).await;
+        Ok(outcome)
     }
 }
 

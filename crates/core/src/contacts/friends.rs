@@ -40,6 +40,8 @@ impl Plan<'_> {
     pub fn ask_friend(&mut self, user: &UserKey, other: &UserKey, text: &str) -> Result<State, Refused> {
         self.check_strangers(user, other)?;
         self.check_known(other)?;
+        self.check_active(user)?;
+        self.check_active(other)?;
         self.check_unmuted()?;
         super::requests::check_text(text)?;
         if permissions::has_blocked(self.view, user, other.id())? {

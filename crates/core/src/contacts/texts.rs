@@ -10,6 +10,8 @@ pub type Attributes = BTreeMap<Arc<str>, Arc<str>>;
 /// Longest value of a custom key, in characters.
 const MAX_VALUE: usize = 256;
 
+const BLANK_BRAILLE: char = '\u{2800}';
+
 /// Checks a text of at most `max` characters, which can have several lines.
 pub(super) fn text(name: &str, text: &str, max: usize, too_long: Why) -> Result<(), Refused> {
     if text.chars().count() > max {
@@ -32,7 +34,12 @@ pub(super) fn line(name: &str, line: &str, max: usize, too_long: Why) -> Result<
 
 /// A name without the spaces at its ends. It is empty if none of its characters is visible.
 pub(super) fn trimmed(name: &str) -> &str {
-    if crate::text::normalise(name).trim().is_empty() { "" } else { name.trim() }
+    if crate::text::normalise(name).trim_matches(|c: char| c.is_whitespace() || c == BLANK_BRAILLE).is_empty()
+    {
+        ""
+    } else {
+        name.trim()
+    }
 }
 
 /// Checks a change of custom attributes against the keys in the app's setting `contacts.{setting}`. Any key can be removed.

@@ -34,7 +34,11 @@ pub(crate) async fn block(session: Arc<Session>, other: Arc<str>, block: bool) -
     }
     let hub = &session.hub;
     let value = block.then(|| FactValue::Time(hub.now()));
-    hub.set(vec![(FactKey::Blocked(session.client.user.clone(), other), value)]).await?;
+    let user = session.client.user.clone();
+    hub.set(vec![(FactKey::Blocked(user.clone(), other.clone()), value)]).await?;
+    if let (true, Ok(other)) = (block, user.sibling(&other)) {
+        hub.end_requests(user, vec![other]).await;
+    }
     Ok(Response::Answer(Answer::Done))
 }
 

@@ -8,9 +8,9 @@ use crate::{
         requests::{self, State, Subject},
     },
     discussion,
-    log::GroupKey,
+    log::{FactKey, GroupKey},
     model::{Timestamp, UserKey},
-    read::View,
+    read::{View, records},
     replica::{Refused, Request},
     store::Result as StoreResult,
 };
@@ -24,9 +24,6 @@ const LINK_TIME: u64 = 7 * 86_400_000_000;
 /// A link that has less time left is not handed out again, in microseconds.
 const LINK_MARGIN: u64 = 86_400_000_000;
 
-/// A link ends when this many members were removed since it was made.
-const MAX_REMOVED: usize = 500;
-
 /// The secret with which users see a group and ask to join it.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Link {
@@ -34,8 +31,6 @@ pub struct Link {
     pub code: Arc<str>,
     /// When it ends.
     pub expires: Timestamp,
-    /// The members who were removed since it was made. It does not work for them.
-    removed: BTreeSet<Arc<str>>,
 }
 
 /// What to do with the link of a group.
@@ -51,6 +46,11 @@ pub enum LinkAction {
     Remove,
 }
 
+/// The key of the record that a user was removed. Links that expire up to its value do not work for the user.
+fn bar_key(group: &GroupKey, user: &UserKey) -> FactKey {
+    super::marker(group, &super::named("removed", user.id()))
+}
+
 impl Group {
     /// The valid links, newest first. There are two during the last day of the older one.
     fn links(&self, now: Timestamp) -> Vec<Link> {
@@ -62,12 +62,15 @@ impl Group {
     }
 
     /// Whether a user who is not a member can find the group with this code, which can be empty.
-    fn is_found_by(&self, user: &UserKey, code: &str, now: Timestamp) -> bool {
+    fn is_found_by(&self, view: View<'_>, user: &UserKey, code: &str, now: Timestamp) -> StoreResult<bool> {
+        if self.owner.is_none() || !self.created.needs_link {
+            return Ok(self.owner.is_some());
+        }
+        let barred =
+            view.store.fact(&bar_key(&self.key, user))?.as_ref().and_then(records::value::<Timestamp>);
         // The time that it takes to compare hashes tells nothing about the code.
-        let matches = |link: &Link| {
-            Sha256::digest(&*link.code) == Sha256::digest(code) && !link.removed.contains(user.id())
-        };
-        self.owner.is_some() && (!self.created.needs_link || self.links(now).iter().any(matches))
+        let matches = |link: &Link| Sha256::digest(&*link.code) == Sha256::digest(code);
+        Ok(self.links(now).iter().any(|link| matches(link) && Some(link.expires) > barred))
     }
 
     /// Whether a user who is not a member sees its name, picture, introduction and size.
@@ -81,7 +84,12 @@ impl Group {
         code: &str,
         now: Timestamp,
     ) -> StoreResult<bool> {
-        Ok(self.is_found_by(user, code, now) || !requests::invitations(view, user, self, now)?.is_empty())
+        for request in requests::invitations(view, user, self, now)? {
+            if request.state(view, Some(self), now)? == State::Consent {
+                return Ok(true);
+            }
+        }
+        self.is_found_by(view, user, code, now)
     }
 }
 
@@ -97,14 +105,14 @@ impl Plan<'_> {
         if group.role(self.view, user.id())?.is_some() {
             return Ok(State::Accepted);
         }
-        if !group.is_found_by(user, code, self.now) {
+        if !group.is_found_by(self.view, user, code, self.now)? {
             return Err(Group::unknown());
         }
         if crate::read::is_muted_alone(self.view, key, user, self.now)? {
             return Err(Refused::Muted { group: key.key.id().into() });
         }
         match group.permissions.join {
-            Joining::Open => self.admit(&group, std::slice::from_ref(user)).map(|()| State::Accepted),
+            Joining::Open => self.admit(&group, std::slice::from_ref(user), false).map(|()| State::Accepted),
             Joining::Closed => Err(Why::Closed.because("users can join this group only by invitation")),
             Joining::Owner | Joining::Managers => {
                 self.check_unmuted()?;
@@ -164,7 +172,7 @@ impl Plan<'_> {
             .flat_map(|by| new.iter().map(|user| Subject::member(by, user, &group.key)))
             .collect();
         if state == State::Accepted {
-            self.admit(group, &new)?;
+            self.admit(group, &new, false)?;
             states.extend(new.into_iter().map(|user| (user, state)));
             return Ok(states);
         }
@@ -200,14 +208,25 @@ impl Plan<'_> {
     }
 
     /// Adds users who are not members. The caller has checked that they may join.
-    pub(in crate::contacts) fn admit(&mut self, group: &Group, users: &[UserKey]) -> Result<(), Refused> {
+    pub(in crate::contacts) fn admit(
+        &mut self,
+        group: &Group,
+        users: &[UserKey],
+        is_approval: bool,
+    ) -> Result<(), Refused> {
         if users.is_empty() {
             return Ok(());
         }
         self.check_room_in(group, users.len())?;
-        users.iter().for_each(|user| self.enter(group, user));
+        for user in users {
+            self.enter(group, user);
+            self.fulfil_requests(group, user)?;
+        }
         match users {
             [user] if self.by == Some(user) => self.notice(&group.key, "Join", &json!({})),
+            _ if is_approval => {
+                self.notice(&group.key, "Add", &json!({ "targetUserIds": ids(users), "approved": true }));
+            }
             _ => self.notice(&group.key, "Add", &json!({ "targetUserIds": ids(users) })),
         }
         self.group_event("group.joined", group, ids(users));
@@ -227,14 +246,12 @@ impl Plan<'_> {
 
     /// Keeps members who are removed from returning with a link that they may have.
     pub(super) fn bar_from_links(&mut self, group: &Group, users: &[UserKey]) -> Result<(), Refused> {
-        let mut links = group.links(self.now);
-        if links.is_empty() {
-            return Ok(());
+        let Some(newest) = group.links(self.now).first().map(|link| link.expires) else { return Ok(()) };
+        if self.is_full() {
+            // A full store accepts only removals.
+            return self.set_in(group, LINK, None);
         }
-        links.iter_mut().for_each(|link| link.removed.extend(ids(users)));
-        // A full store accepts only the removal of the record.
-        links.retain(|link| link.removed.len() < MAX_REMOVED && !self.is_full());
-        self.set_in(group, LINK, (!links.is_empty()).then(|| encode(&links)))
+        users.iter().try_for_each(|user| self.put(bar_key(&group.key, user), &newest))
     }
 
     /// Returns, replaces or removes the link of a group. `code` is a new secret.
@@ -250,13 +267,17 @@ impl Plan<'_> {
             if let Some(link) = links.first().filter(|link| link.expires > self.now.plus(LINK_MARGIN)) {
                 return Ok(Some(link.clone()));
             }
-            links.insert(
-                0,
-                Link { code: code.into(), expires: self.now.plus(LINK_TIME), removed: BTreeSet::new() },
-            );
+            links.insert(0, Link { code: code.into(), expires: self.now.plus(LINK_TIME) });
         }
-        let (key, value) = (group.record(LINK), (!links.is_empty()).then(|| encode(&links)));
-        self.set_after(key, value, Timestamp::ZERO)?;
+        match group.records.get(LINK).filter(|_| links.len() > 1) {
+            // The record keeps an older link, so it must lose against a reset on another node.
+            Some(known) => self.revise(group.record(LINK), &links, known.at),
+            None => self.set_after(
+                group.record(LINK),
+                (!links.is_empty()).then(|| encode(&links)),
+                Timestamp::ZERO,
+            )?,
+        }
         Ok(links.into_iter().next())
     }
 }

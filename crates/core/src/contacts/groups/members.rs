@@ -150,6 +150,9 @@ impl Plan<'_> {
         let members = self.removable(&group, users, role)?;
         for user in BTreeSet::from_iter(users).into_iter().filter(|user| !members.contains(user)) {
             self.withdraw_invitations(&group, user)?;
+            if !self.view.store.member(key.conversation(), user.id())?.is_empty() {
+                self.bar_from_links(&group, std::slice::from_ref(user))?;
+            }
         }
         self.expel(&group, &members, keep, true)
     }

@@ -72,7 +72,7 @@ impl Plan<'_> {
         match (group, accepts) {
             (None, true) => self.add_friend(from, user)?,
             (Some(group), true) => {
-                self.admit(group, std::slice::from_ref(user))?;
+                self.admit(group, std::slice::from_ref(user), false)?;
                 self.decide(request, State::Accepted);
             }
             (None, false) => {
@@ -96,7 +96,7 @@ impl Plan<'_> {
             self.list_for_user(subject, request.stored.made)?;
             State::Consent
         } else {
-            self.admit(group, std::slice::from_ref(&subject.user))?;
+            self.admit(group, std::slice::from_ref(&subject.user), true)?;
             State::Accepted
         };
         self.decide(request, state);

@@ -56,7 +56,7 @@ pub(super) fn count_sent(view: View<'_>, user: &UserKey, since: Timestamp, max: 
     Ok(positions(view, (Table::REQUEST_LISTS, user, SENT), "", since, max)?.len())
 }
 
-/// The invitations to a group that wait for the consent of a user, among the latest requests to that user.
+/// The invitations to a group that wait for the consent of a user, among the latest requests to that user. Some may have expired.
 pub(in crate::contacts) fn invitations(
     view: View<'_>,
     user: &UserKey,
@@ -69,7 +69,8 @@ pub(in crate::contacts) fn invitations(
     let mut open = Vec::new();
     for position in latest.iter().filter(|position| position.ends_with(&suffix)) {
         if let Some(request) = Request::at(view, user.app(), position)?
-            && request.state(view, Some(group), now)? == State::Consent
+            && request.stored.state == State::Consent
+            && request.stored.basis.0 == group.generation
         {
             open.push(request);
         }

@@ -20,8 +20,8 @@ use crate::{
     account::Account,
     log::{FactKey, GroupKey, Hint, Table},
     model::{Kind, Timestamp, UserId, UserKey},
-    read::{View, friends, records},
-    refused::Refused,
+    read::{View, friends, permissions, records},
+    replica::{Refused, Request as Write},
     store::Result as StoreResult,
 };
 use serde::{Deserialize, Serialize};
@@ -165,13 +165,6 @@ fn basis(view: View<'_>, group: Option<&Group>, user: &UserKey) -> StoreResult<(
     Ok((group.generation, view.store.member(group.key.conversation(), user.id())?.term()))
 }
 
-/// Whether one of two users has blocked the other at any time since `since`.
-fn was_blocked(view: View<'_>, one: &UserKey, other: &UserKey, since: Timestamp) -> StoreResult<bool> {
-    let keys =
-        [(one, other), (other, one)].map(|(by, blocked)| FactKey::Blocked(by.clone(), blocked.id().into()));
-    Ok(view.store.facts_of(&keys)?.iter().flatten().any(|fact| fact.value.is_some() || fact.at > since))
-}
-
 pub(super) fn check_text(text: &str) -> Result<(), Refused> {
     texts::text("the text of the request", text, MAX_TEXT, Why::TooLong)
 }
@@ -228,7 +221,8 @@ impl Request {
             && basis(view, group, user)? == stored.basis
             && !Account::read(view, from)?.is_gone()
             && !Account::read(view, user)?.is_gone()
-            && !was_blocked(view, from, user, stored.made)?;
+            && !permissions::has_blocked(view, user, from.id())?
+            && !permissions::has_blocked(view, from, user.id())?;
         let is_authorised = match group.filter(|_| from != user) {
             Some(group) => {
                 let is_approved = stored.state == State::Approval || stored.by.is_some();
@@ -329,11 +323,51 @@ impl Plan<'_> {
         Ok(())
     }
 
+    /// Marks the application and the invitations of a user who joins a group as accepted.
+    pub(super) fn fulfil_requests(&mut self, group: &Group, user: &UserKey) -> Result<(), Refused> {
+        let own = self
+            .undecided(&Subject::member(user, user, &group.key))?
+            .filter(|own| own.stored.basis.0 == group.generation);
+        if own.is_some() {
+            self.hint_approvers(group);
+        }
+        own.iter()
+            .chain(&invitations(self.view, user, group, self.now)?)
+            .for_each(|request| self.decide(request, State::Accepted));
+        Ok(())
+    }
+
+    /// Ends the open requests between two users, of whom one has blocked the other. They stay ended after the block.
+    ///
+    /// # Errors
+    /// If the store cannot be read.
+    pub fn end_requests(&mut self, one: &UserKey, other: &UserKey) -> Result<(), Refused> {
+        for (from, user) in [(one, other), (other, one)].into_iter().filter(|(from, user)| from != user) {
+            // The name of a friend request is the user's id and the separator.
+            for record in records::below::<Stored>(self.view, Table::REQUESTS, from, user.id())? {
+                let Some((_, group)) = record.name.split_once(SEPARATOR).filter(|(id, _)| *id == user.id())
+                else {
+                    continue;
+                };
+                let group = from.sibling(group).ok().map(|key| GroupKey::new(Kind::Group, key));
+                let subject = Subject { group, ..Subject::friend(from, user) };
+                self.undecided(&subject)?.inspect(|request| self.decide(request, State::Expired));
+            }
+        }
+        Ok(())
+    }
+
     /// Raises the state of a request.
     pub(super) fn decide(&mut self, request: &Request, state: State) {
         let stored = Stored { state, by: self.by.map(|by| by.id().into()), ..request.stored.clone() };
+        let key = request.subject.key();
+        let is_written =
+            |(_, write): &(_, Write)| matches!(write, Write::Revise(written, ..) if *written == key);
+        if self.decision.requests.iter().any(is_written) {
+            return;
+        }
         let rise = state as u64 - request.stored.state as u64;
-        self.revise(request.subject.key(), &stored, request.at.plus(rise - 1));
+        self.revise(key, &stored, request.at.plus(rise - 1));
         self.hint(&request.subject.from, Hint::Requests);
         if request.stored.state == State::Consent || state == State::Consent {
             self.hint(&request.subject.user, Hint::Requests);

@@ -18,9 +18,10 @@ fn user(id: &str) -> UserKey {
 
 impl Story {
     fn new() -> Self {
-        let has_own_stores =
-            |world: &World| world.nodes.iter().all(|node| !node.shares_store && node.ahead == 0);
-        let mut world = (0..).map(|seed| World::new(seed, None)).find(has_own_stores).unwrap();
+        let has_own_stores = |world: &World| world.nodes.iter().all(|node| !node.shares_store);
+        let mut world = (0..100).map(|seed| World::new(seed, None)).find(has_own_stores).unwrap();
+        world.nodes.iter_mut().for_each(|node| node.ahead = 0);
+        world.now = world.now.plus(10_000_000);
         world.settle().unwrap();
         for id in ["ann", "bo", "cy", "di", "ed"] {
             world.set(0, FactKey::Registered(user(id)), Some(FactValue::Time(world.now)));
