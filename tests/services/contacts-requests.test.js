@@ -182,14 +182,14 @@ describe('a link', { concurrency: 3 }, () => {
     await member.ok('hosted_join', { target, link: (await owner.ok('hosted_link', { target, action: 'reset' })).link });
   });
 
-  test('ends after 500 removals', async (t) => {
-    const { api, owner, guest, target, link } = await scene(t);
+  test('keeps working for others after 500 removals', async (t) => {
+    const { api, owner, member, guest, target, link } = await scene(t);
     for (const [n, count] of [100, 100, 100, 100, 99].entries()) {
       for (const path of ['join', 'member/kick']) await api.call(`entrust/group/${path}`, { groupId: target, userIds: numbered(`user${n}`, count) });
     }
-    await guest.ok('hosted', { target, link });
     await owner.ok('hosted_remove', { target, users: ['member'] });
-    await guest.refused('hosted', { target, link }, 'not_found');
+    await member.refused('hosted', { target, link }, 'not_found');
+    await guest.ok('hosted', { target, link });
   });
 
   test('ends at a removal on a full disk', { skip: noMounts }, async (t) => {
