@@ -4,11 +4,14 @@
 
 mod partitions;
 
-use super::world::{Failure, World};
+use super::{
+    node::Node,
+    world::{Failure, World},
+};
 use crate::{
     account::{self, Account},
     contacts::{
-        Adding, Decision, Plan, Rules,
+        Adding, Decision, LEVEL, Plan, Rules,
         groups::{Edit, Group, Joining, Keep, PermissionsEdit, Role, TextField, Who},
         paging::Wanted,
         requests::{self, Listed, State, Stored},
@@ -21,6 +24,8 @@ use crate::{
 };
 use std::slice;
 
+/// The hub holds the locks of a change until it is stored, so changes do not pile up at a node whose disk hangs.
+const MAX_OPEN_CALLS: usize = 150;
 const ALL: Wanted = Wanted { after: None, limit: 1_000, reverse: false };
 
 impl World {
@@ -89,7 +94,11 @@ impl World {
     }
 
     pub fn use_contacts(&mut self) -> Result<(), Failure> {
-        let ready: Vec<_> = (0..self.nodes.len()).filter(|node| self.nodes[*node].is_ready()).collect();
+        let takes_changes = |node: &Node| {
+            let has_level = node.replica.as_ref().is_some_and(|replica| replica.level() >= LEVEL);
+            node.is_ready() && has_level && node.open_calls < MAX_OPEN_CALLS
+        };
+        let ready: Vec<_> = (0..self.nodes.len()).filter(|node| takes_changes(&self.nodes[*node])).collect();
         let Some(&node) = self.rng.pick(&ready) else { return Ok(()) };
         self.register(node);
         let [user, other] = [(); 2].map(|()| self.users[self.rng.below(self.users.len())].clone());
@@ -253,4 +262,29 @@ fn check_roles(view: View<'_>, group: &Group) -> Result<(), Failure> {
         return Err(format!("R9: a manager is the owner, or no member: {group:?}"));
     }
     Ok(())
+}
+
+/// Otherwise, the invariants could hold because nothing happens.
+#[test]
+fn runs_reach_all_decisions_and_have_friends_managers_and_successors() {
+    let mut seen = std::collections::BTreeSet::new();
+    for seed in 0..40 {
+        let mut world = World::new(seed, None);
+        world.has_contacts = true;
+        (0..500).for_each(|_| world.step(false).unwrap());
+        world.settle().unwrap();
+        for (_, item) in world.nodes[0].store.log(0, u64::MAX, usize::MAX, usize::MAX).unwrap() {
+            if let Body::Fact(FactKey::Record(Table::REQUESTS, ..), fact) = &item.body {
+                seen.insert(format!("{:?}", records::value::<Stored>(fact).unwrap().state));
+            }
+        }
+        let shown = world.contacts(0).unwrap().concat();
+        seen.extend(
+            ["Friend {", "managers: [\"", "has_successor: true"]
+                .into_iter()
+                .filter(|part| shown.contains(part))
+                .map(String::from),
+        );
+    }
+    assert_eq!(seen.len(), 9, "{seen:?}");
 }

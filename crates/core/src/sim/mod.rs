@@ -131,7 +131,7 @@ fn clusters_satisfy_the_invariants_with_imports() {
 
 #[test]
 fn clusters_satisfy_the_invariants_with_contacts() {
-    check_seeds(run_with_contacts, 6, &[]);
+    check_seeds(run_with_contacts, 6, &[2_778]);
 }
 
 #[test]

@@ -15,6 +15,8 @@ use std::collections::VecDeque;
 pub type Sent = (NodeId, Frame);
 
 pub struct Node {
+    /// Requests of back ends that it has not answered yet.
+    pub open_calls: usize,
     pub id: NodeId,
     pub store: MemoryStore,
     /// Whether other nodes use the same store.
@@ -53,6 +55,7 @@ pub const INDEXER: Indexer = Indexer { checkpoint_every: 4, fault: None };
 impl Node {
     pub fn new(id: NodeId, store: MemoryStore, fault: Option<Fault>, founders: Option<usize>) -> Self {
         Self {
+            open_calls: 0,
             id,
             store,
             shares_store: false,
@@ -75,6 +78,7 @@ impl Node {
     }
 
     pub fn start(&mut self, now: Timestamp) {
+        self.open_calls = 0;
         if self.shares_store {
             self.store = self.store.share();
         }
@@ -122,8 +126,14 @@ impl Node {
         if std::mem::replace(&mut self.known_space, self.space) != self.space {
             replica.handle(&mut turn, Input::Space(self.space));
         }
-        inputs.into_iter().for_each(|input| replica.handle(&mut turn, input));
+        for input in inputs {
+            self.open_calls += usize::from(matches!(input, Input::Request(Caller::Api(_), ..)));
+            replica.handle(&mut turn, input);
+        }
         replica.finish(&mut turn);
+        let answers =
+            turn.effects.iter().filter(|effect| matches!(effect, Effect::Reply(Caller::Api(_), _))).count();
+        self.open_calls = self.open_calls.saturating_sub(answers);
         let cost = |effect: &Effect| match effect {
             Effect::Send(_, Frame::Log { items, .. }) => 1 + items.len(),
             _ => 1,

@@ -216,7 +216,8 @@ impl World {
 
     /// The inputs of a node whose link to `peer` comes up.
     pub fn link_up(&self, peer: NodeId) -> Vec<Input> {
-        let level = (self.moderated || self.readers.is_some()).then_some(Input::Level(peer, LEVEL));
+        let level = (self.moderated || self.has_contacts || self.readers.is_some())
+            .then_some(Input::Level(peer, LEVEL));
         std::iter::once(Input::LinkUp(peer)).chain(level).collect()
     }
 

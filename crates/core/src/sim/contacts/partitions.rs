@@ -20,6 +20,7 @@ impl Story {
     fn new() -> Self {
         let has_own_stores = |world: &World| world.nodes.iter().all(|node| !node.shares_store);
         let mut world = (0..100).map(|seed| World::new(seed, None)).find(has_own_stores).unwrap();
+        world.has_contacts = true;
         world.nodes.iter_mut().for_each(|node| node.ahead = 0);
         world.now = world.now.plus(10_000_000);
         world.settle().unwrap();
