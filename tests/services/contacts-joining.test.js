@@ -46,7 +46,7 @@ describe('an application', { concurrency: 3 }, () => {
       assert.equal(await approver.answer(true), 'accepted');
       const { state, by } = await requestAt(guest, target, { sent: true });
       assert.deepEqual([state, by, await isIn(target)], ['accepted', approver.id, true]);
-      assert.deepEqual((await owner.notices(target)).at(-1).content, { operation: 'Add', operatorUserId: approver.id, data: { targetUserIds: ['guest'] } });
+      assert.deepEqual((await owner.notices(target)).at(-1).content, { operation: 'Add', operatorUserId: approver.id, data: { targetUserIds: ['guest'], approved: true } });
     }
   });
 

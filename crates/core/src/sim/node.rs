@@ -6,7 +6,7 @@ use crate::{
     log::Vector,
     model::{NodeId, Timestamp},
     read::{Position, View, cluster},
-    replica::{Effect, Fault, Frame, Input, Options, Query, Replica, SessionId, Turn},
+    replica::{Caller, Effect, Fault, Frame, Input, Options, Query, Replica, SessionId, Turn},
     store::{Batch, Indexer, MemoryStore, Space, Store, StoreError},
 };
 use std::collections::VecDeque;
