@@ -121,7 +121,7 @@ fn clusters_satisfy_the_invariants_with_readers() {
 
 #[test]
 fn clusters_satisfy_the_invariants_in_trouble() {
-    check_seeds(run_troubled, 5, &[195]);
+    check_seeds(run_troubled, 5, &[195, 1_080]);
 }
 
 #[test]

@@ -497,12 +497,13 @@ impl World {
         self.cut.clear();
         for at in 0..self.nodes.len() {
             (self.nodes[at].hangs_until, self.nodes[at].space) = (Timestamp::ZERO, Space::Free);
-            if !self.nodes[at].is_up() {
-                self.nodes[at].start(self.now);
-            }
         }
         let mut quiet = 0;
         for round in 0..3_000 {
+            // A node can still stop, if others have deleted items of its shared store that it has not read.
+            for node in self.nodes.iter_mut().filter(|node| !node.is_up()) {
+                node.start(self.now);
+            }
             self.now = self.now.plus(100_000);
             if round % 100 == 99 && !self.nodes.iter().any(Node::is_ready) {
                 // Every disk is empty or outdated. An operator selects one.
