@@ -85,7 +85,7 @@ call! {
         /// The friend.
         other: UserKey = "targetId",
         /// The user's own name for the friend, as in `user/remarks/set`. An empty one removes it. Default: no change.
-        remark: super::Clearable<64> = "remarkName",
+        remark: super::Clearable<64, false> = "remarkName",
         /// A JSON object with keys from the app's setting `contacts.friend_keys`. An empty value removes its key.
         attributes: Option<Json> = "friendExtProfile",
     }

@@ -8,7 +8,7 @@ pub(crate) mod roles;
 
 use crate::context::Context;
 use hongyan_core::{
-    contacts::{Plan, Rules, paging::Wanted},
+    contacts::{Plan, Rules, Why, paging::Wanted},
     model::UserKey,
     read::View,
     replica::Refused,
@@ -130,19 +130,24 @@ impl Context {
 }
 
 /// An optional text of at most `MAX` characters. Unlike with `Option`, an empty one differs from a missing one.
+///
+/// RongCloud has one code for a text that is too long if it is `OF_GROUP`, and another if it is about a user.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(crate) struct Clearable<const MAX: usize>(Option<Arc<str>>);
+pub(crate) struct Clearable<const MAX: usize, const OF_GROUP: bool = true>(Option<Arc<str>>);
 
-impl<const MAX: usize> Parameter for Clearable<MAX> {
+impl<const MAX: usize, const OF_GROUP: bool> Parameter for Clearable<MAX, OF_GROUP> {
     const REQUIRED: bool = false;
 
     fn schema() -> Schema {
         Schema::Characters(MAX)
     }
 
-    /// The rules check the length, because RongCloud has its own codes for that.
     fn find(params: &Params<'_>, _app: &str, name: &str) -> Result<Option<Self>, ApiError> {
-        let text = params.document(name)?.map(Arc::from);
+        let text = params.document(name)?.map(Arc::<str>::from);
+        if text.as_ref().is_some_and(|text| text.chars().count() > MAX) {
+            let why = if OF_GROUP { Why::GroupTextTooLong } else { Why::TooLong };
+            return Err(why.because(format!("{name} exceeds {MAX} characters")).into());
+        }
         Ok(Some(Self(text.or_else(|| params.is_empty_text(name).then(Arc::default)))))
     }
 }

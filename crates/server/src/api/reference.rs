@@ -301,8 +301,7 @@ fn operation(subject: &str, path: &str, call: &Call) -> Value {
             Schema::Objects(max) => {
                 json!({"type": "array", "items": {"type": "object"}, "minItems": 1, "maxItems": max})
             }
-            Schema::Joined(_) => json!({"type": "string", "minLength": 1}),
-            Schema::Users(max) | Schema::Texts(max) => {
+            Schema::Users(max) | Schema::Joined(max) | Schema::Texts(max) => {
                 json!({"type": "array", "items": {"type": "string"}, "minItems": 1, "maxItems": max})
             }
         };
