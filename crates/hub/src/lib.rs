@@ -5,6 +5,7 @@
 //! disk. [`Hub`] is the handle for all other modules.
 
 mod accounts;
+mod app_cache;
 mod appender;
 pub mod apps;
 mod calls;
@@ -30,6 +31,7 @@ pub mod supervisor;
 mod tests;
 mod watch;
 
+pub use app_cache::AppCache;
 pub use contacts::Author;
 pub use driver::DriverEnd;
 pub use peers::{Links, PeerEvent, Unsent, fuzz_chunk, read_chunk};

@@ -8,18 +8,11 @@ use hongyan_core::{
     model::{Timestamp, UserKey},
     store::StoreError,
 };
-use hongyan_hub::{Change, Changes, Hub};
-use parking_lot::Mutex;
-use std::{
-    collections::{HashMap, HashSet},
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use hongyan_hub::{AppCache, Change, Changes, Hub};
+use std::{collections::HashSet, sync::Arc};
 
 /// Registrations that are read at a time.
 const ROWS: usize = 5_000;
-/// How long a list that is not used is kept, at least.
-const KEEP: Duration = Duration::from_secs(300);
 
 /// When a user was registered, and the user.
 type Entry = (Timestamp, UserKey);
@@ -31,12 +24,9 @@ struct List {
     changes: Changes,
 }
 
-/// Empty before the first call, and after one that has failed.
-type Slot = Arc<tokio::sync::Mutex<Option<List>>>;
-
-/// The list of each app, and when it was last used.
+/// The list of each app. It is loaded again after an update has failed.
 #[derive(Default)]
-pub struct Registrations(Mutex<HashMap<Arc<str>, (Instant, Slot)>>);
+pub struct Registrations(AppCache<List>);
 
 impl Registrations {
     /// The number of an app's users, and up to `size` of them after the first `skip`.
@@ -47,13 +37,7 @@ impl Registrations {
         newest_first: bool,
         (skip, size): (usize, usize),
     ) -> Result<(usize, Vec<Entry>), StoreError> {
-        let slot = {
-            let mut all = self.0.lock();
-            let (used, slot) = all.entry(app.clone()).or_insert_with(|| (Instant::now(), Slot::default()));
-            *used = Instant::now();
-            slot.clone()
-        };
-        let mut slot = slot.lock().await;
+        let mut slot = self.0.lock(app).await;
         let list = match slot.take() {
             Some(list) => update(hub, app, list).await?,
             None => load(hub, app).await?,
@@ -69,10 +53,7 @@ impl Registrations {
 
     /// Drops the lists that are not used. Never returns.
     pub async fn run(self: Arc<Self>) {
-        loop {
-            tokio::time::sleep(KEEP).await;
-            self.0.lock().retain(|_, (used, _)| used.elapsed() < KEEP);
-        }
+        self.0.drop_unused().await;
     }
 }
 

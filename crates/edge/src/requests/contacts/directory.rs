@@ -11,20 +11,13 @@ use hongyan_core::{
     read::{self, View},
     store::StoreError,
 };
-use hongyan_hub::{Change, Changes, Hub};
-use parking_lot::Mutex;
-use std::{
-    collections::{HashMap, HashSet},
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use hongyan_hub::{AppCache, Change, Changes, Hub};
+use std::{collections::HashSet, sync::Arc};
 
 /// Users who are read at a time.
 const ROWS: usize = 5_000;
 /// Maximum number of users whom a search examines for one page.
 const MAX_SEARCHED: usize = 50_000;
-/// How long a list that is not used is kept, at least.
-const KEEP: Duration = Duration::from_secs(300);
 
 /// A user in a list that is sorted by pinyin.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -80,23 +73,14 @@ struct List {
     changes: Changes,
 }
 
-/// Empty before the first request, and after one that has failed.
-type Slot = Arc<tokio::sync::Mutex<Option<List>>>;
-
-/// The list of each app, and when it was last used.
+/// The list of each app. It is loaded again after an update has failed.
 #[derive(Default)]
-pub(crate) struct Directories(Mutex<HashMap<Arc<str>, (Instant, Slot)>>);
+pub(crate) struct Directories(AppCache<List>);
 
 impl Directories {
     /// The current list of an app. All its users share the work, so `hub` must not have the quota of one of them.
     pub(super) async fn users(&self, hub: &Hub, app: &str) -> Result<Arc<Users>, StoreError> {
-        let slot = {
-            let mut all = self.0.lock();
-            let (used, slot) = all.entry(app.into()).or_insert_with(|| (Instant::now(), Slot::default()));
-            *used = Instant::now();
-            slot.clone()
-        };
-        let mut slot = slot.lock().await;
+        let mut slot = self.0.lock(app).await;
         let list = match slot.take() {
             Some(list) => update(hub, app, list).await?,
             None => load(hub, app).await?,
@@ -106,10 +90,7 @@ impl Directories {
 
     /// Drops the lists that are not used. Never returns.
     pub(crate) async fn drop_unused(&self) {
-        loop {
-            tokio::time::sleep(KEEP).await;
-            self.0.lock().retain(|_, (used, _)| used.elapsed() < KEEP);
-        }
+        self.0.drop_unused().await;
     }
 }
 
