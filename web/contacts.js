@@ -32,7 +32,7 @@ export class Contacts {
     this.friends = new Friends(sdk.contacts, store.people);
     this.hosted = new HostedGroups(sdk.hosted, store, names);
     page.search.friends = async (text, limit) => (sdk.contacts.settings ? (await sdk.contacts.list({ text, limit })).users : []);
-    page.search.byHandle = async (handle) => (page.hasContacts ? [await sdk.contacts.cardByHandle(handle)] : []);
+    page.search.byHandle = async (handle) => (page.hasContacts ? [await sdk.contacts.cardByHandle(handle.replace(/^@/, ''))] : []);
     this.#tabs = new Tabs(ui, { contacts: () => this.#showBook(), prepare: () => this.#load().catch(() => {}) });
     this.#bars = new GroupBars(ui, store, ui.isPage ? page.host.keeping.login : ui.preferences, {
       jump: (id) => page.show(id, ui.t('search.gone')),

@@ -21,6 +21,10 @@ describe('contacts on the chat page', () => {
     await dialog(ann, 'New chat').getByRole('searchbox').fill('bear7');
     await shows(dialog(ann, 'New chat').locator('.person-name, .people-status .link'), ['Boris']);
     await press(dialog(ann, 'New chat'), 'Close');
+    await ann.page.locator('#new').click();
+    await dialog(ann, 'New chat').getByRole('searchbox').fill('@bear7');
+    await shows(dialog(ann, 'New chat').locator('.person-name, .people-status .link'), ['Boris']);
+    await press(dialog(ann, 'New chat'), 'Close');
     await ann.page.locator('#tab-contacts').click();
     await press(book(ann), 'Add friends');
     await dialog(ann, 'Add friends').getByRole('searchbox').fill('bear7');

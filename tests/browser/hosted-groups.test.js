@@ -184,6 +184,12 @@ describe('hosted groups on the chat page', () => {
     await hank.shot('requests-desk');
     await press(dialog(hank, 'Requests'), 'Approve');
     await iris.item('Chess').waitFor();
+    await iris.page.locator('#tab-contacts').tap();
+    await press(iris.page.locator('#book'), 'Requests');
+    await press(dialog(iris, 'Requests'), 'Sent');
+    await shows(iris.page.locator('.request .person-name'), ['Chess']);
+    await iris.page.goBack();
+    await dialog(iris, 'Requests').waitFor({ state: 'hidden' });
 
     await owner.hosted.remove(target, ['iris']);
     await iris.page.evaluate((address) => location.assign(address), link);

@@ -3,6 +3,7 @@
  */
 
 import { listTime } from '../../format.js';
+import { KIND } from '../../model/conversation.js';
 import { dialog } from '../dialogs.js';
 import { h } from '../dom.js';
 import { attempt, segments, whileOpen } from './controls.js';
@@ -49,8 +50,10 @@ function requestRow(contacts, request) {
   const { t, texts } = ui;
   const { id, kind, state, text, at, answerable } = request;
   const { other, key } = subjectOf(request, people.me.id);
-  const person = people.person(other);
-  const about = t(key, { group: request.name || request.target || '', name: people.name(request.user) });
+  const group = request.name || request.target || '';
+  const isOwnApplication = kind === 'join' && request.from === people.me.id;
+  const person = isOwnApplication ? { ...people.peer({ kind: KIND.group, target: request.target ?? '' }), name: group } : people.person(other);
+  const about = t(key, { group, name: people.name(request.user) });
   const isApproval = state === 'approval';
   const canWithdraw = request.from === people.me.id && (isApproval || state === 'consent');
   const isInvited = kind === 'invitation' && request.user === people.me.id && state === 'consent' && answerable;
