@@ -1,7 +1,7 @@
 /**
  * A list that loads its next page when the user scrolls to its end.
  *
- * If each row is one button with the class `person`, the Tab key stops at one of them, and the arrow keys select the others.
+ * Rows that are buttons with the class `person` share one tab stop. The arrow keys move the focus between them.
  */
 
 import { fill, focusIn, h } from '../dom.js';

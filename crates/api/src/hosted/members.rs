@@ -21,11 +21,11 @@ use serde_json::{Value, json};
 parameters! {
     /// What users lose when they leave.
     pub(crate) Leaving {
-        /// 0: the user's mute stays. Default: 1.
+        /// Whether to unmute the user: 1 (default) or 0.
         ends_mute: Option<bool> = "isDelBan",
-        /// 0: the user's exemption from the group's mute stays. Default: 1.
+        /// Whether to remove the user from the list of those who may write in a muted group: 1 (default) or 0.
         ends_exemption: Option<bool> = "isDelWhite",
-        /// 0: the user keeps following members. Default: 1.
+        /// Whether to clear the list of members whom the user follows: 1 (default) or 0.
         ends_follows: Option<bool> = "isDelFollowed",
     }
 }

@@ -1,4 +1,4 @@
-//! The calls for profiles, friends and hosted groups. [`hongyan_core::contacts`] has their rules.
+//! Server API endpoints for profiles, friends and hosted groups. The rules are in [`hongyan_core::contacts`].
 
 pub(crate) mod friends;
 pub(crate) mod groups;

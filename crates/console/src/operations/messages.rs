@@ -19,10 +19,11 @@ use std::{collections::BTreeSet, sync::Arc};
 const PAGE: usize = 50;
 /// Maximum number of conversations that a search without a receiver reads.
 const MAX_CONVERSATIONS: usize = 2_000;
-/// Maximum number of items and bytes of the log that such a search scans for further conversations.
+/// Maximum number of log items that a search without a receiver scans to find the sender's conversations.
 const MAX_ITEMS: u64 = 20_000;
+/// Maximum number of bytes that this scan reads.
 const MAX_BYTES: usize = 32 << 20;
-/// Items that the scan reads beyond the period's last checkpoint. This covers the next checkpoint, and some late items.
+/// Number of items to scan after the last checkpoint in the searched period, to include messages logged after it.
 const AFTER_CHECKPOINT: u64 = 5_000;
 /// Receivers of a system message.
 const MAX_RECEIVERS: usize = 100;

@@ -75,7 +75,7 @@ pub(super) fn ids<'a>(users: impl IntoIterator<Item = &'a UserKey>) -> Vec<Arc<s
 }
 
 impl<'a> Plan<'a> {
-    /// A change by the user `by`, or by the back end. `notice` is a new id for a message.
+    /// Creates an empty plan. `by` is the acting user, or `None` for the back end. `notice` is an unused message id.
     #[must_use]
     pub fn new(
         view: View<'a>,

@@ -1,6 +1,6 @@
-//! What happens only in runs with contacts: any node decides changes of friends and hosted groups from what it has stored.
+//! Simulated changes to friends and hosted groups. Any node can make one, based on its own store.
 //!
-//! The other events go on, so back ends also add and remove members of these groups, and dismiss them.
+//! The simulator's other events still occur. They can add members to these groups, remove members, and dismiss the groups.
 
 mod partitions;
 
@@ -42,7 +42,9 @@ impl World {
         self.view(node, |view| requests::received(view, user, &ALL, self.now).unwrap().rows)
     }
 
-    /// Decides a change on a node and writes it, as the hub does. Returns the users who join a group.
+    /// Runs `change` against the store of `node`, and submits the resulting writes to that node.
+    ///
+    /// Returns the users whom the change adds to a group.
     fn change<T>(
         &mut self,
         node: usize,

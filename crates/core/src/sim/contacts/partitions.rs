@@ -36,7 +36,7 @@ impl Story {
         story
     }
 
-    /// A change by the user `by`, or by the back end, that the node stores but does not send yet.
+    /// Applies a change on `node` without replicating it. `by` is the acting user, or empty for the back end.
     fn on<T>(
         &mut self,
         node: usize,
