@@ -4,11 +4,12 @@ use crate::{
     Embedded,
     acknowledged::{AckFile, Acknowledged},
     codec::{
-        self, BATCH_KEY, BatchHeader, BatchId, FACT_LOG, GROUPS, HISTORY, KEYSPACES, LAST_BATCH_KEY, LOG,
-        LastBatches, MAX_KEY, NOTES, SECOND_ROWS, STATE_KEY,
+        self, BATCH_KEY, BatchHeader, BatchId, FACT_LOG, GROUPS, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches,
+        List, ListChange, MAX_KEY, NOTES, STATE_KEY,
     },
     embedded::malformed,
     lists, options,
+    pending::Ingester,
     read::View,
     retired::Memtables,
     rotation::Rotation,
@@ -28,6 +29,8 @@ use std::{
 
 /// State of the single writer.
 pub(crate) struct Writer {
+    /// Keeps the engine open. Dropped before `acks`, which holds the lock of the data directory.
+    pub(crate) ingester: Ingester,
     last: BatchId,
     last_batches: LastBatches,
     acks: AckFile,
@@ -42,7 +45,7 @@ pub(crate) struct Writer {
 }
 
 impl Writer {
-    pub(crate) fn new(newest_recall: MessageId, last_item: Seq, acks: AckFile) -> Self {
+    pub(crate) fn new(newest_recall: MessageId, last_item: Seq, acks: AckFile, ingester: Ingester) -> Self {
         let record = acks.record();
         Self {
             last: record.batch,
@@ -53,6 +56,7 @@ impl Writer {
             last_item,
             rotation: Rotation::default(),
             memtables: Memtables::default(),
+            ingester,
         }
     }
 
@@ -70,8 +74,11 @@ impl Writer {
         }
     }
 
-    /// Records that the store was closed normally.
+    /// Waits for a running ingestion, and records that the store was closed normally.
     pub(crate) fn close(&mut self) {
+        if let Err(error) = self.ingester.join() {
+            tracing::warn!(%error, "cannot write or merge the tables of the index");
+        }
         if !self.failed
             && let Err(error) = self.acks.set(self.last, self.last_batches, true)
         {
@@ -85,6 +92,8 @@ pub(crate) struct Rows<'a> {
     store: &'a Embedded,
     /// Keyspace, key, and the value unless the row is deleted.
     rows: Vec<(usize, Slice, Option<Slice>)>,
+    /// Changes of `history` and `inbox`, see [`crate::pending`].
+    pending: Vec<ListChange>,
     /// The batch header and the end of the log.
     meta: Vec<(&'static [u8], Slice)>,
     id: BatchId,
@@ -108,9 +117,19 @@ impl<'a> Rows<'a> {
         let id = writer.last.max_each(BatchId { number: writer.last.number + 1, at, seq });
         let header = codec::header_value(&BatchHeader { id, before: writer.last_batches });
         let meta = vec![(BATCH_KEY, Slice::from(&header[..]))];
-        let rows = Vec::with_capacity(capacity);
+        let (rows, pending) = (Vec::new(), Vec::with_capacity(capacity));
         let (last_batches, last_item) = (writer.last_batches, writer.last_item);
-        Self { store, rows, meta, id, last_batches, last_item, bytes: 0, buffers: Default::default() }
+        Self {
+            store,
+            rows,
+            pending,
+            meta,
+            id,
+            last_batches,
+            last_item,
+            bytes: 0,
+            buffers: Default::default(),
+        }
     }
 
     pub(crate) fn put(&mut self, keyspace: usize, key: &[u8], value: &[u8]) {
@@ -136,6 +155,10 @@ impl<'a> Rows<'a> {
             self.last_batches[keyspace] = self.id.number;
         }
         self.rows.push((keyspace, Slice::from(key), None));
+    }
+
+    pub(crate) fn change_list(&mut self, change: ListChange) {
+        self.pending.push(change);
     }
 
     fn log(&mut self, seq: Seq, item: &Item) {
@@ -172,6 +195,10 @@ impl<'a> Rows<'a> {
     }
 
     fn change(&mut self, change: &Change) -> Result<()> {
+        if let Some(change) = ListChange::from_change(change) {
+            self.change_list(change);
+            return Ok(());
+        }
         if let Change::Log(seq, item) = change {
             self.log(*seq, item);
             return Ok(());
@@ -184,7 +211,6 @@ impl<'a> Rows<'a> {
         let mut buffers = std::mem::take(&mut self.buffers);
         let encoded = codec::rows(change, &mut buffers, |table, key, value| {
             let (keyspace, key) = match table {
-                SECOND_ROWS => (HISTORY, Cow::Owned(codec::second_key(key))),
                 NOTES => (GROUPS, Cow::Owned(codec::note_key(key))),
                 _ => (table, Cow::Borrowed(key)),
             };
@@ -199,7 +225,7 @@ impl<'a> Rows<'a> {
 
     /// The same as [`Self::commit`], but writes no batch without rows.
     pub(crate) fn commit_any(self, writer: &mut Writer, purpose: Purpose) -> Result<()> {
-        if self.rows.is_empty() { Ok(()) } else { self.commit(writer, purpose) }
+        if self.rows.is_empty() && self.pending.is_empty() { Ok(()) } else { self.commit(writer, purpose) }
     }
 
     /// Writes the rows to disk and makes them readable.
@@ -209,17 +235,60 @@ impl<'a> Rows<'a> {
                 "an earlier write failed, see the log. Check the disk, then restart the node".into(),
             ));
         }
-        self.store.space.check(self.bytes, purpose)?;
+        let record = codec::record_value(&self.pending);
+        self.store.space.check(self.bytes + record.len() as u64, purpose)?;
+        let ingested = writer.ingester.before_commit();
+        writer.failed = ingested.is_err();
+        ingested.map_err(|error| self.store.read_error(error))?;
+        let mut batch = self.take_batch();
+        if !record.is_empty() {
+            batch.insert(&self.store.meta, codec::record_key(self.id.number), record);
+        }
+        for number in writer.ingester.obsolete() {
+            batch.remove(&self.store.meta, codec::record_key(number));
+        }
+        for change in &self.pending {
+            self.last_batches[change.list.keyspace()] = self.id.number;
+        }
+        let started = Instant::now();
+        let done = batch.durability(Some(PersistMode::SyncData)).commit();
+        if let Some(observer) = self.store.commits.get() {
+            observer(started.elapsed());
+        }
+        self.store.space.responded();
+        writer.failed = done.is_err();
+        done.map_err(|error| self.store.write_error(error))?;
+        // This precedes `complete`, so that a reader who finds an item also finds its rows.
+        let ingesting = writer.ingester.after_commit(self.id, self.pending);
+        self.store.complete.store(self.store.db.visible_seqno(), Ordering::Release);
+        (writer.last, writer.last_batches, writer.last_item) = (self.id, self.last_batches, self.last_item);
+        let acknowledged = writer.acks.acknowledge(writer.last, writer.last_batches);
+        writer.failed = acknowledged.is_err();
+        acknowledged?;
+        let keyspaces = &self.store.keyspaces;
+        writer.memtables.after_commit(keyspaces.iter().chain([&self.store.meta]));
+        let size = |keyspace: &Keyspace| options::memtable_size(keyspace.name(), self.store.memtable);
+        let all = keyspaces.iter().chain([&self.store.meta]).map(|keyspace| (keyspace, size(keyspace)));
+        // The batch is stored, so it must not be reported as failed.
+        if let Err(error) = ingesting.and_then(|()| writer.rotation.after_commit(all)) {
+            tracing::error!(%error, "cannot begin to write a table");
+            writer.failed = true;
+        }
+        Ok(())
+    }
+
+    /// Moves the rows for the engine's memtables to a batch.
+    fn take_batch(&mut self) -> OwnedWriteBatch {
         let keyspaces = &self.store.keyspaces;
         let capacity = self.rows.len() + self.meta.len() + KEYSPACES.len();
         let mut batch = OwnedWriteBatch::with_capacity(self.store.db.clone(), capacity);
-        for (key, value) in self.meta {
+        for (key, value) in self.meta.drain(..) {
             batch.insert(&self.store.meta, key, value);
         }
         // Sorted, because adjacent rows are near each other in the memtable, which saves cache misses. The sort is stable, so
         // that the last of several changes to a row is the valid one.
         self.rows.sort_by(|(a, key, _), (b, other, _)| (a, key).cmp(&(b, other)));
-        for (index, key, value) in self.rows {
+        for (index, key, value) in self.rows.drain(..) {
             match value {
                 Some(value) => batch.insert(&keyspaces[index], key, value),
                 None => batch.remove(&keyspaces[index], key),
@@ -230,34 +299,18 @@ impl<'a> Rows<'a> {
                 batch.insert(keyspace, LAST_BATCH_KEY, &codec::last_batch_value(self.id)[..]);
             }
         }
-        let started = Instant::now();
-        let done = batch.durability(Some(PersistMode::SyncData)).commit();
-        if let Some(observer) = self.store.commits.get() {
-            observer(started.elapsed());
-        }
-        self.store.space.responded();
-        writer.failed = done.is_err();
-        done.map_err(|error| self.store.write_error(error))?;
-        self.store.complete.store(self.store.db.visible_seqno(), Ordering::Release);
-        (writer.last, writer.last_batches, writer.last_item) = (self.id, self.last_batches, self.last_item);
-        let acknowledged = writer.acks.acknowledge(writer.last, writer.last_batches);
-        writer.failed = acknowledged.is_err();
-        acknowledged?;
-        writer.memtables.after_commit(keyspaces.iter().chain([&self.store.meta]));
-        let size = |keyspace: &Keyspace| options::memtable_size(keyspace.name(), self.store.memtable);
-        let all = keyspaces.iter().chain([&self.store.meta]).map(|keyspace| (keyspace, size(keyspace)));
-        // The batch is stored, so it must not be reported as failed.
-        if let Err(error) = writer.rotation.after_commit(all) {
-            tracing::error!(%error, "cannot seal a memtable");
-            writer.failed = true;
-        }
-        Ok(())
+        batch
     }
 }
 
 impl Embedded {
+    /// Sleeps if too many rows wait to be written to tables.
+    pub(crate) fn apply_backpressure(&self) {
+        std::thread::sleep(self.backpressure.delay(self.db.write_buffer_size() + self.pending.bytes()));
+    }
+
     pub(crate) fn append_batch(&self, batch: &Batch) -> Result<Appended> {
-        std::thread::sleep(self.backpressure.delay(self.db.write_buffer_size()));
+        self.apply_backpressure();
         let mut writer = self.writer.lock();
         let before = self.state.read().clone();
         let tables = Tables::new(self.writer_view(&writer), &writer);
@@ -307,7 +360,8 @@ impl Lookup for Tables<'_> {
         conversation: ConversationId,
         ids: std::ops::RangeInclusive<MessageId>,
     ) -> Result<Vec<Row>> {
-        let rows = self.view.history(HISTORY, conversation, ids, false, Seq::MAX, usize::MAX)?;
+        let rows =
+            self.view.store.history_rows(List::Messages(conversation), ids, false, Seq::MAX, usize::MAX)?;
         Ok(rows.into_iter().map(|(_, row)| row).collect())
     }
 

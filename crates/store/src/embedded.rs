@@ -7,12 +7,14 @@ use crate::{
     backpressure::Backpressure,
     check::{self, Check},
     codec::{
-        self, BATCH_KEY, CHECKPOINTS, Decoded, FACT_LOG, HISTORY, KEYSPACES, LAST_BATCH_KEY, LOG,
-        LastBatches, Malformed, RECALLS, SECOND_ROWS, STATE_KEY,
+        self, BATCH_KEY, CHECKPOINTS, Decoded, FACT_LOG, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches, List,
+        Malformed, RECALLS, STATE_KEY,
     },
     damage::{Damage, explain, open_engine},
     error::io_error,
-    format, options, repair,
+    format, options,
+    pending::{Ingester, Pending},
+    repair,
     space::Space,
 };
 use fjall::{Database, Keyspace};
@@ -42,6 +44,7 @@ pub struct Embedded {
     /// In the order of [`KEYSPACES`].
     pub(crate) keyspaces: [Keyspace; KEYSPACES.len()],
     pub(crate) meta: Keyspace,
+    pub(crate) pending: Arc<Pending>,
     pub(crate) indexer: Indexer,
     pub(crate) space: Space,
     pub(crate) backpressure: Backpressure,
@@ -117,6 +120,9 @@ impl Embedded {
                 _ => get(&path, keyspace, LAST_BATCH_KEY, codec::read_last_batch)?.unwrap_or_default().number,
             };
         }
+        let pending = Arc::new(Pending::new(options.buffer));
+        let mut ingester = Ingester::new(pending.clone(), db.clone(), &keyspaces);
+        ingester.recover(&path, &meta, &mut last_batches)?;
         acks.set(check.highest, last_batches, false)?;
         if let Some(torn) = torn {
             // The store has opened, so the removed end of the journal is not needed. It contains no acknowledged data.
@@ -135,13 +141,14 @@ impl Embedded {
             db,
             keyspaces,
             meta,
+            pending,
             indexer: options.indexer,
             backpressure: Backpressure::new(options.memtable),
             memtable: options.memtable,
             damage: Damage::default(),
             commits: OnceLock::new(),
             state: RwLock::new(state),
-            writer: Mutex::new(Writer::new(newest_recall.unwrap_or_default(), last_item, acks)),
+            writer: Mutex::new(Writer::new(newest_recall.unwrap_or_default(), last_item, acks, ingester)),
         };
         if format::needs_rebuild(&store.path) {
             store.rebuild()?;
@@ -239,7 +246,7 @@ impl Store for Embedded {
     }
 
     fn inbox(&self, user: UserId, after: Seq, upto: Seq, limit: usize) -> Result<Vec<Row>> {
-        self.view().inbox(user, after, upto, limit)
+        self.inbox_rows(user, after, upto, limit)
     }
 
     fn messages(
@@ -250,7 +257,7 @@ impl Store for Embedded {
         upto: Seq,
         limit: usize,
     ) -> Result<Vec<HistoryRow>> {
-        self.view().history(HISTORY, conversation, ids, reverse, upto, limit)
+        self.history_rows(List::Messages(conversation), ids, reverse, upto, limit)
     }
 
     fn second_rows(
@@ -261,7 +268,7 @@ impl Store for Embedded {
         upto: Seq,
         limit: usize,
     ) -> Result<Vec<HistoryRow>> {
-        self.view().history(SECOND_ROWS, conversation, ids, reverse, upto, limit)
+        self.history_rows(List::SecondRows(conversation), ids, reverse, upto, limit)
     }
 
     fn fact(&self, key: &FactKey) -> Result<Option<Fact>> {
@@ -339,7 +346,7 @@ impl Store for Embedded {
     }
 
     fn is_behind(&self) -> bool {
-        self.keyspaces.iter().any(|keyspace| keyspace.sealed_memtable_count() > 1)
+        self.keyspaces.iter().any(|keyspace| keyspace.sealed_memtable_count() > 1) || self.pending.is_behind()
     }
 
     fn clean(&self, changes: &[Change]) -> Result<()> {

@@ -26,6 +26,8 @@ const UPGRADES: &[Upgrade] = &[
     |_| Ok(()),
     // Format 4 can contain imported messages. An older version would take them for new ones.
     |_| Ok(()),
+    // Format 5 can have rows of `history` and `inbox` in redo records. An older version would not find them.
+    |_| Ok(()),
 ];
 
 /// The store will rebuild its derived rows when it is opened next.
@@ -47,6 +49,11 @@ pub(crate) fn rebuilt(directory: &Path) -> Result<()> {
 /// Fails if this program cannot open the store. Changes nothing.
 pub(crate) fn check(directory: &Path) -> Result<()> {
     version(directory, UPGRADES).map(drop)
+}
+
+/// Whether `meta` can contain redo records, see [`crate::pending`].
+pub(crate) fn has_records(directory: &Path) -> Result<bool> {
+    Ok(version(directory, UPGRADES)? >= 5)
 }
 
 /// Upgrades the store if necessary.
@@ -98,18 +105,18 @@ mod tests {
         let directory = tempfile::tempdir().unwrap();
         let (path, version) = (directory.path(), || fs::read_to_string(directory.path().join(FILE)).unwrap());
         upgrade(path).unwrap();
-        assert_eq!(version(), "4\n");
+        assert_eq!(version(), "5\n");
         let second: Upgrade = |path| fs::write(path.join("second"), "").map_err(io_error(path));
         let fails: Upgrade = |_| Err(StoreError::Full);
         let later = [UPGRADES, &[second, fails]].concat();
         assert!(matches!(upgrade_with(path, &later), Err(StoreError::Full)));
         // The next attempt continues with the step that has failed.
-        assert_eq!((version().as_str(), path.join("second").exists()), ("5\n", true));
+        assert_eq!((version().as_str(), path.join("second").exists()), ("6\n", true));
         let error = upgrade(path).unwrap_err().to_string();
         assert!(
-            error.contains("has format 5, but this version of Hongyan supports only formats up to 4"),
+            error.contains("has format 6, but this version of Hongyan supports only formats up to 5"),
             "{error}"
         );
-        assert_eq!(version(), "5\n");
+        assert_eq!(version(), "6\n");
     }
 }

@@ -4,8 +4,7 @@
 //! The rest of this page is about the embedded store. It uses fjall, a log-structured merge tree in this process.
 //!
 //! [`append`](hongyan_core::store::Store::append) writes a batch with all its index rows to the engine's journal (a write-ahead
-//! log), calls fdatasync, and only then makes it readable. A background thread of the engine later writes the rows to sorted
-//! tables and merges these.
+//! log), calls fdatasync, and only then makes it readable. Background threads later write the rows to sorted tables and merge these.
 //!
 //! Invariants: nothing is readable before it is on disk; a batch is stored completely or not at all; batches are numbered
 //! without gaps.
@@ -14,7 +13,8 @@
 //! | --- | --- |
 //! | `embedded` | opens the store |
 //! | `append`, `summaries`, `trim` | write |
-//! | `read` | reads |
+//! | `read`, `history` | read |
+//! | `pending` | rows of `history` and `inbox` that are not in tables yet |
 //! | `lists` | each user's groups, and users by name |
 //! | `codec` | keys and values as bytes |
 //! | `options`, `backpressure`, `rotation`, `retired`, `space` | settings, limits for memory and disk |
@@ -33,11 +33,13 @@ mod damage;
 mod embedded;
 mod error;
 mod format;
+mod history;
 mod journal;
 mod lists;
 mod manifest;
 mod options;
 mod outside;
+mod pending;
 mod postgres;
 mod purge;
 mod read;

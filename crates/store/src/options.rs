@@ -16,10 +16,13 @@ pub struct Options {
     /// Maximum total size of the journals in bytes, at least 64 MiB. Every start reads all of them, so this also limits how long
     /// a start takes. Default 256 MiB.
     pub journals: u64,
-    /// Maximum size of a memtable of `log`, `history` and `inbox`, in bytes. Appends are delayed while all memtables together
-    /// exceed eight times this size. A keyspace keeps the value with which it was created. Default 16 MiB. Larger memtables
-    /// need more memory and save no CPU time: there are fewer merges, but more cache misses.
+    /// Maximum size of a memtable of `log`, in bytes. Appends are delayed while all memtables and buffers together exceed eight times
+    /// this size. A keyspace keeps the value with which it was created. Default 16 MiB.
     pub memtable: u64,
+    /// Size in bytes at which the buffer with the newest rows of `history` and `inbox` is written to tables. It continues to grow
+    /// while the previous one is written. Writes wait while both together have six times this size. Default 32 MiB, which holds
+    /// about 130,000 private messages.
+    pub buffer: u64,
     /// Free disk space that messages leave, in bytes. Below half of it, appends fail with [`StoreError::Full`]. The engine needs space
     /// for the tables that it writes in the background, and does not recover from a write that fails. Deleting old items may use three
     /// quarters of it. Default 1 GiB.
@@ -36,6 +39,7 @@ impl Default for Options {
             cache: 64 << 20,
             journals: 256 << 20,
             memtable: 16 << 20,
+            buffer: 32 << 20,
             reserve: 1 << 30,
             indexer: Indexer::default(),
         }
@@ -60,27 +64,30 @@ pub(crate) fn memtable_size(name: &str, memtable: u64) -> u64 {
     if matches!(name, "log" | "history" | "inbox") { memtable } else { memtable.min(8 << 20) }
 }
 
+/// How the tables of the large keyspaces are merged. Merging after eight tables instead of four saves merges, but a read has to search
+/// a few more tables.
+pub(crate) fn merging() -> Arc<Leveled> {
+    Arc::new(Leveled::default().with_l0_threshold(8).with_table_target_size(64 << 20))
+}
+
 /// Settings with which a keyspace is created. The engine stores them.
 pub(crate) fn keyspace(name: &str, memtable: u64) -> KeyspaceCreateOptions {
     let options = KeyspaceCreateOptions::default()
         .max_memtable_size(memtable_size(name, memtable))
         .data_block_compression_policy(CompressionPolicy::disabled())
         .index_block_compression_policy(CompressionPolicy::disabled());
-    let merging =
-        |tables| Arc::new(Leveled::default().with_l0_threshold(tables).with_table_target_size(64 << 20));
     match name {
         // Tables do not overlap, so the engine moves them to the last level without merging. Nearly all lookups are for rows
         // that exist, so filters would not help.
         "log" => options
             .data_block_size_policy(BlockSizePolicy::all(4 << 10))
-            .compaction_strategy(merging(8))
+            .compaction_strategy(merging())
             .filter_policy(FilterPolicy::disabled())
             .expect_point_read_hits(true),
-        // Read by ranges, for which filters do not help either. Merging after eight tables instead of four saves merges, but
-        // a read has to search a few more tables.
+        // Read by ranges, for which filters do not help either.
         "history" | "inbox" => options
             .data_block_size_policy(BlockSizePolicy::all(8 << 10))
-            .compaction_strategy(merging(8))
+            .compaction_strategy(merging())
             .filter_policy(FilterPolicy::disabled()),
         // Nearly all messages that are looked up here are missing, so a filter saves most reads.
         "recalls" => {

@@ -1,19 +1,18 @@
-//! Reads. All use a [`View`]: a snapshot that contains each batch completely or not at all.
+//! Reads of all keyspaces but `history` and `inbox`. They use a [`View`]: a snapshot that contains each batch completely or not at all.
 
 use crate::{
     Embedded,
     append::Writer,
     codec::{
-        self, CHECKPOINTS, Decoded, FACT_LOG, FACTS, GROUPS, HISTORY, INBOX, LOG, MEMBERS, Malformed,
-        RECALLS, SECOND_ROWS, SUMMARIES,
+        self, CHECKPOINTS, Decoded, FACT_LOG, FACTS, GROUPS, LOG, MEMBERS, Malformed, RECALLS, SUMMARIES,
     },
     embedded::malformed,
 };
 use fjall::{Readable, Slice, Snapshot};
 use hongyan_core::{
     log::{Changes, Fact, FactKey, Item, RecallKey},
-    model::{ConversationId, MessageId, Timestamp, UserId},
-    store::{Checkpoint, HistoryRow, Note, Result, Row, Seq, Stored, Summary, index::is_placeholder},
+    model::{ConversationId, Timestamp, UserId},
+    store::{Checkpoint, Note, Result, Seq, Stored, Summary, index::is_placeholder},
 };
 use std::{
     ops::{
@@ -32,7 +31,7 @@ fn within<'a>(from: &'a [u8], upto: &'a [u8]) -> Range<'a> {
 
 /// A snapshot of the store.
 pub(crate) struct View<'a> {
-    store: &'a Embedded,
+    pub(crate) store: &'a Embedded,
     snapshot: Snapshot,
     /// Rows of `log` up to here count as deleted.
     trimmed: Seq,
@@ -167,51 +166,6 @@ impl View<'_> {
         self.scan(CHECKPOINTS, (Included(&seq.to_be_bytes()), Unbounded), false, |key, _| {
             found = Some(codec::read_seq(key)?);
             Ok(Break(()))
-        })?;
-        Ok(found)
-    }
-
-    pub(crate) fn inbox(&self, user: UserId, after: Seq, upto: Seq, limit: usize) -> Result<Vec<Row>> {
-        let mut found = Vec::new();
-        if after >= upto || limit == 0 {
-            return Ok(found);
-        }
-        let (from, upto) = (codec::inbox_key(user, after + 1), codec::inbox_key(user, upto));
-        self.scan(INBOX, within(&from, &upto), false, |key, value| {
-            found.push(codec::read_inbox(key, value)?);
-            Ok(if found.len() == limit { Break(()) } else { Continue(()) })
-        })?;
-        Ok(found)
-    }
-
-    /// Rows of `HISTORY` or `SECOND_ROWS`.
-    pub(crate) fn history(
-        &self,
-        table: usize,
-        conversation: ConversationId,
-        ids: RangeInclusive<MessageId>,
-        reverse: bool,
-        upto: Seq,
-        limit: usize,
-    ) -> Result<Vec<HistoryRow>> {
-        let mut found = Vec::new();
-        if ids.is_empty() || limit == 0 {
-            return Ok(found);
-        }
-        let is_second = table == SECOND_ROWS;
-        let [from, to] = [(*ids.start(), 0), (*ids.end(), Seq::MAX)].map(|(id, seq)| {
-            let key = codec::history_key(conversation, id, seq);
-            if is_second { codec::second_key(&key) } else { key.to_vec() }
-        });
-        // The conversation, followed by the end of each key.
-        let mut short = codec::history_key(conversation, MessageId(0), 0);
-        self.scan(HISTORY, within(&from, &to), reverse, |key, value| {
-            short[16..].copy_from_slice(key.last_chunk::<24>().ok_or(Malformed("a key is too short"))?);
-            let row = codec::read_history(&short, value)?;
-            if row.1.seq <= upto {
-                found.push(row);
-            }
-            Ok(if found.len() == limit { Break(()) } else { Continue(()) })
         })?;
         Ok(found)
     }

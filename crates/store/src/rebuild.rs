@@ -5,7 +5,7 @@
 use crate::{
     Embedded,
     append::Rows,
-    codec::{self, CHANGE_LEN, Decoded, FACT_LOG, FACTS, GROUPS, HISTORY, KEYSPACES, LOG},
+    codec::{self, CHANGE_LEN, Decoded, FACT_LOG, FACTS, GROUPS, HISTORY, KEYSPACES, LOG, List, ListChange},
     lists::list_value,
     space::Purpose,
 };
@@ -50,10 +50,18 @@ impl Embedded {
     /// Format 1 has second rows among the messages.
     fn move_second_rows(&self) -> Result<()> {
         self.rewrite(HISTORY, &[0, 0], None, |key, value, rows| {
-            if key.len() == codec::HISTORY_KEY_LEN && codec::read_history(key, value)?.1.what != What::Message
-            {
-                rows.remove(HISTORY, key);
-                rows.put(HISTORY, &codec::second_key(key), value);
+            if key.len() != codec::HISTORY_KEY_LEN {
+                return Ok(());
+            }
+            let (id, row) = codec::read_history(key, value)?;
+            if row.what != What::Message {
+                let (conversation, position) = (row.conversation, (id, row.seq));
+                rows.change_list(ListChange { list: List::Messages(conversation), position, row: None });
+                rows.change_list(ListChange {
+                    list: List::SecondRows(conversation),
+                    position,
+                    row: Some(row),
+                });
             }
             Ok(())
         })
@@ -107,7 +115,7 @@ impl Embedded {
     ) -> Result<()> {
         let (mut from, mut total, mut reported) = (from.to_vec(), 0, Instant::now());
         loop {
-            std::thread::sleep(self.backpressure.delay(self.db.write_buffer_size()));
+            self.apply_backpressure();
             let mut writer = self.writer.lock();
             let mut rows = Rows::new(self, &writer, Timestamp::ZERO, 0, 0);
             let (mut count, mut bytes, mut next) = (0, 0, None);

@@ -6,7 +6,8 @@
 //! 1. the engine's marker, the manifest of each keyspace, and that all tables exist;
 //! 2. every byte of every journal: batches are readable, checksums correct, numbers consecutive;
 //! 3. the tables contain everything that was written before the oldest journal: the first batch header names the last batch
-//!    before it for each keyspace, and the tables of each keyspace contain the last batch that wrote to them;
+//!    before it for each keyspace, and the tables of each keyspace contain the last batch that wrote to them. For `history` and
+//!    `inbox`, the redo records in the tables of `meta` count, too;
 //! 4. the last batch is not older than the acknowledgement record.
 //!
 //! An unreadable end of the newest journal is not damage if it was never acknowledged. Crashes leave such an end, see
@@ -20,8 +21,10 @@ use crate::{
     acknowledged::{self, Acknowledged, Found, journal_number},
     codec::{self, BATCH_KEY, BatchId, Decoded, KEYSPACES, LAST_BATCH_KEY, LOG, LastBatches},
     error::io_error,
+    format,
     journal::{self, Journal},
     manifest::{self, BadFile},
+    pending::BUFFERED,
 };
 use hongyan_core::{
     model::Timestamp,
@@ -149,7 +152,14 @@ pub(crate) fn check(directory: &Path, found: &Found, accepted: &Accepted) -> Res
         let what = "the engine's marker is missing or damaged; nothing is lost".into();
         check.findings.push(Finding { file: marker, what, lost: None, fix: Fix::Marker });
     }
-    let tables = check.tables(&directory.join("keyspaces"));
+    let mut tables = check.tables(&directory.join("keyspaces"));
+    if let Some(tables) = &mut tables
+        && format::has_records(directory)?
+    {
+        for index in BUFFERED {
+            tables.keyspaces[index] = tables.keyspaces[index].max(tables.meta);
+        }
+    }
     check.journals(directory, &journals, &record, tables.as_ref(), accepted);
     Ok(check)
 }

@@ -17,6 +17,7 @@
 //! | | user (16), conversation (16) | summary |
 //! | `meta` | `batch` | [`BatchHeader`] of the last batch |
 //! | | `state` | end of the log |
+//! | | `redo`, number of a batch (8) | its changes of `history` and `inbox`, until these are in tables |
 //! | | `padding` | zeros, with which a purge fills a journal |
 //! | all but `log` and `meta` | one zero byte | the last batch that wrote to this keyspace |
 //!
@@ -32,6 +33,7 @@ mod batch;
 mod changes;
 mod keys;
 mod lists;
+mod pending;
 mod rows;
 #[cfg(test)]
 mod tests;
@@ -40,6 +42,7 @@ pub(crate) use batch::*;
 pub(crate) use changes::rows;
 pub(crate) use keys::*;
 pub(crate) use lists::*;
+pub(crate) use pending::*;
 pub(crate) use rows::*;
 
 /// Bytes that cannot be decoded.
@@ -63,6 +66,12 @@ impl<'a> Reader<'a> {
         let (head, rest) = self.0.split_first_chunk().ok_or(Malformed("a key or value is too short"))?;
         self.0 = rest;
         Ok(*head)
+    }
+
+    pub(crate) fn bytes(&mut self, len: usize) -> Decoded<&'a [u8]> {
+        let (head, rest) = self.0.split_at_checked(len).ok_or(Malformed("a key or value is too short"))?;
+        self.0 = rest;
+        Ok(head)
     }
 
     pub(crate) fn byte(&mut self) -> Decoded<u8> {

@@ -5,7 +5,7 @@ use super::{
 use hongyan_core::{
     log::{ConversationSetting, FactKey, GroupKey, ItemId, Priority, Series},
     model::{ConversationId, Flags, Kind, MessageId, NodeId, Timestamp, UserId},
-    store::{Row, What, conformance},
+    store::{Change, Row, What, conformance},
 };
 use proptest::{collection::vec, prelude::*, sample::select};
 
@@ -44,9 +44,30 @@ proptest! {
     }
 
     #[test]
+    fn records_decode_to_what_was_encoded(rows in vec((row(), any::<u128>(), 0..32_u8), 0..6)) {
+        let changes = rows.into_iter().flat_map(|(row, user, chosen)| {
+            let all = [
+                Change::History(row.message, row.clone()),
+                Change::Inbox(UserId(user), row.clone()),
+                Change::HistoryDeleted(row.conversation, row.message, row.seq),
+                Change::Inbox(UserId(!user), row.clone()),
+                Change::InboxDeleted(UserId(user), row.seq),
+            ];
+            all.into_iter().enumerate().filter(move |(bit, _)| chosen >> bit & 1 == 1)
+        });
+        let changes: Vec<_> = changes.filter_map(|(_, change)| ListChange::from_change(&change)).collect();
+        let record = record_value(&changes);
+        for len in 0..record.len() {
+            prop_assert_ne!(read_record(&record[..len]), Ok(changes.clone()));
+        }
+        prop_assert_eq!(read_record(&record), Ok(changes));
+    }
+
+    #[test]
     fn any_bytes_are_accepted(key in vec(any::<u8>(), 0..60), value in vec(any::<u8>(), 0..200)) {
         let _ = (read_history(&key, &value), read_inbox(&key, &value), read_log(&value), read_checkpoint(&key, &value));
         let _ = (read_state(&value), read_fact_key(&key), read_member(&key), read_last_batch(&value));
+        let _ = (read_record(&value), read_record_key(&key));
         let _ = (read_header(&value), read_fact(&value), read_changes(&value), read_name_key(&key), second_key(&key));
         let _ = (read_list_key(&conformance::user("a"), &key), list_key(&key, (Timestamp(1), false)));
     }

@@ -54,6 +54,7 @@ fn change(store: &Embedded, change: impl FnOnce(&mut Rows<'_>)) {
 fn write_format_1(path: &Path) {
     let store = open(path);
     let last = store.append(&batch()).unwrap().state.seq.to_be_bytes();
+    store.ingest();
     let remove_all = |keyspace, from: &[u8], end: &[u8]| {
         let remove = store.rewrite(keyspace, from, Some(end), |key, _, rows| {
             rows.remove(keyspace, key);
@@ -112,7 +113,7 @@ fn format_1_is_upgraded_even_if_this_is_interrupted() {
             format::request_rebuild(path).unwrap();
         }
         assert_eq!(read(&open(path)), read(&expected), "after {steps} steps");
-        assert!(!format::needs_rebuild(path) && fs::read(path.join(format::FILE)).unwrap() == b"4\n");
+        assert!(!format::needs_rebuild(path) && fs::read(path.join(format::FILE)).unwrap() == b"5\n");
         let (store, expected) = (open(path), expected.clone());
         for store in [&store as &dyn Store, &expected] {
             while store.trim(Timestamp::MAX, 99).unwrap() || compact(store, Timestamp::MAX, 99).unwrap() {}

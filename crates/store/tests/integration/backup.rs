@@ -13,7 +13,7 @@ use std::{
 
 fn options() -> Options {
     // Small, so that the engine writes and merges tables, and replaces journals, while they are copied.
-    Options { memtable: 256 << 10, journals: 64 << 20, reserve: 0, ..Options::default() }
+    Options { memtable: 256 << 10, buffer: 8 << 10, journals: 64 << 20, reserve: 0, ..Options::default() }
 }
 
 /// Opens a backup and continues with it. It has to contain at least these batches.
@@ -86,8 +86,8 @@ fn a_store_without_a_version_is_upgraded_and_a_newer_one_is_refused() {
     let format = directory.path().join("format");
     fs::remove_file(&format).unwrap();
     assert_eq!(numbers(&Embedded::open(directory.path(), &options()).unwrap()).unwrap(), of_batches([1]));
-    assert_eq!(fs::read_to_string(&format).unwrap(), "4\n");
-    fs::write(&format, "5\n").unwrap();
+    assert_eq!(fs::read_to_string(&format).unwrap(), "5\n");
+    fs::write(&format, "6\n").unwrap();
     let refused = [
         Embedded::open(directory.path(), &options()).err(),
         hongyan_store::repair(directory.path(), &options()).err(),

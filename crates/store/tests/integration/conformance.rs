@@ -10,8 +10,8 @@ struct Directory {
 
 impl Directory {
     fn new() -> Self {
-        // A small memtable, so that tests read rows from tables, too.
-        let options = Options { memtable: 64 << 10, reserve: 0, ..Options::default() };
+        // A small memtable and buffer, so that tests read rows from tables, too.
+        let options = Options { memtable: 64 << 10, buffer: 8 << 10, reserve: 0, ..Options::default() };
         Self { directory: tempfile::tempdir().unwrap(), options }
     }
 

@@ -9,7 +9,7 @@ use std::{
 };
 
 fn options() -> Options {
-    Options { memtable: 1 << 20, reserve: 0, ..Options::default() }
+    Options { memtable: 1 << 20, buffer: 128 << 10, reserve: 0, ..Options::default() }
 }
 
 struct Directory(tempfile::TempDir);

@@ -12,8 +12,8 @@ use std::{
 const DIRECTORY: &str = "HONGYAN_TEST_STORE";
 
 fn options() -> Options {
-    // Small, so that the engine writes and merges tables while the process is killed.
-    Options { memtable: 1 << 20, reserve: 0, ..Options::default() }
+    // Small, so that tables are written, ingested and merged while the process is killed.
+    Options { memtable: 1 << 20, buffer: 8 << 10, reserve: 0, ..Options::default() }
 }
 
 /// Runs in the child process, which the next test starts: appends batches and prints their numbers. Does nothing otherwise.

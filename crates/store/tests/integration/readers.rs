@@ -14,7 +14,7 @@ const BATCHES: u64 = 600;
 fn readers_see_complete_batches() {
     let directory = tempfile::tempdir().unwrap();
     // Small, so that tables are written and merged at the same time.
-    let options = Options { memtable: 256 << 10, reserve: 0, ..Options::default() };
+    let options = Options { memtable: 256 << 10, buffer: 8 << 10, reserve: 0, ..Options::default() };
     let store = Embedded::open(directory.path().join("data"), &options).unwrap();
     let done = AtomicBool::new(false);
     std::thread::scope(|threads| {

@@ -1,0 +1,78 @@
+//! Reads of `history` and `inbox`. They merge the [pending](crate::pending) rows with the tables.
+
+use crate::{
+    Embedded,
+    codec::{List, Position, inbox_position},
+    embedded::malformed,
+    pending::Query,
+};
+use fjall::Readable as _;
+use hongyan_core::{
+    model::{MessageId, UserId},
+    store::{HistoryRow, Result, Row, Seq},
+};
+use std::ops::RangeInclusive;
+
+impl Embedded {
+    pub(crate) fn inbox_rows(&self, user: UserId, after: Seq, upto: Seq, limit: usize) -> Result<Vec<Row>> {
+        if after >= upto {
+            return Ok(Vec::new());
+        }
+        let positions = inbox_position(after + 1)..=inbox_position(upto);
+        let rows = self.list(&Query { list: List::Inbox(user), positions, reverse: false, upto, limit })?;
+        Ok(rows.into_iter().map(|(_, row)| row).collect())
+    }
+
+    pub(crate) fn history_rows(
+        &self,
+        list: List,
+        ids: RangeInclusive<MessageId>,
+        reverse: bool,
+        upto: Seq,
+        limit: usize,
+    ) -> Result<Vec<HistoryRow>> {
+        let positions = (*ids.start(), 0)..=(*ids.end(), Seq::MAX);
+        self.list(&Query { list, positions, reverse, upto, limit })
+    }
+
+    fn list(&self, query: &Query) -> Result<Vec<HistoryRow>> {
+        let mut found = Vec::new();
+        if query.positions.is_empty() || query.limit == 0 {
+            return Ok(found);
+        }
+        let (pending, snapshot) = self.pending.read(query, || self.db.snapshot());
+        let mut pending = pending.into_iter().peekable();
+        let mut tables = self.table_rows(&snapshot, query);
+        let mut stored = tables.next().transpose()?;
+        while found.len() < query.limit {
+            let next_stored = stored.as_ref().map(|(position, _)| *position);
+            // A pending row replaces a stored one at the same position.
+            let next = pending
+                .next_if(|(position, _)| next_stored.is_none_or(|stored| !query.is_before(stored, *position)))
+                .or_else(|| stored.take().map(|(position, row)| (position, Some(row))));
+            let Some((position, row)) = next else { break };
+            found.extend(row.filter(|row| row.seq <= query.upto).map(|row| (position.0, row)));
+            if next_stored == Some(position) && found.len() < query.limit {
+                stored = tables.next().transpose()?;
+            }
+        }
+        Ok(found)
+    }
+
+    /// The rows of the tables in the range and order of a query.
+    fn table_rows(
+        &self,
+        snapshot: &fjall::Snapshot,
+        query: &Query,
+    ) -> impl Iterator<Item = Result<(Position, Row)>> {
+        let Query { list, reverse, .. } = *query;
+        let keyspace = &self.keyspaces[list.keyspace()];
+        let mut rows =
+            snapshot.range(keyspace, list.key(*query.positions.start())..=list.key(*query.positions.end()));
+        std::iter::from_fn(move || if reverse { rows.next_back() } else { rows.next() }).map(move |row| {
+            let (key, value) = row.into_inner().map_err(|error| self.read_error(error))?;
+            let row = list.position(&key).and_then(|position| Ok((position, list.row(position, &value)?)));
+            row.map_err(|error| malformed(keyspace, error))
+        })
+    }
+}

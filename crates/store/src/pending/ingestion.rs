@@ -1,0 +1,169 @@
+//! Moves pending rows to the engine's tables, and restores them at a start.
+//!
+//! This uses the engine's trees directly. `Keyspace::start_ingestion` would block all commits while it syncs a table, to protect
+//! concurrent writes to the memtable. There are none here.
+
+use super::{BUFFERED, Buffer, Pending};
+use crate::{
+    codec::{self, BatchId, LAST_BATCH_KEY, LastBatches, RECORD_PREFIX},
+    damage::explain,
+    embedded::malformed,
+    options,
+};
+use fjall::{AbstractTree as _, Database, Keyspace};
+use hongyan_core::store::Result;
+use std::{
+    collections::VecDeque,
+    io,
+    path::Path,
+    sync::Arc,
+    thread::{self, JoinHandle},
+};
+
+/// Maximum number of records that one batch deletes.
+const DELETIONS: usize = 64;
+
+/// The writer's part of the pending rows: it decides when a buffer is ingested, and which records are no longer needed.
+pub(crate) struct Ingester {
+    pending: Arc<Pending>,
+    db: Database,
+    /// The keyspaces of [`BUFFERED`].
+    keyspaces: [Keyspace; 2],
+    /// Numbers of the batches that have a record, oldest first.
+    records: VecDeque<u64>,
+    /// The records up to this batch are in the tables.
+    ingested: u64,
+    /// Returns the last batch that it has ingested.
+    thread: Option<JoinHandle<fjall::Result<u64>>>,
+}
+
+impl Ingester {
+    pub(crate) fn new(pending: Arc<Pending>, db: Database, keyspaces: &[Keyspace]) -> Self {
+        let keyspaces = BUFFERED.map(|index| keyspaces[index].clone());
+        Self { pending, db, keyspaces, records: VecDeque::new(), ingested: 0, thread: None }
+    }
+
+    /// Applies the records that are newer than the tables. `last_batches` names the last batches in the tables, and afterwards
+    /// includes those of the records.
+    pub(crate) fn recover(
+        &mut self,
+        path: &Path,
+        meta: &Keyspace,
+        last_batches: &mut LastBatches,
+    ) -> Result<()> {
+        for keyspace in &self.keyspaces {
+            // The journals of format 4 contain rows of these keyspaces. The engine's thread has to write them, because it accounts
+            // for the memory of memtables.
+            keyspace.rotate_memtable().map_err(|error| explain(path, error))?;
+            while keyspace.sealed_memtable_count() > 0 {
+                // Fails if that thread has failed.
+                self.db.persist(fjall::PersistMode::Buffer).map_err(|error| explain(path, error))?;
+                thread::sleep(std::time::Duration::from_millis(5));
+            }
+        }
+        let in_tables = *last_batches;
+        self.ingested = BUFFERED.map(|index| in_tables[index]).into_iter().min().unwrap_or_default();
+        for record in meta.prefix(RECORD_PREFIX) {
+            let (key, value) = record.into_inner().map_err(|error| explain(path, error))?;
+            let number = codec::read_record_key(&key).map_err(|error| malformed(meta, error))?;
+            self.records.push_back(number);
+            if number <= self.ingested {
+                continue;
+            }
+            let mut changes = codec::read_record(&value).map_err(|error| malformed(meta, error))?;
+            changes.retain(|change| number > in_tables[change.list.keyspace()]);
+            for change in &changes {
+                last_batches[change.list.keyspace()] = number;
+            }
+            // The next batch supplies time and position before the buffer is sealed.
+            self.pending.apply(BatchId { number, ..BatchId::default() }, changes);
+        }
+        Ok(())
+    }
+
+    /// Collects the result of the thread. Waits for it if the buffers have reached their limit.
+    pub(crate) fn before_commit(&mut self) -> fjall::Result<()> {
+        if self.pending.is_at_limit() || self.thread.as_ref().is_some_and(JoinHandle::is_finished) {
+            self.join()?;
+        }
+        Ok(())
+    }
+
+    /// The records that the next batch deletes.
+    pub(crate) fn obsolete(&self) -> impl Iterator<Item = u64> {
+        self.records.iter().copied().take(DELETIONS).take_while(|number| *number <= self.ingested)
+    }
+
+    /// Applies the changes of a batch that has stored them as a record, and has deleted the [`Self::obsolete`] records. Starts an
+    /// ingestion if the active buffer is full.
+    pub(crate) fn after_commit(
+        &mut self,
+        batch: BatchId,
+        changes: Vec<codec::ListChange>,
+    ) -> fjall::Result<()> {
+        let deleted = self.obsolete().count();
+        self.records.drain(..deleted);
+        if changes.is_empty() {
+            return Ok(());
+        }
+        self.records.push_back(batch.number);
+        self.pending.apply(batch, changes);
+        if self.thread.is_none() && self.pending.is_active_full() {
+            self.start()?;
+        }
+        Ok(())
+    }
+
+    /// Seals the active buffer, and ingests it on a new thread.
+    pub(crate) fn start(&mut self) -> fjall::Result<()> {
+        let sealed = self.pending.seal();
+        let pending = self.pending.clone();
+        let db = self.db.clone();
+        let keyspaces = self.keyspaces.clone();
+        let run = move || {
+            for (index, keyspace) in BUFFERED.into_iter().zip(&keyspaces) {
+                write_table(keyspace, index, &sealed)?.finish()?;
+            }
+            pending.release();
+            let last = sealed.last().number;
+            drop(sealed);
+            for keyspace in &keyspaces {
+                keyspace
+                    .tree
+                    .compact(options::merging(), db.supervisor.snapshot_tracker.get_seqno_safe_to_gc())?;
+            }
+            Ok(last)
+        };
+        self.thread = Some(thread::Builder::new().name("ingestion".into()).spawn(run)?);
+        Ok(())
+    }
+
+    /// Waits for the thread, if there is one.
+    pub(crate) fn join(&mut self) -> fjall::Result<()> {
+        if let Some(thread) = self.thread.take() {
+            self.ingested = thread.join().map_err(|_| io::Error::other("the ingestion has panicked"))??;
+        }
+        Ok(())
+    }
+}
+
+/// Writes the rows of one keyspace to a table, which is not yet part of the tree.
+pub(super) fn write_table<'a>(
+    keyspace: &'a Keyspace,
+    index: usize,
+    buffer: &Buffer,
+) -> fjall::Result<lsm_tree::AnyIngestion<'a>> {
+    let mut table = keyspace.tree.ingestion()?;
+    table.write(LAST_BATCH_KEY, codec::last_batch_value(buffer.last()))?;
+    let mut value = Vec::new();
+    for (list, position, row) in buffer.sorted(index) {
+        match row {
+            Some(row) => {
+                list.value(&mut value, position, row);
+                table.write(list.key(position), &value[..])?;
+            }
+            None => table.write_tombstone(list.key(position))?,
+        }
+    }
+    Ok(table)
+}
