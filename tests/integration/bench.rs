@@ -118,6 +118,13 @@ fn users_with_few_and_many_groups_are_compared() {
 }
 
 #[test]
+fn each_returning_user_gets_the_newest_messages_of_each_group() {
+    let directory = tempfile::tempdir().unwrap();
+    let run = json(&bench(&directory, &["--returning", "3", "--json"]));
+    assert_eq!(run["received"], 3 * 20, "{run}");
+}
+
+#[test]
 fn a_drain_loses_no_message() {
     let directory = tempfile::tempdir().unwrap();
     let small =

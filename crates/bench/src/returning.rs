@@ -1,9 +1,12 @@
 //! Measures how long a device needs to catch up that has been away while its groups were active.
+//!
+//! Each return is that of another user. One user who returns again and again would use up `limits.read_time`, and the result would be the
+//! wait for this quota.
 
 use super::{
     large_group::call,
     listener::{self, Received},
-    load::{Sessions, Target},
+    load::{self, Sessions, Target},
     server::Server,
 };
 use anyhow::ensure;
@@ -17,9 +20,8 @@ use std::{
 const MISSED: usize = 500;
 /// The server API accepts this number of groups per message.
 const PER_CALL: usize = 3;
-/// Number of returns that are measured.
-const RETURNS: usize = 20;
-const READER: &str = "reader";
+/// Number of users who return.
+const READERS: usize = 20;
 const WRITER: &str = "writer";
 
 /// The results.
@@ -28,25 +30,31 @@ pub(super) struct Outcome {
     groups: usize,
     /// Times from connecting until the device is live, in milliseconds.
     times: Vec<f64>,
-    /// Messages that the device has received each time.
+    /// Messages that each device has received.
     received: u64,
 }
 
-/// Measures a user with `groups` groups.
+/// Measures users with `groups` groups.
 ///
 /// # Errors
 /// If a session or a call fails.
 pub(super) async fn run(groups: usize, target: &Target, server: &Server) -> anyhow::Result<Outcome> {
     let group = |number| format!("g{number}");
+    let readers: Vec<_> = (0..READERS).map(|number| format!("reader{number}")).collect();
     for number in 0..groups {
-        let users = [("userId", READER.to_owned()), ("userId", WRITER.to_owned())];
-        let names = [("groupId", group(number)), ("groupName", group(number))];
-        call(server, target, "/group/create.json", [users, names].concat()).await?;
+        let mut form =
+            vec![("groupId", group(number)), ("groupName", group(number)), ("userId", WRITER.to_owned())];
+        form.extend(readers.iter().map(|reader| ("userId", reader.clone())));
+        call(server, target, "/group/create.json", form).await?;
     }
     let received = Rc::new(Received::default());
-    visit(target, "", &received).await?;
-    let cursor = received.cursor.borrow().clone();
-    ensure!(!cursor.is_empty(), "the device has received no cursor");
+    let mut cursors = Vec::new();
+    for reader in &readers {
+        visit(target, reader, "", &received).await?;
+        let cursor = received.cursor.take();
+        ensure!(!cursor.is_empty(), "the device has received no cursor");
+        cursors.push(cursor);
+    }
     for number in 0..MISSED {
         let content = json!({ "content": format!("message {number}") }).to_string();
         let calls = (0..groups).step_by(PER_CALL).map(|first| {
@@ -60,19 +68,26 @@ pub(super) async fn run(groups: usize, target: &Target, server: &Server) -> anyh
         });
         futures_util::future::try_join_all(calls).await?;
     }
+    // The search index for these messages would compete with the returns for the core.
+    load::wait_until_idle(&mut Sessions::new()?, std::slice::from_ref(server)).await?;
     let mut times = Vec::new();
     received.messages.set(0);
-    for _ in 0..RETURNS {
-        times.push(visit(target, &cursor, &received).await?.as_secs_f64() * 1_000.0);
+    for (reader, cursor) in readers.iter().zip(&cursors) {
+        times.push(visit(target, reader, cursor, &received).await?.as_secs_f64() * 1_000.0);
     }
-    Ok(Outcome { groups, times, received: received.messages.get() / RETURNS as u64 })
+    Ok(Outcome { groups, times, received: received.messages.get() / READERS as u64 })
 }
 
-/// Connects with this cursor until the device is live. Returns how long that takes.
-async fn visit(target: &Target, cursor: &str, received: &Rc<Received>) -> anyhow::Result<Duration> {
+/// Connects a user with this cursor until the device is live. Returns how long that takes.
+async fn visit(
+    target: &Target,
+    user: &str,
+    cursor: &str,
+    received: &Rc<Received>,
+) -> anyhow::Result<Duration> {
     let (mut sessions, start) = (Sessions::new()?, Instant::now());
     let shared = sessions.shared.clone();
-    listener::start(&mut sessions, target, READER, cursor, received)?;
+    listener::start(&mut sessions, target, user, cursor, received)?;
     while shared.live.get() == 0 {
         ensure!(start.elapsed() < Duration::from_secs(60), "the device is not live after 60 s");
         sessions.watch(Duration::from_millis(1)).await?;

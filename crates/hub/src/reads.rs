@@ -178,6 +178,19 @@ mod tests {
     }
 
     #[test]
+    fn a_user_who_returns_does_not_wait_unless_in_a_loop() {
+        let quota = ReadQuota::new(1, hongyan_config::Limits::default().read_time);
+        // About the time of a catch-up on 100,000 messages in groups.
+        let catch_up = Duration::from_millis(150);
+        for _device in 0..5 {
+            quota.charge(catch_up);
+            assert!(quota.next() <= Instant::now());
+        }
+        (0..100).for_each(|_| quota.charge(catch_up));
+        assert!(quota.next() > Instant::now() + Duration::from_mins(1));
+    }
+
+    #[test]
     fn users_do_not_pay_while_the_store_does_not_respond() {
         let quota = ReadQuota::new(1, 250);
         quota.charge(Duration::from_secs(15));
