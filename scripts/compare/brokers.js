@@ -93,7 +93,7 @@ export class Processes {
 }
 
 /**
- * Starts NATS with its default settings.
+ * Starts NATS with its default settings, which compress nothing. Go takes `GOMAXPROCS` from the cores that the process may use.
  *
  * @param {Processes} processes
  * @param {{nodes: number, jetstream: boolean, websocket: boolean}} options
@@ -135,7 +135,7 @@ async function createStream(address) {
 }
 
 /**
- * Starts mosquitto without persistence, and without limits that would drop messages.
+ * Starts mosquitto without persistence, and without limits that would drop or delay messages.
  *
  * @param {Processes} processes
  * @param {boolean} websocket
@@ -156,6 +156,7 @@ export async function startMosquitto(processes, websocket) {
     'connection_messages false',
     'set_tcp_nodelay true',
     'max_queued_messages 0',
+    'max_inflight_messages 0',
   ]);
   await processes.start([find('mosquitto') ?? 'mosquitto', '-c', file])(/version \S+ running/);
   return { protocol: 'mqtt', websocket, addresses: [`127.0.0.1:${ports[websocket ? 1 : 0]}`] };

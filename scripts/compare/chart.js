@@ -59,7 +59,7 @@ export function chart(results) {
     y += (each.servers.length + 1) * LINE + 14;
   }
   const isLimited = all.some((each) => each.servers.some((server) => each.isLimitedByGenerator(server)));
-  const legend = `Bars are medians, lines reach from minimum to maximum. Each panel has its own scale.${isLimited ? ' † The load generator is the limit.' : ''}`;
+  const legend = `Bars are medians, lines reach from minimum to maximum. Each panel has its own scale.${isLimited ? ' † The load generator may be the limit.' : ''}`;
   const height = y + MARGIN;
   return [
     `<svg xmlns="http://www.w3.org/2000/svg" width="${WIDTH}" height="${height}" viewBox="0 0 ${WIDTH} ${height}" role="img">`,

@@ -7,8 +7,9 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { HERE, ROOT, TARGET, find, version } from './brokers.js';
 import { chart } from './chart.js';
+import { publish } from './docs.js';
 import { SERVERS, rows } from './plan.js';
-import { RowResults, format } from './results.js';
+import { RowResults, format, join as joinRuns } from './results.js';
 import { details, summary } from './tables.js';
 import { runTurn } from './turn.js';
 
@@ -24,10 +25,12 @@ Runs the same loads against Hongyan and other servers, in turns. Writes results.
   --rows A,B        loads: ${rows(SIZES).map(({ name }) => name).join(', ')} [default: all]
   --servers A,B     ${Object.keys(SERVERS).join(', ')} [default: all]
   --baseline PATH   also measure this older Hongyan program
-  --program PATH    Hongyan, which also generates the load [default: $TEST_HONGYAN, or a new release build]
+  --program PATH    Hongyan [default: $TEST_HONGYAN, or a new release build]
+  --generator PATH  the Hongyan program that generates the load [default: --program]
   --set KEY=VALUE   a setting of Hongyan, but not of the baseline; can be repeated
   --rounds N        idle sessions are measured only in the first round [default: 3]
-  --seconds S       duration of a measurement [default: 1.5]
+  --seconds S       shortest duration of a measurement [default: 4]
+  --messages N      private messages that Hongyan stores in a turn, at least; with polling, 40 % of them [default: 300000]
   --warmup S        load before it [default: 0.3]
   --pairs N         senders, each with a receiver [default: ${SIZES.pairs}]
   --size BYTES      text of a message [default: 200]
@@ -37,15 +40,17 @@ Runs the same loads against Hongyan and other servers, in turns. Writes results.
   --no-pin          do not put the servers on core 0 and the load generator on core 1
   --data DIRECTORY  the disk for the servers' data [default: target/compare]
   --out DIRECTORY   for the results [default: target/compare]
-  --from FILE       measure nothing, and write tables and chart of this results.json`;
+  --from FILE       measure nothing, and write tables and chart of this results.json; can be repeated
+  --docs DIRECTORY  also write comparison.svg there, and the tables into its performance.md`;
 
 /** Reads and validates the command line. */
 function readOptions() {
   const [text, flag] = /** @type {const} */ ([{ type: 'string' }, { type: 'boolean' }]);
   const { values } = parseArgs({
     options: {
-      rows: text, servers: text, baseline: text, program: text, set: { ...text, multiple: true }, rounds: text, seconds: text, warmup: text, pairs: text,
-      size: text, members: text, sessions: text, tcp: flag, 'no-pin': flag, data: text, out: text, from: text, help: { ...flag, short: 'h' },
+      rows: text, servers: text, baseline: text, program: text, generator: text, set: { ...text, multiple: true }, rounds: text, seconds: text, warmup: text, pairs: text,
+      messages: text, size: text, members: text, sessions: text, tcp: flag, 'no-pin': flag, data: text, out: text,
+      from: { ...text, multiple: true }, docs: text, help: { ...flag, short: 'h' },
     },
   });
   /** @type {(name: keyof typeof values, preset: number, min: number, max: number) => number} */
@@ -71,7 +76,8 @@ function readOptions() {
     sessions: number('sessions', SIZES.sessions, 1, 1_000_000),
     size: number('size', 200, 64, 100_000),
     rounds: number('rounds', 3, 1, 50),
-    seconds: number('seconds', 1.5, 0.1, 3600),
+    seconds: number('seconds', 4, 0.1, 3600),
+    messages: number('messages', 300_000, 0, 100_000_000),
     warmup: number('warmup', 0.3, 0, 3600),
     set: values.set ?? [],
     pin: !values['no-pin'],
@@ -82,9 +88,11 @@ function readOptions() {
   const plan = rows(settings).filter(({ name }) => names.includes(name)).map((row) => ({ ...row, servers: row.servers.filter((server) => servers.includes(server)) }));
   if (plan.every((row) => row.servers.length === 0)) throw new Error('none of these servers takes part in these rows');
   if (settings.pin && !values.help && !values.from && availableParallelism() < 2) throw new Error('pinning needs two cores. Use --no-pin');
-  const [program, baseline, from] = [values.program ?? process.env.TEST_HONGYAN, values.baseline, values.from].map(file);
+  const [program, generator, baseline] = [values.program ?? process.env.TEST_HONGYAN, values.generator, values.baseline].map(file);
+  const from = values.from && joinRuns(values.from.map((path) => JSON.parse(readFileSync(file(path) ?? path, 'utf8'))));
+  const docs = file(values.docs);
   const [data, out] = [values.data, values.out].map((path) => resolve(path ?? join(TARGET, 'compare')));
-  return { settings, plan, program, baseline, from, data, out, help: values.help };
+  return { settings, plan, program, generator, baseline, from, data, out, docs, help: values.help };
 }
 
 /** Installs the servers of `plan`. Those that remain missing are failures. @param {Row[]} plan @param {Results} results */
@@ -106,7 +114,7 @@ function build() {
 }
 
 /** Runs all turns. After a signal, it returns those that are complete. @param {ReturnType<typeof readOptions>} options @returns {Promise<Results>} */
-async function measure({ settings, plan, program = build(), baseline, data }) {
+async function measure({ settings, plan, program = build(), generator, baseline, data }) {
   /** @type {Results} */
   const results = { settings, machine: `${cpus()[0].model}, ${cpus().length} cores`, versions: {}, rounds: {}, failures: [] };
   install(plan, results);
@@ -125,7 +133,7 @@ async function measure({ settings, plan, program = build(), baseline, data }) {
         const name = `round ${number}, ${row.name}, ${server}`;
         const began = performance.now();
         try {
-          const turn = await runTurn(row, server, { ...settings, program, baseline, data }, stop.signal);
+          const turn = await runTurn(row, server, { ...settings, program, generator, baseline, data }, stop.signal);
           round[server] = turn;
           console.error(`${name}: ${brief(row, turn)} (${((performance.now() - began) / 1000).toFixed(1)} s)`);
         } catch (error) {
@@ -171,10 +179,11 @@ async function main() {
     console.log(USAGE);
     return 0;
   }
-  /** @type {Results} */
-  const results = options.from ? JSON.parse(readFileSync(options.from, 'utf8')) : await measure(options);
+  const results = options.from ?? (await measure(options));
   report(results, options.out);
-  return results.failures.length > 0 ? 1 : 0;
+  if (results.failures.length > 0) return 1;
+  if (options.docs) publish(results, options.docs);
+  return 0;
 }
 
 process.exitCode = await main();

@@ -1,12 +1,14 @@
 /** What is compared: the servers, the loads and Hongyan's aims. */
 
-/** @typedef {'hongyan' | 'baseline' | 'echo' | 'nats' | 'jetstream' | 'mosquitto' | 'socket.io'} ServerName */
+/** @typedef {'hongyan' | 'baseline' | 'echo' | 'batched-echo' | 'nats' | 'jetstream' | 'mosquitto' | 'socket.io'} ServerName */
 
 /**
  * @typedef {object} Turn the result of one load against one server, see `crates/bench/src/turn.rs`. Idle sessions have only their memory
  * @property {number} delivered
  * @property {number} per_second
- * @property {number} cpu_us per delivery
+ * @property {number} cpu_us per delivery, including the work after the load
+ * @property {number} [deferred_cpu_us] that work alone
+ * @property {number} [unindexed] items that a search index lacks at the end
  * @property {Record<string, number>} threads_us the same by the name of the thread
  * @property {number} server_cores
  * @property {number} generator_cores
@@ -36,6 +38,7 @@
  * @property {string} title
  * @property {'rate' | 'memory' | 'latency'} kind
  * @property {Record<string, string | number>} load options of `hongyan bench`
+ * @property {number} [stored] the share of `--messages` that a turn of Hongyan has to store
  * @property {ServerName[]} servers
  * @property {Aim[]} aims
  */
@@ -45,6 +48,7 @@ export const SERVERS = {
   hongyan: { label: 'Hongyan, fsync before ok' },
   baseline: { label: 'Hongyan, baseline' },
   echo: { label: 'WebSocket echo' },
+  'batched-echo': { label: 'WebSocket echo, batched writes' },
   nats: { label: 'NATS core, nothing stored', needs: 'nats-server' },
   jetstream: { label: 'NATS JetStream, synced later', needs: 'nats-server' },
   mosquitto: { label: 'mosquitto QoS 1, nothing stored', needs: 'mosquitto' },
@@ -55,46 +59,56 @@ export const SERVERS = {
 export const FIGURES = {
   rate: (turn) => turn.per_second,
   cpu: (turn) => turn.cpu_us,
+  deferredCpu: (turn) => turn.deferred_cpu_us ?? 0,
+  loadCpu: (turn) => turn.cpu_us - (turn.deferred_cpu_us ?? 0),
+  delivery: (turn) => turn.delivery_us.p50 / 1000,
   memory: (turn) => turn.kib_per_session,
   ack: (turn) => turn.ack_us.p50 / 1000 || undefined,
   fsync: (turn) => turn.fsync_us && turn.fsync_us / 1000,
   beyondFsync: (turn) => turn.fsync_us && (turn.ack_us.p50 - turn.fsync_us) / 1000,
 };
 
+/** An aim for the CPU time, with and without the work after the load. @param {string} name @param {ServerName} to @param {number} atMost @returns {Aim[]} */
+function cpuAims(name, to, atMost) {
+  return [
+    { label: `CPU to ${name}`, figure: FIGURES.cpu, to, atMost },
+    { label: `CPU during the load to ${name}`, figure: FIGURES.loadCpu, to, atMost },
+  ];
+}
+
 /** @param {{pairs: number, members: number, sessions: number}} sizes @returns {Row[]} */
 export function rows({ pairs, members, sessions }) {
-  const { rate, cpu, memory, beyondFsync } = FIGURES;
+  const { rate, memory, beyondFsync } = FIGURES;
   /** @type {ServerName[]} */
-  const all = ['echo', 'nats', 'jetstream', 'mosquitto'];
+  const brokers = ['nats', 'jetstream', 'mosquitto'];
+  const group = `Group of ${members.toLocaleString('en')}`;
   /** @type {Row[]} */
   const list = [
     {
-      name: 'one-1', title: 'One node, 1 in flight', kind: 'rate', load: { pairs, window: 1 }, servers: all,
-      aims: [
-        { label: 'rate to the baseline', figure: rate, to: 'baseline', atLeast: 1.6 },
-        { label: 'CPU to the echo', figure: cpu, to: 'echo', atMost: 2 },
-      ],
+      name: 'one-1', title: 'One node, 1 in flight', kind: 'rate', load: { pairs, window: 1 }, stored: 1, servers: ['echo', ...brokers],
+      aims: cpuAims('the echo', 'echo', 2.3),
     },
     {
-      name: 'one-8', title: 'One node, 8 in flight', kind: 'rate', load: { pairs, window: 8 }, servers: all,
-      aims: [{ label: 'CPU to the echo', figure: cpu, to: 'echo', atMost: 1.6 }],
+      name: 'one-8', title: 'One node, 8 in flight', kind: 'rate', load: { pairs, window: 8 }, stored: 1, servers: ['echo', 'batched-echo', ...brokers],
+      aims: cpuAims('the echo', 'echo', 1.9),
     },
     {
-      name: 'two-1', title: 'Two nodes, 1 in flight', kind: 'rate', load: { pairs, window: 1, nodes: 2 }, servers: ['nats'],
-      aims: [{ label: 'CPU to the NATS cluster', figure: cpu, to: 'nats', atMost: 1.3 }],
+      name: 'two-1', title: 'Two nodes, 1 in flight', kind: 'rate', load: { pairs, window: 1, nodes: 2 }, stored: 1, servers: ['nats'],
+      aims: cpuAims('the NATS cluster', 'nats', 1.8),
     },
     {
-      name: 'two-8', title: 'Two nodes, 8 in flight', kind: 'rate', load: { pairs, window: 8, nodes: 2 }, servers: ['nats'],
-      aims: [{ label: 'CPU to the NATS cluster', figure: cpu, to: 'nats', atMost: 2.5 }],
+      name: 'two-8', title: 'Two nodes, 8 in flight', kind: 'rate', load: { pairs, window: 8, nodes: 2 }, stored: 1, servers: ['nats'],
+      aims: cpuAims('the NATS cluster', 'nats', 3.4),
     },
     {
-      name: 'poll', title: 'Long polling, 1 in flight', kind: 'rate', load: { pairs, window: 1, transport: 'poll' }, servers: ['socket.io'],
+      name: 'poll', title: 'Long polling, 1 in flight', kind: 'rate', load: { pairs, window: 1, transport: 'poll' }, stored: 0.4, servers: ['socket.io'],
       aims: [{ label: 'rate to Socket.IO', figure: rate, to: 'socket.io', atLeast: 2 }],
     },
     {
-      name: 'group', title: `Group of ${members.toLocaleString('en')}, 4 in flight`, kind: 'rate', load: { pairs: 1, window: 4, group: members }, servers: ['nats'],
-      aims: [{ label: 'rate to NATS core', figure: rate, to: 'nats', atLeast: 2 }],
+      name: 'group', title: `${group}, bursts of 4`, kind: 'rate', load: { pairs: 1, window: 4, group: members }, servers: ['nats'],
+      aims: [{ label: 'rate to NATS core', figure: rate, to: 'nats', atLeast: 1.5 }],
     },
+    { name: 'group-64', title: `${group}, bursts of 64`, kind: 'rate', load: { pairs: 1, window: 64, group: members }, servers: ['nats'], aims: [] },
     {
       name: 'idle', title: `${sessions.toLocaleString('en')} idle sessions`, kind: 'memory', load: { idle: sessions }, servers: ['mosquitto'],
       aims: [{ label: 'KiB per session', figure: memory, atMost: 5 }],

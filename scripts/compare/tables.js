@@ -1,4 +1,4 @@
-/** The results as Markdown tables, which are also readable in a terminal. */
+/** The results as Markdown tables, in the form of `docs/performance.md`. */
 
 import { FIGURES, SERVERS } from './plan.js';
 import { RowResults, format } from './results.js';
@@ -20,9 +20,8 @@ const percent = (share) => `${Math.round(100 * (share ?? 0))} %`;
 function table(head, lines) {
   if (lines.length === 0) return '';
   const all = [head, ...lines.map(([first, ...rest], index) => [first === lines[index - 1]?.[0] ? '' : first, ...rest])];
-  const widths = head.map((_, column) => Math.max(3, ...all.map((line) => line[column].length)));
-  all.splice(1, 0, widths.map((width) => '-'.repeat(width)));
-  return all.map((line) => `| ${line.map((cell, column) => cell.padEnd(widths[column])).join(' | ')} |`).join('\n');
+  all.splice(1, 0, head.map(() => '---'));
+  return all.map((line) => `|${line.map((cell) => (cell ? ` ${cell} ` : ' ')).join('|')}|`).join('\n');
 }
 
 /** One line for each server in the rows of a kind. @param {RowResults[]} all @param {string} kind @param {(row: RowResults, server: ServerName) => string[]} cells */
@@ -31,20 +30,46 @@ function lines(all, kind, cells) {
 }
 
 /** @param {Results} results @returns {string} how and where they were measured */
-export function describe({ settings: { pairs, size, rounds, seconds, pin, tcp }, machine, versions }) {
+function describe({ settings: { pairs, size, rounds, seconds, messages, pin, tcp }, machine, versions }) {
   const others = Object.entries(versions).map(([name, version]) => `${name} ${version}${name !== 'socket.io' ? ` over ${tcp ? 'TCP' : 'WebSocket'}` : ''}`);
-  return `${pairs} pairs, ${size} bytes, ${rounds} × ${seconds} s, servers ${pin ? 'on one core' : 'not pinned'}. ${[machine, ...others].join('; ')}.`;
+  const length = `at least ${seconds} s${messages ? ` and, for Hongyan's private chats, ${messages.toLocaleString('en')} messages` : ''}`;
+  return `${pairs} pairs, ${size} bytes, servers ${pin ? 'on one core' : 'not pinned'}. Rounds: ${rounds}. Turns: ${length}.\n${[machine, ...others].join('; ')}.`;
 }
 
-/** @param {Results} results @returns {string} the figures and the aims */
+/** The cells of a server in the table of rates. @param {RowResults} row @param {ServerName} server */
+function rateCells(row, server) {
+  const { rate, cpu, deferredCpu, delivery } = FIGURES;
+  const mark = (/** @type {ServerName[]} */ servers) => (servers.some((each) => row.isLimitedByGenerator(each)) ? ' †' : '');
+  const hasRatios = server !== 'hongyan' && row.servers.includes('hongyan');
+  return [
+    range(row.of(server, rate)) + mark([server]),
+    range(row.of(server, cpu)),
+    number(row.median(server, deferredCpu)),
+    number(row.median(server, delivery)),
+    percent(row.median(server, (turn) => turn.generator_cores)),
+    hasRatios ? range(row.of('hongyan', rate, server)) + mark(['hongyan', server]) : '',
+    hasRatios ? range(row.of('hongyan', cpu, server)) : '',
+  ];
+}
+
+/** @param {Results} results @returns {string} the figures, as `docs/performance.md` has them */
 export function summary(results) {
   const all = RowResults.all(results);
-  const { rate, cpu, memory, ack, fsync } = FIGURES;
-  const rates = lines(all, 'rate', (row, server) => [
-    range(row.of(server, rate)) + (row.isLimitedByGenerator(server) ? ' †' : ''),
-    range(row.of(server, cpu)),
-    ...[rate, cpu].map((figure) => (server === 'hongyan' ? '' : range(row.of('hongyan', figure, server)))),
-  ]);
+  const { memory, ack, fsync } = FIGURES;
+  const rates = lines(all, 'rate', rateCells);
+  const head = ['deliveries per second', 'CPU per delivery, µs', 'of that after the load', 'until delivered, ms', 'generator busy'];
+  return [
+    describe(results),
+    table(['load', 'server', ...head, "Hongyan's rate to it", "Hongyan's CPU to it"], rates),
+    rates.some((line) => line[2].endsWith('†')) ? '† The load generator is saturated, or busier than the server. The server can do more.' : '',
+    table(['load', 'server', 'KiB per session'], lines(all, 'memory', (row, server) => [range(row.of(server, memory))])),
+    table(['load', 'server', 'until acknowledged, ms', 'one fsync, ms'], lines(all, 'latency', (row, server) => [ack, fsync].map((figure) => range(row.of(server, figure))))),
+    warnings(results, all).map((warning) => `* ${warning}`).join('\n'),
+  ].filter(Boolean).join('\n\n');
+}
+
+/** @param {RowResults[]} all @returns {string} */
+function aimsTable(all) {
   const aims = all.flatMap((each) => each.aims().map(({ label, atLeast, atMost, measured, met }) => [
     each.row.title,
     label,
@@ -52,15 +77,7 @@ export function summary(results) {
     range(measured),
     met === undefined ? 'not measured' : met ? 'yes' : 'no',
   ]));
-  return [
-    `${describe(results)} Ranges are minimum / median / maximum.`,
-    table(['load', 'server', 'deliveries per second', 'CPU per delivery, µs', "Hongyan's rate to it", "Hongyan's CPU to it"], rates),
-    rates.some((line) => line[2].endsWith('†')) ? '† The load generator is the limit, so the server can do more.' : '',
-    table(['load', 'server', 'KiB per session'], lines(all, 'memory', (row, server) => [range(row.of(server, memory))])),
-    table(['load', 'server', 'until acknowledged, ms', 'one fsync, ms'], lines(all, 'latency', (row, server) => [ack, fsync].map((figure) => range(row.of(server, figure))))),
-    table(['load', "Hongyan's", 'aim', 'measured', 'met'], aims),
-    warnings(results, all).map((warning) => `* ${warning}`).join('\n'),
-  ].filter(Boolean).join('\n\n');
+  return table(['load', "Hongyan's", 'aim', 'measured', 'met'], aims);
 }
 
 /** @param {Results} results @param {RowResults[]} all @returns {string[]} what makes the figures less reliable */
@@ -75,20 +92,19 @@ function warnings(results, all) {
   ];
 }
 
-/** @param {Results} results @returns {string} medians that show where the time is spent */
+/** @param {Results} results @returns {string} the aims, and medians that show where the time is spent */
 export function details(results) {
   const all = RowResults.all(results);
   const loads = lines(all, 'rate', (row, server) => [
     percent(row.median(server, (turn) => turn.server_cores)),
-    percent(row.median(server, (turn) => turn.generator_cores)),
     percent(row.median(server, (turn) => turn.other_cores)),
     number(row.median(server, FIGURES.ack)),
-    number(row.median(server, (turn) => turn.delivery_us.p50 / 1000)),
     number(row.median(server, (turn) => turn.messages_per_commit ?? undefined)),
   ]);
   const threads = all.filter(({ row }) => row.kind === 'rate').flatMap((each) => threadLines(each));
   return [
-    table(['load', 'server', 'server busy', 'generator busy', 'other work', 'until acknowledged, ms', 'until delivered, ms', 'messages per commit'], loads),
+    aimsTable(all),
+    table(['load', 'server', 'server busy', 'other work', 'until acknowledged, ms', 'messages per commit'], loads),
     table(['load', "Hongyan's threads", 'CPU per delivery, µs', 'share', 'deliveries per second of one core'], threads),
   ].filter(Boolean).join('\n\n');
 }

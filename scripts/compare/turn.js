@@ -11,17 +11,21 @@ import { Processes, startMosquitto, startNats, startSocketIo } from './brokers.j
 
 /**
  * @typedef {object} Settings
- * @property {string} program Hongyan, which also generates the load
+ * @property {string} program Hongyan
+ * @property {string} [generator] another program that generates the load and runs the echo server
  * @property {string} [baseline]
  * @property {string[]} set settings of Hongyan's nodes, but not of the baseline
  * @property {string} data the parent of the data directories
- * @property {number} seconds
+ * @property {number} seconds the shortest turn
+ * @property {number} messages see {@link Row}
  * @property {number} warmup in seconds
  * @property {number} size of a text in bytes
  * @property {boolean} pin
  * @property {boolean} tcp
  */
 
+/** The names of the load generator for the servers that it starts. @type {Partial<Record<ServerName, string>>} */
+const SUBJECTS = { hongyan: 'hongyan', baseline: 'hongyan', echo: 'echo', 'batched-echo': 'batched_echo' };
 /** Node.js compiles its code while it runs, so its warm-up is longer by this factor. */
 const NODE_WARMUP = 6;
 
@@ -39,17 +43,20 @@ export async function runTurn(row, server, settings, signal) {
   let output;
   try {
     const broker = await startBroker(row, server, settings, processes);
+    const isHongyan = SUBJECTS[server] === 'hongyan';
     const turn = {
-      server: broker ? { broker: { ...broker, pids: processes.pids } } : server.replace('baseline', 'hongyan'),
+      server: broker ? { broker: { ...broker, pids: processes.pids } } : SUBJECTS[server],
       warmup_ms: Math.round(settings.warmup * 1000 * (server === 'socket.io' ? NODE_WARMUP : 1)),
       measure_ms: Math.round(settings.seconds * 1000),
+      deliveries: isHongyan ? Math.round(settings.messages * (row.stored ?? 0)) : 0,
     };
-    const options = { ...row.load, size: settings.size, data: directory, turn: JSON.stringify(turn), ...(server === 'baseline' && { program: settings.baseline }) };
+    const program = server === 'baseline' ? settings.baseline : settings.program;
+    const options = { ...row.load, size: settings.size, data: directory, turn: JSON.stringify(turn), ...(isHongyan && { program }) };
     const flags = Object.entries(options).map(([name, value]) => `--${name}=${value}`);
     if (settings.pin) flags.push('--pin');
     if (server === 'hongyan') flags.push(...settings.set.map((setting) => `--set=${setting}`));
     signal.throwIfAborted();
-    const running = promisify(execFile)(settings.program, ['bench', ...flags], { env: { PATH: process.env.PATH } });
+    const running = promisify(execFile)(settings.generator ?? settings.program, ['bench', ...flags], { env: { PATH: process.env.PATH } });
     // It stops its servers before it ends.
     const stop = () => running.child.kill();
     signal.addEventListener('abort', stop);

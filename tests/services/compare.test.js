@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { ROOT, find } from '../../scripts/compare/brokers.js';
 import { binary } from './support/backend.js';
 
-const SMALL = '--rounds 1 --seconds 0.3 --warmup 0 --pairs 3 --members 5 --sessions 5 --no-pin';
+const SMALL = '--rounds 1 --seconds 0.3 --messages 0 --warmup 0 --pairs 3 --members 5 --sessions 5 --no-pin';
 const missing = (name) => !find(name) && `${name} is not installed; run scripts/compare/install.sh ${name}`;
 
 function temporary(t) {
@@ -37,8 +37,15 @@ function delivers(t, expected, ...more) {
 }
 
 test('Hongyan and the echo server deliver every load', (t) => {
-  const rounds = delivers(t, { 'one-8': ['hongyan', 'echo'], 'two-1': ['hongyan'], poll: ['hongyan'], group: ['hongyan'] });
+  const rounds = delivers(t, { 'one-8': ['hongyan', 'echo', 'batched-echo'], 'two-1': ['hongyan'], poll: ['hongyan'], group: ['hongyan'] });
   assert.ok('store' in rounds['one-8'][0].hongyan.threads_us);
+});
+
+test('a turn of Hongyan stores the requested messages, and ends with a complete search index', (t) => {
+  const [{ hongyan }] = delivers(t, { 'one-8': ['hongyan'] }, '--messages', '4000', '--seconds', '1.2', '--pairs', '20')['one-8'];
+  assert.ok(hongyan.delivered >= 4000, JSON.stringify(hongyan));
+  assert.ok(hongyan.unindexed <= 1024, JSON.stringify(hongyan));
+  assert.ok(hongyan.deferred_cpu_us > 0, JSON.stringify(hongyan));
 });
 
 test('a single message of two programs is measured beside an fsync', (t) => {
@@ -77,19 +84,53 @@ test('invalid options are explained', (t) => {
   }
 });
 
+const turn = (cpu, generator, deferred = 0) => ({
+  per_second: 1e6 / cpu, cpu_us: cpu, deferred_cpu_us: deferred, threads_us: { store: cpu / 4 }, server_cores: 0.8, generator_cores: generator, other_cores: 0,
+  ack_us: { p50: 1 }, delivery_us: { p50: 2000 }, refused: {},
+});
+
+/** Writes the results of a run, and returns the options that read them. */
+function from(directory, name, rounds, more = {}) {
+  const results = { settings: { pairs: 1, members: 2, sessions: 1 }, machine: '', versions: {}, rounds, failures: [], ...more };
+  writeFileSync(join(directory, name), JSON.stringify(results));
+  return ['--from', join(directory, name)];
+}
+
 test('ratios are calculated within a round, and a saturated load generator is marked', (t) => {
   const directory = temporary(t);
-  const turn = (cpu, generator) => ({
-    per_second: 1e6 / cpu, cpu_us: cpu, threads_us: { store: cpu / 4 }, server_cores: 0.8, generator_cores: generator, other_cores: 0,
-    ack_us: { p50: 1 }, delivery_us: { p50: 1 }, refused: {},
-  });
-  const rounds = { 'one-1': [[10, 10], [40, 20], [30, 10]].map(([own, echo]) => ({ hongyan: turn(own, 0.5), echo: turn(echo, 0.99) })) };
-  const settings = { pairs: 1, members: 2, sessions: 1 };
-  writeFileSync(join(directory, 'in.json'), JSON.stringify({ settings, machine: '', versions: {}, rounds, failures: [] }));
-  const text = compare(directory, '', '--from', join(directory, 'in.json')).stdout.replaceAll(/ +/g, ' ');
-  assert.ok(text.includes('| CPU to the echo | at most 2 | 1.00 / 2.00 / 3.00 | yes |'), text);
-  assert.ok(text.includes('| rate to the baseline | at least 1.6 | | not measured |'), text);
-  assert.ok(text.includes('| 25,000 / 33,300 / 100,000 |') && text.includes('| 50,000 / 100,000 / 100,000 † |'), text);
-  assert.ok(text.includes('| store | 2.50 / 7.50 / 10.0 | 25 % | 133,000 |'), text);
+  const round = ([own, echo]) => ({ hongyan: turn(own, 0.5, own / 2), echo: turn(echo, 0.99), nats: turn(8, 0.85) });
+  const rounds = { 'one-1': [[10, 10], [40, 20], [30, 10]].map(round), 'two-1': [{ hongyan: turn(10, 0.5) }] };
+  const text = compare(directory, '', ...from(directory, 'in.json', rounds)).stdout;
+  for (const expected of [
+    '| CPU to the echo | at most 2.3 | 1.00 / 2.00 / 3.00 | yes |',
+    '| CPU during the load to the echo | at most 2.3 | 0.50 / 1.00 / 1.50 | yes |',
+    '| CPU to the NATS cluster | at most 1.8 | | not measured |',
+    '| 25,000 / 33,300 / 100,000 | 10.0 / 30.0 / 40.0 | 15.0 | 2.00 | 50 % | | |',
+    '| 50,000 / 100,000 / 100,000 † | 10.0 / 10.0 / 20.0 | 0.00 | 2.00 | 99 % | 0.33 / 0.50 / 1.00 † | 1.00 / 2.00 / 3.00 |',
+    '| 125,000 † |',
+    '| store | 2.50 / 7.50 / 10.0 | 25 % | 133,000 |',
+  ]) assert.ok(text.includes(expected), `${expected} is not in ${text}`);
   assert.match(readFileSync(join(directory, 'results.svg'), 'utf8'), />100,000 †</);
+});
+
+test('runs are joined and written into the documentation, unless they differ or have failed', (t) => {
+  const directory = temporary(t);
+  const page = join(directory, 'performance.md');
+  const original = readFileSync(join(ROOT, 'docs/performance.md'), 'utf8');
+  writeFileSync(page, original);
+  const first = from(directory, 'a.json', { 'one-1': [{ hongyan: turn(10, 0.5) }] });
+  const second = { 'one-1': [{ hongyan: turn(20, 0.5) }], poll: [{ hongyan: turn(50, 0.5) }] };
+  const publish = (more) => compare(directory, '', ...first, ...from(directory, 'b.json', second, more), '--docs', directory).status;
+  assert.equal(publish({ machine: 'another' }), 2);
+  assert.equal(publish({ failures: ['a message was lost'] }), 1);
+  assert.equal(readFileSync(page, 'utf8'), original);
+
+  assert.equal(publish({}), 0);
+  const text = readFileSync(page, 'utf8');
+  assert.ok(text.includes('| 10.0 / 15.0 / 20.0 |'), text);
+  assert.ok(text.includes('| Long polling, 1 in flight | Hongyan, fsync before ok | 20,000 |'), text);
+  assert.doesNotMatch(text, /\| Two nodes, 1 in flight/);
+  assert.ok(text.startsWith(original.slice(0, original.indexOf('<!-- The tables'))));
+  assert.ok(text.endsWith(original.slice(original.indexOf('<!-- End of the tables'))));
+  assert.match(readFileSync(join(directory, 'comparison.svg'), 'utf8'), />20,000</);
 });

@@ -42,7 +42,7 @@ pub(super) trait Protocol {
     fn deadline(&self) -> u64;
     /// Whether the session can send and receive messages.
     fn is_live(&self) -> bool;
-    /// Whether the session waits for the next phase of the run.
+    /// Whether the session waits for the next phase of the run, or for [`Shared::wake`].
     fn waits(&self) -> bool;
 }
 

@@ -2,6 +2,8 @@
 //!
 //! A node needs more CPU time than the echo server. The difference is the cost of the service itself. The ratio makes results of
 //! different machines comparable.
+//!
+//! The server sends each echo at once, or [`Writes::Batched`].
 
 use super::{
     client::{NEVER, Protocol},
@@ -18,11 +20,33 @@ use axum::{
     routing::any,
     serve::ListenerExt as _,
 };
+use futures_util::{FutureExt as _, SinkExt as _};
 use hongyan_support::output;
 use std::{cell::Cell, io::Read as _, net::Ipv4Addr, rc::Rc, time::Duration};
 
 /// Time for the last echoes to arrive.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(10);
+/// The read buffer of a connection in bytes, as tungstenite advises for many connections. It fills the buffer with zeros before each
+/// read, so its default of 128 KiB would cost more than the echo.
+const READ_BUFFER: usize = 4 << 10;
+
+/// When the server writes echoes to the socket.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Writes {
+    /// Each one at once.
+    Single,
+    /// When no further message has arrived, as a node does.
+    Batched,
+}
+
+impl Writes {
+    const fn path(self) -> &'static str {
+        match self {
+            Self::Single => "/",
+            Self::Batched => "/batched",
+        }
+    }
+}
 
 /// Runs the echo server until its standard input ends.
 ///
@@ -43,18 +67,34 @@ pub fn serve() -> anyhow::Result<()> {
             // Otherwise, Nagle's algorithm delays echoes.
             let _ = socket.set_nodelay(true);
         });
+        let route = |writes| {
+            any(async move |upgrade: WebSocketUpgrade| {
+                upgrade.read_buffer_size(READ_BUFFER).on_upgrade(move |socket| echo(socket, writes))
+            })
+        };
         let routes = Router::new()
-            .route("/", any(|upgrade: WebSocketUpgrade| async move { upgrade.on_upgrade(echo) }));
+            .route(Writes::Single.path(), route(Writes::Single))
+            .route(Writes::Batched.path(), route(Writes::Batched));
         Ok(axum::serve(listener, routes).await?)
     })
 }
 
-async fn echo(mut socket: WebSocket) {
-    while let Some(Ok(message)) = socket.recv().await {
-        if socket.send(message).await.is_err() {
-            return;
+async fn echo(mut socket: WebSocket, writes: Writes) {
+    // An error only means that the client has left.
+    let _ = repeat(&mut socket, writes).await;
+}
+
+async fn repeat(socket: &mut WebSocket, writes: Writes) -> Result<(), axum::Error> {
+    while let Some(message) = socket.recv().await {
+        socket.feed(message?).await?;
+        while writes == Writes::Batched
+            && let Some(Some(message)) = socket.recv().now_or_never()
+        {
+            socket.feed(message?).await?;
         }
+        socket.flush().await?;
     }
+    Ok(())
 }
 
 /// The result.
@@ -134,7 +174,7 @@ impl Ledger for Echoes {
 ///
 /// # Errors
 /// If a session fails.
-pub(super) async fn open(load: &Load, server: &Server) -> anyhow::Result<(Sessions, Echoes)> {
+pub(super) async fn open(load: &Load, server: &Server, writes: Writes) -> anyhow::Result<(Sessions, Echoes)> {
     let mut sessions = Sessions::new()?;
     let shared = sessions.shared.clone();
     let (open, address) = (Rc::new(Cell::new(0)), server.address);
@@ -151,7 +191,7 @@ pub(super) async fn open(load: &Load, server: &Server) -> anyhow::Result<(Sessio
         let shared = shared.clone();
         sessions.start(async move {
             let stream = websocket::connect(address, number).await?;
-            let stream = websocket::upgrade(stream, "echo", "/").await?;
+            let stream = websocket::upgrade(stream, "echo", writes.path()).await?;
             let mut session = WebSocketSession::new(stream, &shared, caller);
             shared.live.set(shared.live.get() + 1);
             session.run().await
@@ -166,7 +206,7 @@ pub(super) async fn open(load: &Load, server: &Server) -> anyhow::Result<(Sessio
 /// # Errors
 /// If a session fails.
 pub(super) async fn run(load: &Load, server: &Server) -> anyhow::Result<Outcome> {
-    let (mut sessions, echoes) = open(load, server).await?;
+    let (mut sessions, echoes) = open(load, server, Writes::Single).await?;
     let shared = sessions.shared.clone();
     shared.enter(Phase::Warming);
     sessions.watch(load.warmup).await?;

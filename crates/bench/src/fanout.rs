@@ -54,9 +54,20 @@ impl Kind {
     }
 }
 
+/// When senders pause, apart from their windows.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Pacing {
+    /// While the average member lacks [`MAX_BEHIND`] messages.
+    Backlog,
+    /// Until every member has all messages. A server cannot write more than a window to a member at once then, however early it
+    /// acknowledges messages.
+    Bursts,
+}
+
 /// The measured room or group.
 pub(super) struct Group {
     kind: Kind,
+    pacing: Pacing,
     members: usize,
     target: RefCell<String>,
     /// Members who have entered.
@@ -76,8 +87,12 @@ impl Group {
         self.open.get() == 0 && self.missing() == 0
     }
 
+    /// Whether senders pause.
     fn is_behind(&self) -> bool {
-        self.missing() > MAX_BEHIND * self.members as u64
+        match self.pacing {
+            Pacing::Backlog => self.missing() > MAX_BEHIND * self.members as u64,
+            Pacing::Bursts => !self.is_settled(),
+        }
     }
 
     fn missing(&self) -> u64 {
@@ -209,6 +224,9 @@ impl Protocol for Member {
                 outcome = self.handle(&frame, now);
             }
         })?;
+        if self.group.pacing == Pacing::Bursts && self.group.is_settled() {
+            self.shared.wake();
+        }
         outcome
     }
 
@@ -268,7 +286,7 @@ impl Protocol for Member {
     }
 
     fn waits(&self) -> bool {
-        self.window > 0 && !self.shared.phase().is_load()
+        self.window > 0 && (self.group.pacing == Pacing::Bursts || !self.shared.phase().is_load())
     }
 }
 
@@ -297,12 +315,14 @@ pub(super) struct Outcome {
 pub(super) async fn open(
     kind: Kind,
     members: usize,
+    pacing: Pacing,
     load: &Load,
     target: &Target,
 ) -> anyhow::Result<(Sessions, Rc<Group>)> {
     let name = if kind == Kind::Room { "bench".to_owned() } else { String::new() };
     let group = Rc::new(Group {
         kind,
+        pacing,
         members,
         target: RefCell::new(name),
         entered: Cell::new(0),
@@ -360,7 +380,7 @@ pub(super) async fn run(
     server: &Server,
     echo: &Server,
 ) -> anyhow::Result<Outcome> {
-    let (mut sessions, group) = open(kind, members, load, target).await?;
+    let (mut sessions, group) = open(kind, members, Pacing::Backlog, load, target).await?;
     let shared = sessions.shared.clone();
     let servers = std::slice::from_ref(server);
     let mut measured = Vec::new();

@@ -8,6 +8,7 @@
 //! Exit codes: 0 no message was lost, duplicated or out of order; 1 otherwise.
 
 mod arguments;
+mod background;
 mod brokers;
 mod client;
 mod cluster;
@@ -36,6 +37,7 @@ mod rounds;
 mod scan;
 mod server;
 mod stats;
+mod text;
 mod turn;
 mod websocket;
 

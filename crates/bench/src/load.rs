@@ -1,6 +1,7 @@
 //! Generates the load: opens sessions, sends messages, and checks that all of them arrive.
 
 use super::{
+    background,
     client::{Client, Protocol as _, Role},
     device::Device,
     order::Verdict,
@@ -36,10 +37,6 @@ pub(super) const MAX_OPENING: usize = 64;
 const OPEN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Time for the last messages to arrive.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
-/// Servers are idle if they use less than [`IDLE_CORES`] for this time.
-const IDLE_TIME: Duration = Duration::from_millis(500);
-/// CPU use in cores. Background work of the store uses a whole core.
-const IDLE_CORES: f64 = 0.05;
 /// Time for servers to become idle after the load.
 const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
@@ -432,24 +429,17 @@ pub(super) async fn measure(
     })
 }
 
-/// Waits until the servers have finished their background work, such as compaction.
+/// Waits until the servers have finished their [`background`] work.
 ///
 /// # Errors
 /// If a session or a server ends.
 pub(super) async fn wait_until_idle(sessions: &mut Sessions, servers: &[Server]) -> anyhow::Result<()> {
-    let deadline = Instant::now() + IDLE_TIMEOUT;
-    while let Some(before) = cpu(servers)? {
-        sessions.watch(IDLE_TIME).await?;
-        if cpu(servers)?.is_none_or(|after| after - before <= IDLE_TIME.as_secs_f64() * IDLE_CORES) {
-            break;
-        }
-        if Instant::now() >= deadline {
-            eprintln!(
-                "hongyan: the servers are still busy {} s after the load, which can distort the next results",
-                IDLE_TIMEOUT.as_secs()
-            );
-            break;
-        }
+    let pids: Vec<_> = servers.iter().map(Server::pid).collect();
+    if !background::finish(sessions, &pids, servers, IDLE_TIMEOUT).await? {
+        eprintln!(
+            "hongyan: the servers are still busy {} s after the load, which can distort the next results",
+            IDLE_TIMEOUT.as_secs()
+        );
     }
     Ok(())
 }

@@ -3,7 +3,7 @@
 //! It reads only the fields that the load needs, and skips others without validation. A complete JSON parser would use more CPU
 //! time than the measured server.
 
-/// Identifies a message. Its text is `hb:PAIR:SEQ:SENT:` and padding.
+/// Identifies a message. Its text is `hb:PAIR:SEQ:SENT:` and words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) struct Mark {
     /// Number of the pair.
@@ -24,7 +24,8 @@ impl Mark {
             out.extend_from_slice(digits.format(number).as_bytes());
             out.push(b':');
         }
-        out.resize(out.len().max(start + size), b'.');
+        let rest = (start + size).saturating_sub(out.len());
+        super::text::append(out, self.pair << 32 ^ self.seq, rest);
     }
 
     /// Parses the mark of a text.

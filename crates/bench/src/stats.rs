@@ -38,7 +38,7 @@ impl Phase {
 pub(super) struct Shared {
     began: Instant,
     phase: Cell<Phase>,
-    /// Clients that wait for the next phase.
+    /// Clients that wait for the next phase or the end of a burst.
     waiting: RefCell<Vec<Waker>>,
     /// Sessions that are live.
     pub(super) live: Cell<usize>,
@@ -112,10 +112,15 @@ impl Shared {
     /// Enters a phase and wakes the clients that wait for it.
     pub(super) fn enter(&self, phase: Phase) {
         self.phase.set(phase);
+        self.wake();
+    }
+
+    /// Wakes the clients that wait.
+    pub(super) fn wake(&self) {
         self.waiting.take().into_iter().for_each(Waker::wake);
     }
 
-    /// Wakes this task when the phase changes.
+    /// Wakes this task when the phase changes, or at [`Self::wake`].
     pub(super) fn wait(&self, waker: &Waker) {
         let mut waiting = self.waiting.borrow_mut();
         if !waiting.iter().any(|known| known.will_wake(waker)) {

@@ -1,12 +1,16 @@
 //! `hongyan bench --turn`: one load against one server, as JSON. `scripts/compare.sh` runs it for each server in turns.
 //!
-//! All servers are measured by the same function. The CPU time of a message includes the work after the load, such as compaction,
-//! but not the warm-up.
+//! All servers are measured by the same function. The CPU time of a message includes the [`background`] work after the load.
+//! That work also covers the messages of the warm-up, so the warm-up has to be short.
 
 use super::{
-    Arguments, brokers,
+    Arguments,
+    background::{self, cpu},
+    brokers,
     cluster::{self, Cluster},
-    echo, fanout, idle,
+    echo::{self, Writes},
+    fanout::{self, Pacing},
+    idle,
     load::{self, Endpoint, Ledger, Load, Placement, Sessions, Target},
     pace::Pace,
     probe,
@@ -22,12 +26,10 @@ use std::{
     time::{Duration, Instant},
 };
 
-/// Time for the last messages to arrive, and for the servers to become idle.
+/// Time for the last messages to arrive.
 const SETTLE_TIMEOUT: Duration = Duration::from_secs(30);
-/// Servers are idle if they use less than [`IDLE_CPU`] in this time.
-const IDLE_TIME: Duration = Duration::from_millis(100);
-/// In seconds. The kernel reports CPU time in steps of 0.01 s.
-const IDLE_CPU: f64 = 0.015;
+/// Time to reach [`Turn::deliveries`], and time for the work after the load.
+const WORK_TIMEOUT: Duration = Duration::from_mins(10);
 
 /// The value of `--turn`. The other options describe the load.
 #[derive(Clone, Debug, Deserialize)]
@@ -38,6 +40,9 @@ pub(super) struct Turn {
     warmup_ms: u64,
     /// Replaces `--seconds`.
     measure_ms: u64,
+    /// The measurement continues until it has this many deliveries.
+    #[serde(default)]
+    deliveries: u64,
 }
 
 /// The measured server.
@@ -46,6 +51,7 @@ pub(super) struct Turn {
 enum Subject {
     Hongyan,
     Echo,
+    BatchedEcho,
     Broker(brokers::Broker),
 }
 
@@ -66,15 +72,10 @@ pub(super) async fn run(
     options: ServerOptions<'_>,
     run: String,
 ) -> anyhow::Result<Value> {
-    let (warmup, measure) = (Duration::from_millis(turn.warmup_ms), Duration::from_millis(turn.measure_ms));
-    let load = &Load { warmup, measure, ..*load };
     match &turn.server {
-        Subject::Hongyan => hongyan(arguments, load, directory, options, run).await,
-        Subject::Echo => {
-            let server = server::start_echo(options.pin).await?;
-            let (mut sessions, echoes) = echo::open(load, &server).await?;
-            measure_load(&mut sessions, &echoes, load, &[server.pid()], &[]).await
-        }
+        Subject::Hongyan => hongyan(turn, arguments, load, directory, options, run).await,
+        Subject::Echo => echo(turn, load, Writes::Single, options.pin).await,
+        Subject::BatchedEcho => echo(turn, load, Writes::Batched, options.pin).await,
         Subject::Broker(broker) => {
             if let Some(count) = arguments.idle {
                 let (opener, pid) =
@@ -82,14 +83,21 @@ pub(super) async fn run(
                 let start = |sessions: &mut Sessions, number: usize| opener.start_idle(sessions, number);
                 return Ok(idle_json(&idle::measure(count as usize, *pid, start).await?));
             }
-            let receivers = arguments.fanout().map_or(1, |(_, members)| members - 1);
-            let (mut sessions, topics) = brokers::open(broker, load, receivers).await?;
-            measure_load(&mut sessions, &topics, load, &broker.pids, &[]).await
+            let members = arguments.fanout().map(|(_, members)| members);
+            let (mut sessions, topics) = brokers::open(broker, load, members).await?;
+            measure_load(turn, &mut sessions, &topics, &broker.pids, &[]).await
         }
     }
 }
 
+async fn echo(turn: &Turn, load: &Load, writes: Writes, pin: bool) -> anyhow::Result<Value> {
+    let server = server::start_echo(pin).await?;
+    let (mut sessions, echoes) = echo::open(load, &server, writes).await?;
+    measure_load(turn, &mut sessions, &echoes, &[server.pid()], &[]).await
+}
+
 async fn hongyan(
+    turn: &Turn,
     arguments: &Arguments,
     load: &Load,
     directory: &Path,
@@ -112,15 +120,15 @@ async fn hongyan(
         return Ok(idle_json(&idle::run(count as usize, &target, &nodes[0]).await?));
     }
     if let Some((kind, members)) = arguments.fanout() {
-        let (mut sessions, group) = fanout::open(kind, members, load, &target).await?;
-        return measure_load(&mut sessions, &*group, load, &pids, &nodes).await;
+        let (mut sessions, group) = fanout::open(kind, members, Pacing::Bursts, load, &target).await?;
+        return measure_load(turn, &mut sessions, &*group, &pids, &nodes).await;
     }
     let (mut sessions, pairs) = load::open(load, arguments.transport, &target, Placement::Spread).await?;
     pairs.iter().for_each(|pair| pair.borrow_mut().pace = Pace::with_pauses(load.every));
-    let mut result = measure_load(&mut sessions, &pairs, load, &pids, &nodes).await?;
+    let mut result = measure_load(turn, &mut sessions, &pairs, &pids, &nodes).await?;
     if !load.every.is_zero() {
         // With the same pauses as the messages, because an idle disk can be slower than a busy one.
-        let count = load.measure.div_duration_f64(load.every).ceil() as usize;
+        let count = Duration::from_millis(turn.measure_ms).div_duration_f64(load.every).ceil() as usize;
         result["fsync_us"] = json!(probe::disk_with_pauses(directory, count, load.every)?.median);
     }
     Ok(result)
@@ -130,39 +138,33 @@ fn idle_json(outcome: &idle::Outcome) -> Value {
     json!({ "sessions": outcome.sessions, "kib_per_session": outcome.each() })
 }
 
-/// CPU seconds that the processes have used.
-fn cpu(pids: &[u32]) -> anyhow::Result<f64> {
-    pids.iter().copied().map(probe::cpu_seconds).sum()
-}
-
 /// Runs the load, and waits for the last messages and until the servers are idle.
 ///
 /// * `pids`: the processes of the servers.
 /// * `nodes`: those of them that have Hongyan's metrics.
 async fn measure_load(
+    turn: &Turn,
     sessions: &mut Sessions,
     ledger: &dyn Ledger,
-    load: &Load,
     pids: &[u32],
     nodes: &[Server],
 ) -> anyhow::Result<Value> {
     let (shared, own) = (sessions.shared.clone(), [std::process::id()]);
     let metrics_before = load::metrics(nodes).await?.unwrap_or_default();
     shared.enter(Phase::Warming);
-    sessions.watch(load.warmup).await?;
+    sessions.watch(Duration::from_millis(turn.warmup_ms)).await?;
 
     let threads_before = probe::threads(pids)?;
     let (start, cpu_before, own_before) = (Instant::now(), cpu(pids)?, cpu(&own)?);
     shared.enter(Phase::Measuring);
-    sessions.watch(load.measure).await?;
-    shared.enter(Phase::Settling);
+    sessions.watch(Duration::from_millis(turn.measure_ms)).await?;
+    let is_complete = sessions.until(WORK_TIMEOUT, || shared.delivered.get() >= turn.deliveries).await?;
+    ensure!(is_complete, "{} deliveries take more than {} s", turn.deliveries, WORK_TIMEOUT.as_secs());
     let (seconds, cpu_at_end, own_at_end) = (start.elapsed().as_secs_f64(), cpu(pids)?, cpu(&own)?);
     let (delivered, late) = (shared.delivered.get(), ledger.outstanding());
 
-    sessions.until(SETTLE_TIMEOUT, || ledger.verify().is_ok()).await?;
-    let cpu_when_idle = wait_until_idle(sessions, pids).await?;
-    // After the wait, so that a late duplicate counts.
-    ledger.verify()?;
+    settle(sessions, ledger, pids, nodes).await?;
+    let cpu_when_idle = cpu(pids)?;
     ensure!(delivered + late > 0, "no message was delivered");
 
     let per_message = |seconds: f64| seconds * 1e6 / (delivered + late) as f64;
@@ -180,6 +182,8 @@ async fn measure_load(
         "delivered": delivered + late,
         "per_second": delivered as f64 / seconds,
         "cpu_us": per_message(cpu_when_idle - cpu_before),
+        "deferred_cpu_us": per_message(cpu_when_idle - cpu_at_end),
+        "unindexed": background::unindexed(nodes).await?,
         "threads_us": threads,
         "server_cores": (cpu_at_end - cpu_before) / seconds,
         "generator_cores": (own_at_end - own_before) / seconds,
@@ -190,20 +194,17 @@ async fn measure_load(
     }))
 }
 
-/// Waits until the servers have finished their background work. Returns the CPU seconds that they have used.
-async fn wait_until_idle(sessions: &mut Sessions, pids: &[u32]) -> anyhow::Result<f64> {
-    let deadline = Instant::now() + SETTLE_TIMEOUT;
-    loop {
-        let before = cpu(pids)?;
-        sessions.watch(IDLE_TIME).await?;
-        let after = cpu(pids)?;
-        if after - before < IDLE_CPU {
-            return Ok(after);
-        }
-        ensure!(
-            Instant::now() < deadline,
-            "the servers are busy {} s after the load",
-            SETTLE_TIMEOUT.as_secs()
-        );
-    }
+/// Ends the load, waits for the last messages and the background work, and checks the deliveries.
+async fn settle(
+    sessions: &mut Sessions,
+    ledger: &dyn Ledger,
+    pids: &[u32],
+    nodes: &[Server],
+) -> anyhow::Result<()> {
+    sessions.shared.enter(Phase::Settling);
+    sessions.until(SETTLE_TIMEOUT, || ledger.verify().is_ok()).await?;
+    let is_idle = background::finish(sessions, pids, nodes, WORK_TIMEOUT).await?;
+    ensure!(is_idle, "the servers are busy {} s after the load", WORK_TIMEOUT.as_secs());
+    // After the wait, so that a late duplicate counts.
+    ledger.verify()
 }

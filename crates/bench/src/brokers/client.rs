@@ -22,6 +22,8 @@ const PROBE_EVERY: u64 = 50_000_000;
 pub(super) struct Topic {
     number: u64,
     receivers: u64,
+    /// See [`Self::in_bursts`].
+    burst: Option<u64>,
     /// Whether a probe has arrived.
     reached: Cell<bool>,
     sent: Cell<u64>,
@@ -33,6 +35,17 @@ pub(super) struct Topic {
 impl Topic {
     pub(super) fn new(number: usize, receivers: usize) -> Self {
         Self { number: number as u64, receivers: receivers as u64, ..Self::default() }
+    }
+
+    /// With a `size`, the sender pauses after this many messages until they are acknowledged and all receivers have them.
+    pub(super) fn in_bursts(self, size: Option<usize>) -> Self {
+        Self { burst: size.map(|size| size as u64), ..self }
+    }
+
+    /// Whether the sender waits for the end of a burst.
+    fn is_paused(&self) -> bool {
+        let is_sent = self.burst.is_some_and(|size| self.sent.get().is_multiple_of(size));
+        is_sent && self.outstanding() + self.unanswered() > 0
     }
 
     /// Whether messages reach the receivers.
@@ -147,7 +160,7 @@ impl Client {
             Role::Sender { window, pace, .. } if self.live && self.open.len() < *window => {
                 if !self.topic.is_reached() {
                     self.next_probe
-                } else if self.shared.phase().is_load() {
+                } else if self.shared.phase().is_load() && !self.topic.is_paused() {
                     pace.next().unwrap_or_default()
                 } else {
                     NEVER
@@ -186,6 +199,9 @@ impl Protocol for Client {
             held.drain(..used);
         }
         self.rest = held;
+        if self.topic.burst.is_some() && !self.topic.is_paused() {
+            self.shared.wake();
+        }
         Ok(())
     }
 
@@ -207,7 +223,8 @@ impl Protocol for Client {
     }
 
     fn waits(&self) -> bool {
-        matches!(self.role, Role::Sender { .. }) && !self.shared.phase().is_load()
+        matches!(self.role, Role::Sender { .. })
+            && (self.topic.burst.is_some() || !self.shared.phase().is_load())
     }
 }
 
@@ -252,6 +269,23 @@ mod tests {
         sender.receive(b"+OK\r\n+OK\r\n", 4).unwrap();
         assert_eq!((topic.outstanding(), topic.unanswered(), shared.delivered.get()), (0, 0, 2));
         assert!(sender.receive(b"+OK\r\n", 5).is_err());
+    }
+
+    #[test]
+    fn the_next_burst_waits_for_all_receivers() {
+        let shared = Rc::new(Shared::new().unwrap());
+        let topic = Rc::new(Topic::new(3, 2).in_bursts(Some(2)));
+        topic.reached.set(true);
+        let mut sender = live(&shared, &topic, Role::Sender { window: 2, size: 20, pace: Pace::default() });
+        shared.enter(Phase::Measuring);
+        assert_eq!(sent(&mut sender, 1).matches("PUB").count(), 2);
+        sender.receive(b"+OK\r\n+OK\r\n", 2).unwrap();
+        for _ in 0..2 {
+            assert_eq!(sent(&mut sender, 3), "");
+            let mut receiver = live(&shared, &topic, Role::Receiver);
+            receiver.receive(&[message(3, 0), message(3, 1)].concat(), 3).unwrap();
+        }
+        assert_eq!(sent(&mut sender, 4).matches("PUB").count(), 2);
     }
 
     #[test]

@@ -162,17 +162,22 @@ impl Ledger for Topics {
     }
 }
 
-/// Opens `load.pairs` senders with `receivers` receivers each, and waits until messages reach them.
+/// Opens `load.pairs` senders and their receivers, and waits until messages reach them.
+///
+/// * `members`: the size of a group, whose sender sends in bursts like Hongyan's. `None`: each sender has one receiver.
 ///
 /// # Errors
 /// If a session fails.
 pub(super) async fn open(
     broker: &Broker,
     load: &Load,
-    receivers: usize,
+    members: Option<usize>,
 ) -> anyhow::Result<(Sessions, Topics)> {
     let (mut sessions, opener) = (Sessions::new()?, Opener::new(broker));
-    let topics: Vec<_> = (0..load.pairs).map(|number| Rc::new(Topic::new(number, receivers))).collect();
+    let receivers = members.map_or(1, |members| members - 1);
+    let burst = members.map(|_| load.window);
+    let topic = |number| Rc::new(Topic::new(number, receivers).in_bursts(burst));
+    let topics: Vec<_> = (0..load.pairs).map(topic).collect();
     for (number, topic) in topics.iter().enumerate() {
         (0..receivers).for_each(|_| opener.start(&mut sessions, number, topic, Role::Receiver));
     }

@@ -1,0 +1,69 @@
+//! Waits for the work that servers do after a load: flushes, merges and the search index.
+//!
+//! A low CPU use does not show that a node is done. It pauses its search index during a load, and continues a second later.
+
+use super::{
+    load::{self, Sessions},
+    probe,
+    server::Server,
+};
+use std::time::{Duration, Instant};
+
+/// Time between two checks.
+const INTERVAL: Duration = Duration::from_millis(250);
+/// Servers are busy if they use more CPU seconds in an [`INTERVAL`]. The kernel reports them in steps of 0.01 s.
+const BUSY: f64 = 0.025;
+/// Nodes have to be idle for this time. It is longer than the pause of the search index.
+const NODE_PAUSE: Duration = Duration::from_millis(1_500);
+/// A node does not index the end of its log while it has fewer items.
+const UNINDEXED: f64 = 1_024.0;
+
+/// CPU seconds that the processes have used.
+///
+/// # Errors
+/// If one has ended.
+pub(super) fn cpu(pids: &[u32]) -> anyhow::Result<f64> {
+    pids.iter().copied().map(probe::cpu_seconds).sum()
+}
+
+/// Waits until the servers are idle and their search indexes are complete. Returns `false` if that takes longer than `limit`.
+///
+/// * `pids`: the processes of the servers.
+/// * `nodes`: those of them that have Hongyan's metrics.
+///
+/// # Errors
+/// If a session or a server ends.
+pub(super) async fn finish(
+    sessions: &mut Sessions,
+    pids: &[u32],
+    nodes: &[Server],
+    limit: Duration,
+) -> anyhow::Result<bool> {
+    let pause = if nodes.is_empty() { INTERVAL } else { NODE_PAUSE };
+    let start = Instant::now();
+    let mut idle_since = start;
+    while start.elapsed() < limit {
+        let before = cpu(pids)?;
+        sessions.watch(INTERVAL).await?;
+        if cpu(pids)? - before > BUSY {
+            idle_since = Instant::now();
+        }
+        if idle_since.elapsed() >= pause && unindexed(nodes).await? <= UNINDEXED {
+            return Ok(true);
+        }
+    }
+    Ok(false)
+}
+
+/// The largest number of items that the search index of a node lacks.
+///
+/// # Errors
+/// If a node has ended.
+pub(super) async fn unindexed(nodes: &[Server]) -> anyhow::Result<f64> {
+    let mut largest = 0.0_f64;
+    for node in nodes {
+        let metrics = load::metrics(std::slice::from_ref(node)).await?.unwrap_or_default();
+        largest = largest.max(metrics.get("hongyan_search_unindexed_items"));
+    }
+    Ok(largest)
+}
