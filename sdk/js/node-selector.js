@@ -93,7 +93,7 @@ export class NodeSelector {
     const listed = parseNodes(welcome.nodes, { base: node.url, responder, secure: this.secure });
     if (listed.length > 0) {
       const home = this.#nodes.filter(({ url }) => url === this.home.url && listed.every((one) => one.url !== url));
-      this.#nodes = rankNodes([...listed.map((one) => ({ ...one, rtt: this.#find(one.url).rtt })), ...home]);
+      this.#nodes = this.#rank([...listed.map((one) => ({ ...one, rtt: this.#find(one.url).rtt })), ...home]);
       this.#listedAt = now;
     }
     if (this.#preferred !== '' && node.url !== this.#preferred) this.#measureAfterFailure(now);
@@ -140,7 +140,7 @@ export class NodeSelector {
     this.#unlisted = unlisted;
     if (!nodes && !unlisted) return null; // `startMeasurement` has scheduled the next attempt
     this.#measuredAt = now;
-    this.#nodes = rankNodes(nodes ?? []);
+    this.#nodes = this.#rank(nodes ?? []);
     this.measureAt = now + this.#around(this.#times.measureInterval);
     current.rtt = this.#find(current.url).rtt;
     this.#updateRegion();
@@ -150,7 +150,7 @@ export class NodeSelector {
   /** The current node is shutting down. @param {number} now @param {string | null} url the node to use instead, if the server has named one */
   moved(now, url) {
     const { current } = this;
-    if (current) this.#nodes = rankNodes(this.#nodes.map((one) => (one.url === current.url ? { ...one, draining: true } : one)));
+    if (current) this.#nodes = this.#rank(this.#nodes.map((one) => (one.url === current.url ? { ...one, draining: true } : one)));
     this.#preferred = url ?? '';
     if (this.#preferred === '') this.#preferred = this.candidates()[0].url;
     this.measureAt = Math.min(this.measureAt, now + this.#around(this.#times.measureAfterFailure)); // the node may have restarted by then
@@ -158,7 +158,7 @@ export class NodeSelector {
 
   /** The session could not move to this node. @param {number} now @param {string} url */
   unreachable(now, url) {
-    this.#nodes = rankNodes(this.#nodes.map((one) => (one.url === url ? { ...one, rtt: null } : one)));
+    this.#nodes = this.#rank(this.#nodes.map((one) => (one.url === url ? { ...one, rtt: null } : one)));
     if (this.#preferred === url) this.#preferred = this.current && !this.#find(this.current.url).draining ? this.current.url : '';
     this.#measureAfterFailure(now);
   }
@@ -185,6 +185,11 @@ export class NodeSelector {
     this.measureAt = now + this.#around(Math.min(measureAfterFailure * 2 ** this.#failures, measureInterval));
     this.#failures += 1;
     this.#measuredAt = 0;
+  }
+
+  /** @param {NodeInfo[]} nodes */
+  #rank(nodes) {
+    return rankNodes(nodes, this.#random);
   }
 
   /** @param {string} url @returns {NodeInfo} with unknown values if the address is not in the list */

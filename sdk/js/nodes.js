@@ -8,6 +8,9 @@
  * and the node with less load is preferred. A session moves only if the difference is larger, so
  * jitter does not cause moves.
  *
+ * All clients know about the same loads. Among nodes with a similar load, each therefore selects at random. Otherwise, one node would get all
+ * clients of a node that fails.
+ *
  * Pure: no clock, no I/O.
  */
 
@@ -23,6 +26,9 @@ const MAX_NAME_LENGTH = 64;
 /** A node counts as nearer if its round trip is shorter by at least this time in ms and by at least this share. */
 const MIN_GAIN_MS = 20;
 const MIN_GAIN_SHARE = 0.25;
+
+/** A random share of this is added to each load before loads are compared. */
+const LOAD_JITTER = 0.2;
 
 /** The longest round trip that is accepted from storage, ms. */
 const MAX_STORED_RTT = 60_000;
@@ -84,16 +90,17 @@ export function parseNodes(list, { base, responder, secure }) {
 
 /**
  * @param {NodeInfo[]} nodes
+ * @param {() => number} [random] 0 to 1
  * @returns {NodeInfo[]} best first; then the nodes without a measurement, then the draining ones
  */
-export function rankNodes(nodes) {
+export function rankNodes(nodes, random = () => 0) {
   const measured = nodes.filter((one) => one.rtt !== null && !one.draining).sort((a, b) => rttOf(a) - rttOf(b));
   const ranked = [];
   while (measured.length > 0) {
     const nearest = measured[0]; // it and all nodes that are equally near are sorted by load
     let equal = 1;
     while (equal < measured.length && !isClearlyNearer(nearest, measured[equal])) equal += 1;
-    ranked.push(...measured.splice(0, equal).sort((a, b) => a.load - b.load));
+    ranked.push(...sortByLoad(measured.splice(0, equal), random));
   }
   return [...ranked, ...nodes.filter((one) => one.rtt === null && !one.draining), ...nodes.filter((one) => one.draining)];
 }
@@ -130,6 +137,13 @@ export function parseStoredNodes(value, { home, secure, now, maxAge }) {
 /** @param {any} value name of a node or region @returns {string} empty: invalid */
 export function parseName(value) {
   return typeof value === 'string' && value.length <= MAX_NAME_LENGTH ? value : '';
+}
+
+/** @param {NodeInfo[]} nodes @param {() => number} random */
+function sortByLoad(nodes, random) {
+  if (nodes.length === 1) return nodes;
+  const loads = nodes.map((one) => ({ one, load: one.load + LOAD_JITTER * random() }));
+  return loads.sort((a, b) => a.load - b.load).map(({ one }) => one);
 }
 
 /** @param {NodeInfo} node */

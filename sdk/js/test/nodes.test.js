@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { MAX_NODES, isClearlyNearer, parseNodeUrl, parseNodes, parseStoredNodes, rankNodes } from '../nodes.js';
 import { INVALID_VALUES } from './support/invalid-values.js';
+import { NodeSelector } from '../node-selector.js';
+import { TIMING } from '../timing.js';
 import { forSeeds } from './support/random.js';
 
 const node = (url, rtt = null, more = {}) => ({ name: '', region: '', url, load: 0, draining: false, rtt, ...more });
@@ -60,6 +62,21 @@ describe('rankNodes', () => {
     ];
     assert.deepEqual(urls(rankNodes(nodes)), ['calm', 'busy', 'mid', 'far', 'unknown', 'gone']);
   });
+
+  test('the clients of a failed node spread over the nodes that are equally near and have a similar load', () => forSeeds(3, (random) => {
+    const loads = { failed: 0.4, one: 0.4, two: 0.401, busy: 0.65, far: 0 };
+    const nodes = Object.entries(loads).map(([name, load]) => node(`http://${name}`, name === 'far' ? 100 : 5, { name, load }));
+    const clients = { one: 0, two: 0, busy: 0, far: 0 };
+    for (let client = 0; client < 1000; client += 1) {
+      const selector = new NodeSelector({ url: 'http://failed', node: 'nearest', secure: false, random, times: TIMING });
+      selector.reset(1, { url: 'http://failed', at: 1, measured: 1, nodes });
+      selector.welcomed(2, nodes[0], { node: 'failed', nodes });
+      clients[selector.candidates()[1].name] += 1;
+    }
+    assert.ok(clients.one > 400, JSON.stringify(clients));
+    assert.ok(clients.two > 400, JSON.stringify(clients));
+    assert.equal(clients.busy + clients.far, 0);
+  }));
 
   test('a node is clearly nearer if its round trip is shorter by 20 ms and by a quarter', () => {
     assert.equal(isClearlyNearer(node('a', 30), node('b', 50)), true);
