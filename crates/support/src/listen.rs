@@ -4,7 +4,11 @@ use std::{
     io::{self, ErrorKind},
     net::{IpAddr, SocketAddr, UdpSocket},
 };
-use tokio::net::TcpListener;
+use tokio::net::{TcpListener, TcpSocket};
+
+/// Connections that can wait until they are accepted. The system lowers it to its own limit, on Linux to `net.core.somaxconn`. It ignores
+/// further clients, who try again after 1, 3 and 7 s.
+const BACKLOG: u32 = 65_535;
 
 /// An address cannot be bound.
 #[derive(Debug, thiserror::Error)]
@@ -30,7 +34,16 @@ impl BindError {
 /// # Errors
 /// If the address cannot be used.
 pub async fn bind(key: &'static str, address: SocketAddr) -> Result<TcpListener, BindError> {
-    TcpListener::bind(address).await.map_err(|error| BindError { key, address, error })
+    listen(address).map_err(|error| BindError { key, address, error })
+}
+
+/// Like [`TcpListener::bind`], whose backlog is only 128.
+fn listen(address: SocketAddr) -> io::Result<TcpListener> {
+    let socket = if address.is_ipv4() { TcpSocket::new_v4() } else { TcpSocket::new_v6() }?;
+    #[cfg(unix)]
+    socket.set_reuseaddr(true)?;
+    socket.bind(address)?;
+    socket.listen(BACKLOG)
 }
 
 /// Binds a UDP socket to `address`, the value of the configuration key `key`.
@@ -89,6 +102,19 @@ mod tests {
         let first = bind_udp("mesh.listen", "127.0.0.1:0".parse().unwrap()).unwrap();
         let text = bind_udp("mesh.listen", first.local_addr().unwrap()).unwrap_err().to_string();
         assert!(text.contains("--set mesh.listen=127.0.0.1:"), "{text}");
+    }
+
+    #[cfg(target_os = "linux")]
+    #[tokio::test]
+    async fn many_clients_can_wait_until_they_are_accepted() {
+        let listener = bind("listen", "127.0.0.1:0".parse().unwrap()).await.unwrap();
+        let address = listener.local_addr().unwrap();
+        let allowed = std::fs::read_to_string("/proc/sys/net/core/somaxconn").unwrap();
+        for waiting in 0..allowed.trim().parse::<usize>().unwrap().min(1_000) {
+            // A connection stays in the queue after its client has closed it.
+            let client = std::net::TcpStream::connect_timeout(&address, std::time::Duration::from_secs(10));
+            assert!(client.is_ok(), "{waiting} connections wait: {client:?}");
+        }
     }
 
     #[test]
