@@ -2,6 +2,7 @@
 //!
 //! A read occupies a thread, and a core if the data is in memory. Each payer has a [`ReadQuota`]: only some of its reads run at a time, and they
 //! wait if the payer has used too much time. All payers together get a fixed number of threads, in the order of their requests.
+//! Devices that connect or catch up first wait in a queue of their own, because thousands of them arrive together when a node fails.
 
 use futures_util::future::BoxFuture;
 use hongyan_core::{
@@ -87,12 +88,15 @@ pub(super) struct Reads {
     /// Reads see only items up to this position.
     position: Arc<RwLock<Position>>,
     running: Arc<Semaphore>,
+    /// Reads of [`Self::run_catch_up`] that run or wait for `running`.
+    catching_up: Arc<Semaphore>,
 }
 
 impl Reads {
     pub fn new(store: Arc<dyn Store>, position: Arc<RwLock<Position>>) -> Self {
         let cores = std::thread::available_parallelism().map_or(1, usize::from);
-        Self { store, position, running: Arc::new(Semaphore::new((2 * cores).max(MIN_RUNNING))) }
+        let threads = || Arc::new(Semaphore::new((2 * cores).max(MIN_RUNNING)));
+        Self { store, position, running: threads(), catching_up: threads() }
     }
 
     /// The position of the last item that reads see.
@@ -112,7 +116,22 @@ impl Reads {
         self.run_admitted(Admission::of(quota).await, read).await
     }
 
-    /// The same for a caller who has waited for its quota earlier, because it now holds a lock.
+    /// Like [`Self::run`], for a device that connects or catches up. Other reads wait for at most one of these per thread.
+    ///
+    /// # Errors
+    /// If `read` fails or panics.
+    pub async fn run_catch_up<T, F>(&self, quota: Option<&Arc<ReadQuota>>, read: F) -> Result<T, StoreError>
+    where
+        T: Send + 'static,
+        F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
+    {
+        let admission = Admission::of(quota).await;
+        // The semaphore is never closed.
+        let _place = self.catching_up.acquire().await;
+        self.run_admitted(admission, read).await
+    }
+
+    /// Like [`Self::run`], for a caller who has waited for its quota earlier, because it now holds a lock.
     ///
     /// # Errors
     /// If `read` fails or panics.
@@ -195,6 +214,32 @@ mod tests {
         let quota = ReadQuota::new(1, 250);
         quota.charge(Duration::from_secs(15));
         assert!(quota.next() <= Instant::now());
+    }
+
+    #[tokio::test]
+    async fn a_read_overtakes_the_devices_that_wait_for_their_catch_up() {
+        let store = hongyan_core::store::MemoryStore::new(hongyan_core::store::Indexer::default());
+        let reads = Reads::new(Arc::new(store), Arc::default());
+        let threads = reads.running.available_permits();
+        let (release, gate) = std::sync::mpsc::channel::<()>();
+        let gate = Arc::new(Mutex::new(gate));
+        let quotas: Vec<_> = (0..10 * threads).map(|_| Arc::new(ReadQuota::new(1, 0))).collect();
+        let catch_ups = quotas.iter().map(|quota| {
+            let gate = gate.clone();
+            reads.run_catch_up(Some(quota), move |_| Ok(gate.lock().recv().is_ok()))
+        });
+        let sender = Arc::new(ReadQuota::new(1, 0));
+        let overtake = async {
+            // Only one catch-up can finish.
+            release.send(()).unwrap();
+            let read =
+                tokio::time::timeout(Duration::from_secs(30), reads.run(Some(&sender), |_| Ok(()))).await;
+            drop(release);
+            read
+        };
+        let (catch_ups, read) = tokio::join!(biased; futures_util::future::join_all(catch_ups), overtake);
+        assert!(matches!(read, Ok(Ok(()))));
+        assert!(catch_ups.iter().all(Result::is_ok));
     }
 
     #[tokio::test]

@@ -333,7 +333,13 @@ impl Driver {
         let unavailable = self.unavailable.clone();
         tokio::spawn(async move {
             let panicked = query.failed(StoreError::Failed("a read panicked, see the log".into()));
-            let found = reads.run(quota.as_ref(), move |view| Ok(query.run(view, limits))).await;
+            let is_catch_up = matches!(query, Query::Open { .. } | Query::Page { .. });
+            let read = move |view: View<'_>| Ok(query.run(view, limits));
+            let found = if is_catch_up {
+                reads.run_catch_up(quota.as_ref(), read).await
+            } else {
+                reads.run(quota.as_ref(), read).await
+            };
             let found = found.unwrap_or(panicked);
             if let Some(error) = found.error() {
                 metrics.store_read_errors.inc();
