@@ -15,12 +15,13 @@ const CROCKFORD = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
  * Starts a node without rate limits, with the apps `a` and `b`.
  *
  * @param {boolean} [pin] whether it runs on one core
+ * @param {string} [program]
  * @returns {Promise<RealNode>}
  */
-export async function startNode(pin = false) {
+export async function startNode(pin = false, program = process.env.TEST_HONGYAN ?? 'target/release/hongyan') {
   const unlimited = ['SENDS', 'BYTES', 'FRAMES'].map((what) => [`HONGYAN_LIMITS_${what}_PER_SECOND`, '0']);
   const settings = { ...Object.fromEntries(unlimited), HONGYAN_APPS: `a:${SECRET},b:${SECRET}` };
-  const node = new RealNode(process.env.TEST_HONGYAN ?? 'target/release/hongyan', settings);
+  const node = new RealNode(program, settings);
   await node.start();
   if (pin) {
     const [core] = /(?<=: )\d+/.exec(execFileSync('taskset', ['-cp', `${node.process.pid}`], { encoding: 'utf8' })) ?? ['0'];
