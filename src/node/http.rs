@@ -4,8 +4,10 @@
 //! and requests begin again while data arrives, so a slow upload succeeds. With TLS, clients can use HTTP/2.
 
 mod http2;
+mod intake;
 
 use super::{
+    buffers::{Budget, Buffers},
     socket::{self, Counted, ReadAhead},
     tls::{self, Tls},
 };
@@ -94,6 +96,7 @@ pub(super) struct HttpServer {
     routes: Routes,
     tls: Option<Tls>,
     connections: Arc<Connections>,
+    buffers: Arc<Budget>,
     frontage: Frontage,
     /// Time for a client to receive something, if data is waiting.
     write_timeout: Duration,
@@ -111,6 +114,7 @@ impl HttpServer {
             routes,
             tls,
             connections: Connections::new(&config.limits, metrics),
+            buffers: Arc::default(),
             frontage: Frontage::new(config, config.listen),
             write_timeout: config.sessions.idle_timeout,
             header_timeout: config.sessions.hello_timeout,
@@ -166,7 +170,8 @@ impl HttpServer {
             Some(acceptor) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(socket)).await {
                 Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2) => {
                     connection.multiplex();
-                    let stream = Counted::new(stream, |stream| stream.get_ref().0, &connection);
+                    let buffers = Buffers::new(&self.buffers, address.ip());
+                    let stream = Counted::new(stream, |stream| stream.get_ref().0, &connection, buffers);
                     // Boxed, so that other connections do not reserve memory for it.
                     Box::pin(self.serve_http2(stream, address, connection)).await;
                 }
@@ -186,7 +191,8 @@ impl HttpServer {
         address: SocketAddr,
         connection: Arc<Connection>,
     ) {
-        let stream = Counted::new(stream, socket, &connection);
+        let buffers = Buffers::new(&self.buffers, address.ip());
+        let stream = Counted::new(stream, socket, &connection, buffers);
         let server = self.clone();
         let service = service_fn(move |request: hyper::Request<Incoming>| {
             let (server, connection) = (server.clone(), connection.clone());
@@ -196,7 +202,11 @@ impl HttpServer {
                     connection.completed();
                     return Ok::<_, Infallible>(too_many(limit));
                 }
-                Ok(server.respond(request.map(timed), address, client, &connection).await)
+                let response = server.respond(request.map(timed), address, client, &connection).await;
+                if response.status() == StatusCode::SWITCHING_PROTOCOLS {
+                    connection.upgrade();
+                }
+                Ok(response)
             }
         });
         let served = http1::Builder::new()

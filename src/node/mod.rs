@@ -5,6 +5,7 @@
 
 mod addresses;
 pub(crate) mod apps;
+mod buffers;
 mod collector;
 mod commands;
 mod counters;

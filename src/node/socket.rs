@@ -1,5 +1,6 @@
 //! Limits the memory that the socket of a client can use, in the system and in the node.
 
+use super::buffers::Buffers;
 use bytes::Bytes;
 use hongyan_server::connections::Connection;
 use std::{
@@ -15,15 +16,11 @@ use tokio::{
     net::TcpStream,
 };
 
-/// Sizes of the system's buffers per connection, in bytes. By default, a client that does not read or is not read can use several
-/// megabytes.
-const SEND_BUFFER: usize = 256 * 1_024;
-const RECEIVE_BUFFER: usize = 128 * 1_024;
 /// Data that is buffered in addition to what is on its way to the client. More would not increase the throughput, see
 /// <https://lwn.net/Articles/560082/>.
 const UNSENT: u32 = 16 * 1_024;
 
-/// Additional time for large transfers of sessions: what a full send buffer needs at 8 kbit/s. Behind a long queue, Linux counts
+/// Additional time for large transfers of sessions: what the full send buffer of a WebSocket needs at 8 kbit/s. Behind a long queue, Linux counts
 /// `TCP_USER_TIMEOUT` from its first needless retransmission, even while the client receives data.
 pub(super) const LARGE_TRANSFER: Duration = Duration::from_secs(512);
 
@@ -31,14 +28,14 @@ pub(super) const LARGE_TRANSFER: Duration = Duration::from_secs(512);
 ///
 /// * `stalled`: a connection is closed if the client receives none of the waiting data for this time.
 pub(super) fn set_options(stream: &TcpStream, stalled: Duration) -> io::Result<()> {
-    let socket = socket2::SockRef::from(stream);
-    socket.set_send_buffer_size(SEND_BUFFER)?;
-    socket.set_recv_buffer_size(RECEIVE_BUFFER)?;
     #[cfg(target_os = "linux")]
     {
+        let socket = socket2::SockRef::from(stream);
         socket.set_tcp_notsent_lowat(UNSENT)?;
         socket.set_tcp_user_timeout(Some(stalled))?;
     }
+    #[cfg(not(target_os = "linux"))]
+    let _ = (stream, stalled);
     Ok(())
 }
 
@@ -109,33 +106,55 @@ impl AsyncWrite for ReadAhead {
     }
 }
 
-/// A stream that counts what it receives and sends.
+/// A stream that counts what it receives and sends, and limits its [`Buffers`].
 pub(super) struct Counted<S> {
     stream: S,
     connection: Arc<Connection>,
-    /// Returns the socket of the stream. `None` after its timeout was extended.
-    socket: Option<fn(&S) -> &TcpStream>,
+    /// Returns the socket of the stream.
+    socket: fn(&S) -> &TcpStream,
+    buffers: Buffers,
+    is_timeout_extended: bool,
 }
 
 impl<S> Counted<S> {
     /// * `socket`: returns the socket of the stream.
-    pub fn new(stream: S, socket: fn(&S) -> &TcpStream, connection: &Arc<Connection>) -> Self {
-        Self { stream, connection: connection.clone(), socket: Some(socket) }
+    pub fn new(
+        stream: S,
+        socket: fn(&S) -> &TcpStream,
+        connection: &Arc<Connection>,
+        buffers: Buffers,
+    ) -> Self {
+        Self { stream, connection: connection.clone(), socket, buffers, is_timeout_extended: false }
+    }
+
+    fn transferred(&mut self, bytes: usize) {
+        let socket = (self.socket)(&self.stream);
+        // A WebSocket carries no files, and would keep its share of the budget for hours.
+        if self.connection.is_upgraded() {
+            self.buffers.fix(socket);
+        }
+        self.buffers.transferred(socket, bytes);
+    }
+
+    fn sent(&mut self, bytes: usize) {
+        self.connection.sent(bytes);
+        self.transferred(bytes);
     }
 
     /// Extends the socket's timeout once, if a large transfer is expected.
     fn prepare_write(&mut self) {
-        let Some(socket) = self.socket.take_if(|_| self.connection.expects_large()) else { return };
+        if self.is_timeout_extended || !self.connection.expects_large() {
+            return;
+        }
+        self.is_timeout_extended = true;
         #[cfg(target_os = "linux")]
         {
-            let socket = socket2::SockRef::from(socket(&self.stream));
+            let socket = socket2::SockRef::from((self.socket)(&self.stream));
             if let Ok(Some(stalled)) = socket.tcp_user_timeout() {
                 // If this fails, the shorter timeout stays.
                 let _ = socket.set_tcp_user_timeout(Some(stalled + LARGE_TRANSFER));
             }
         }
-        #[cfg(not(target_os = "linux"))]
-        let _ = socket;
     }
 }
 
@@ -147,8 +166,9 @@ impl<S: AsyncRead + Unpin> AsyncRead for Counted<S> {
     ) -> Poll<io::Result<()>> {
         let before = buffer.filled().len();
         ready!(Pin::new(&mut self.stream).poll_read(cx, buffer))?;
-        let received = self.connection.received(buffer.filled().len() - before);
-        Poll::Ready(received.map_err(io::Error::other))
+        let bytes = buffer.filled().len() - before;
+        self.transferred(bytes);
+        Poll::Ready(self.connection.received(bytes).map_err(io::Error::other))
     }
 }
 
@@ -156,7 +176,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Counted<S> {
     fn poll_write(mut self: Pin<&mut Self>, cx: &mut Context<'_>, bytes: &[u8]) -> Poll<io::Result<usize>> {
         self.prepare_write();
         let sent = ready!(Pin::new(&mut self.stream).poll_write(cx, bytes));
-        Poll::Ready(sent.inspect(|bytes| self.connection.sent(*bytes)))
+        Poll::Ready(sent.inspect(|bytes| self.sent(*bytes)))
     }
 
     fn poll_write_vectored(
@@ -166,7 +186,7 @@ impl<S: AsyncWrite + Unpin> AsyncWrite for Counted<S> {
     ) -> Poll<io::Result<usize>> {
         self.prepare_write();
         let sent = ready!(Pin::new(&mut self.stream).poll_write_vectored(cx, parts));
-        Poll::Ready(sent.inspect(|bytes| self.connection.sent(*bytes)))
+        Poll::Ready(sent.inspect(|bytes| self.sent(*bytes)))
     }
 
     fn is_write_vectored(&self) -> bool {
@@ -228,6 +248,26 @@ mod tests {
         let to_client = fill(&server).await;
         assert!(to_client < 128 * 1_024, "{to_client}");
         let received = socket2::SockRef::from(&server).recv_buffer_size().unwrap();
-        assert!(received <= 2 * RECEIVE_BUFFER, "{received}"); // Linux doubles it, for its own data structures
+        assert!(received <= 256 * 1_024, "{received}");
+    }
+
+    #[tokio::test]
+    async fn the_buffers_of_a_websocket_do_not_grow() {
+        use hongyan_server::connections::Connections;
+        use tokio::io::{AsyncReadExt as _, AsyncWriteExt as _};
+        let listener = TcpListener::bind((Ipv4Addr::LOCALHOST, 0)).await.unwrap();
+        let mut client = TcpStream::connect(listener.local_addr().unwrap()).await.unwrap();
+        let (server, address) = listener.accept().await.unwrap();
+        let connections = Connections::new(&hongyan_config::Limits::default(), &Arc::default());
+        let connection = Arc::new(connections.add(address.ip()).unwrap());
+        let buffers = Buffers::new(&Arc::default(), address.ip());
+        let mut server = Counted::new(server, |socket| socket, &connection, buffers);
+        connection.upgrade();
+        let flood = vec![0; 4 << 20];
+        let mut received = flood.clone();
+        tokio::try_join!(client.write_all(&flood), server.read_exact(&mut received)).unwrap();
+        let socket = socket2::SockRef::from(&server.stream);
+        assert!(socket.recv_buffer_size().unwrap() <= 256 * 1_024);
+        assert!(socket.send_buffer_size().unwrap() <= 512 * 1_024);
     }
 }

@@ -89,6 +89,22 @@ test('incomplete bodies count towards limits.incoming, and complete ones do not'
   assert.equal((await request(machine.http2(), '/v1/ping')).status, 204);
 });
 
+test('large bodies pass beside one that pauses and a poll whose body is never read', async (t) => {
+  const machine = await started(t);
+  const session = machine.http2();
+  const { poll } = await polling(machine, session, 'ann');
+  session.request({ ':path': poll }, { endStream: false }).on('error', () => {}).write('unread');
+  await waiting(machine, 1);
+  const paused = session.request({ ':path': '/v1/poll', ':method': 'POST' });
+  paused.write(' ');
+  const body = Buffer.alloc(250_000, ' ');
+  const answers = await Promise.all(Array.from({ length: 12 }, () => request(session, '/v1/poll', body)));
+  assert.deepEqual(answers.map(({ status }) => status), Array(12).fill(400));
+  assert.equal(await machine.metric('hongyan_polls_waiting'), 1);
+  const [headers] = await once(paused.end(), 'response');
+  assert.equal(headers[':status'], 400);
+});
+
 test('silent, idle and stalled connections are closed, and a waiting poll is not', async (t) => {
   const machine = await started(t, 'sessions = { hello_timeout = 1, idle_timeout = 2, ping_interval = 1 }');
   const silent = connectTls({ ...machine.tls, ALPNProtocols: ['h2'] }).on('error', () => {}).resume();

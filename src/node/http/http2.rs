@@ -4,7 +4,12 @@
 //! TCP, so the node itself closes connections that make no progress. WebSockets over HTTP/2 (RFC 8441) are not offered, so browsers open an
 //! HTTP/1.1 connection for them.
 
-use super::{BoxError, HttpServer, MAX_HEADER, socket::LARGE_TRANSFER, timed, too_many};
+use super::{
+    BoxError, HttpServer, MAX_HEADER,
+    intake::{InTurns, Intake, OpenBody},
+    socket::LARGE_TRANSFER,
+    timed, too_many,
+};
 use axum::{
     body::{Body, Bytes},
     http::{HeaderValue, header},
@@ -12,7 +17,7 @@ use axum::{
 };
 use hongyan_server::connections::{Connection, is_progress};
 use hyper::{
-    body::{Frame, Incoming, SizeHint},
+    body::{Body as _, Frame, Incoming, SizeHint},
     server::conn::http2,
     service::service_fn,
 };
@@ -33,8 +38,8 @@ use tokio::{
 
 /// Concurrent requests of a connection. Browsers queue further ones. RFC 9113 recommends at least this number.
 const MAX_STREAMS: u32 = 100;
-/// Bytes that a client can send before the node reads them, like the receive buffer of a socket.
-const WINDOW: u32 = 256 * 1_024;
+/// Bytes that a client can have in flight. Sufficient for 400 Mbit/s with a round trip of 160 ms. [`Intake`] bounds the memory.
+const WINDOW: u32 = 16 << 20;
 /// Bytes of a response that are buffered at once.
 const CHUNK: usize = 16 * 1_024;
 
@@ -74,10 +79,13 @@ impl HttpServer {
     ) {
         let activity = Arc::new(Mutex::new(Activity { handling: 0, handled: None }));
         let (server, parent, shared) = (self.clone(), connection.clone(), activity.clone());
+        let intake = Intake::default();
+        let stream = InTurns { stream, intake: intake.clone() };
         let service = service_fn(move |request: hyper::Request<Incoming>| {
+            let open = (!request.body().is_end_stream()).then(|| intake.open());
             let (server, parent, handling) = (server.clone(), parent.clone(), Handling::new(&shared));
             async move {
-                let response = server.respond_on_stream(request, address, &parent).await;
+                let response = server.respond_on_stream(request, open, address, &parent).await;
                 drop(handling);
                 Ok::<_, Infallible>(response)
             }
@@ -130,6 +138,7 @@ impl HttpServer {
     async fn respond_on_stream(
         &self,
         mut request: hyper::Request<Incoming>,
+        open: Option<OpenBody>,
         address: SocketAddr,
         parent: &Arc<Connection>,
     ) -> Response {
@@ -144,7 +153,7 @@ impl HttpServer {
             Err(limit) => return too_many(limit),
         };
         let counter = connection.clone();
-        let request = request.map(|body| timed(CountedBody { body, connection: counter }));
+        let request = request.map(|body| timed(CountedBody { body, open, connection: counter }));
         let response = self.respond(request, address, client, &connection).await;
         response.map(|body| Body::new(Chunks { body, rest: Bytes::new(), _connection: connection }))
     }
@@ -153,6 +162,8 @@ impl HttpServer {
 /// The body of a request, which counts towards `limits.incoming`.
 struct CountedBody {
     body: Incoming,
+    /// `None` after the end of the body.
+    open: Option<OpenBody>,
     connection: Arc<Connection>,
 }
 
@@ -164,7 +175,16 @@ impl hyper::body::Body for CountedBody {
         mut self: Pin<&mut Self>,
         cx: &mut Context<'_>,
     ) -> Poll<Option<Result<Frame<Bytes>, BoxError>>> {
-        let frame = ready!(Pin::new(&mut self.body).poll_frame(cx)).transpose()?;
+        let Poll::Ready(frame) = Pin::new(&mut self.body).poll_frame(cx) else {
+            if let Some(open) = &self.open {
+                open.found_empty(cx);
+            }
+            return Poll::Pending;
+        };
+        if !matches!(frame, Some(Ok(_))) || self.body.is_end_stream() {
+            self.open = None;
+        }
+        let frame = frame.transpose()?;
         if let Some(data) = frame.as_ref().and_then(Frame::data_ref) {
             self.connection.received(data.len())?;
         }

@@ -74,6 +74,8 @@ pub(crate) async fn serve(edge: &Arc<Edge>, request: Request, connection: &Conne
     let Some((sid, suffix)) = split(uri.path()) else { return StatusCode::NOT_FOUND.into_response() };
     let response = match (method, suffix) {
         (Method::GET | Method::HEAD, Suffix::None) | (Method::POST, Suffix::Next) => {
+            // While a body is neither read nor dropped, it can hold up an HTTP/2 connection.
+            drop(body);
             receive(edge, sid, &uri, None, connection).await
         }
         (Method::POST, Suffix::Exchange) => receive(edge, sid, &uri, Some(body), connection).await,

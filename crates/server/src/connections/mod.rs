@@ -132,7 +132,7 @@ impl Connections {
             self.metrics.connections.inc();
         }
         let [incoming, received, sent, streams] = [0; 4].map(AtomicUsize::new);
-        let [large, multiplexed] = [false; 2].map(AtomicBool::new);
+        let [large, multiplexed, upgraded] = [false; 3].map(AtomicBool::new);
         let account = Mutex::new(account);
         Ok(Connection {
             all: self.clone(),
@@ -144,6 +144,7 @@ impl Connections {
             streams,
             large,
             multiplexed,
+            upgraded,
         })
     }
 
@@ -192,6 +193,8 @@ pub struct Connection {
     large: AtomicBool,
     /// See [`Self::multiplex`].
     multiplexed: AtomicBool,
+    /// See [`Self::upgrade`].
+    upgraded: AtomicBool,
 }
 
 /// Bytes since a connection was opened. The numbers wrap around.
@@ -225,6 +228,16 @@ impl Connection {
     /// The connection uses HTTP/2, so its [streams](Self::stream) count what is incomplete.
     pub fn multiplex(&self) {
         self.multiplexed.store(true, Relaxed);
+    }
+
+    /// The connection becomes a WebSocket.
+    pub fn upgrade(&self) {
+        self.upgraded.store(true, Relaxed);
+    }
+
+    /// Whether [`Self::upgrade`] was called.
+    pub fn is_upgraded(&self) -> bool {
+        self.upgraded.load(Relaxed)
     }
 
     /// Counts a request of `client` on this HTTP/2 connection until the result is dropped.
