@@ -84,7 +84,7 @@ async fn a_full_link_stays_up_and_a_backlog_of_items_holds_up_no_other_traffic()
     let cluster = Cluster::new(&["a", "b"]);
     let narrow = Conditions { bandwidth: 10.0, ..LONG };
     let (network, mut nodes) = linked(&cluster, narrow, Default::default()).await;
-    // The window of BBR grows while the link is not full, so the backlog leaves as a burst.
+    // A link that was never full keeps its initial window, so the backlog overflows the queue.
     for _ in 0..100 {
         send(&nodes[0], &nodes[1], Lane::Chat, 1);
         tokio::time::sleep(Duration::from_millis(12)).await;
@@ -113,6 +113,8 @@ async fn nodes_with_different_congestion_control_continue_after_a_short_outage()
     send(&nodes[0], &nodes[1], Lane::Chat, 20);
     send(&nodes[1], &nodes[0], Lane::Chat, 20);
     tokio::time::sleep(Duration::from_millis(500)).await;
+    // The new route is longer.
+    network.set_delay(2 * LONG.delay);
     network.set_cut(false);
     for node in &mut nodes {
         assert_eq!(receive(node, 20).await, [Lane::Chat; 20]);

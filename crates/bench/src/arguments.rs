@@ -84,6 +84,9 @@ pub struct Arguments {
     /// Delay of the links in each direction: half of the round trip. Needs --nodes and --every. All senders connect to the first node
     #[arg(long, value_name = "MILLISECONDS", conflicts_with_all = OTHER_MODES, value_parser = clap::value_parser!(u16).range(0..=500))]
     pub(super) delay: Option<u16>,
+    /// Change the delay to this one before the measurement, and measure the recovery
+    #[arg(long, value_name = "MILLISECONDS", requires = "delay", value_parser = clap::value_parser!(u16).range(0..=500))]
+    pub(super) new_delay: Option<u16>,
     /// Share of the packets that the links lose in each direction. Needs --nodes and --every
     #[arg(long, value_name = "PERCENT", conflicts_with_all = OTHER_MODES, value_parser = number_in(0.0..=50.0))]
     pub(super) loss: Option<f64>,

@@ -158,6 +158,7 @@ async fn measure(
             nodes: arguments.nodes.into(),
             conditions: arguments.conditions(),
             cut: arguments.cut.map(|seconds| Duration::from_secs(seconds.into())),
+            new_delay: arguments.new_delay.map(|ms| Duration::from_millis(ms.into())),
             rounds: arguments.rounds,
             baseline: arguments.baseline.as_deref(),
         };

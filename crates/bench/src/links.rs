@@ -28,6 +28,8 @@ pub(super) struct Plan<'a> {
     pub(super) conditions: Option<Conditions>,
     /// Duration of an outage between warm-up and measurement.
     pub(super) cut: Option<Duration>,
+    /// The delay of the links after the warm-up.
+    pub(super) new_delay: Option<Duration>,
     /// Number of rounds.
     pub(super) rounds: u8,
     /// The program to compare with.
@@ -87,7 +89,8 @@ impl Service {
         let shared = sessions.shared.clone();
         let arrived = || pairs.iter().map(|pair| pair.borrow().arrived()).sum::<u64>();
         let arrived_before = arrived();
-        if let Some(network) = &network {
+        if let (Some(network), Some(conditions)) = (&network, plan.conditions) {
+            network.set_delay(conditions.delay);
             // Only the traffic of this round counts.
             network.take_traffic();
         }
@@ -98,6 +101,9 @@ impl Service {
             network.set_cut(true);
             sessions.watch(cut).await?;
             network.set_cut(false);
+        }
+        if let (Some(network), Some(delay)) = (&network, plan.new_delay) {
+            network.set_delay(delay);
         }
         let (began, resident) = (shared.now(), probe::resident_kib(nodes[0].pid())?);
         let used = load::measure(sessions, plan.load.measure, nodes).await?;
@@ -131,9 +137,11 @@ impl Service {
             let overflows = traffic.overflows as f64 * 100.0 / traffic.packets.max(1) as f64;
             add("overflow_percent", "dropped by full queues, %", overflows);
         }
+        let seconds = shared.last_late.get().saturating_sub(began) as f64 / 1e9;
         if plan.cut.is_some() {
-            let seconds = shared.last_late.get().saturating_sub(began) as f64 / 1e9;
             add("recovery_seconds", "delay under 1 s after the cut, s", seconds);
+        } else if plan.new_delay.is_some() {
+            add("recovery_seconds", "delay under 1 s after, s", seconds);
         }
         results.delivered += delivered;
         results.rounds.push(round);
@@ -200,8 +208,12 @@ impl Plan<'_> {
         let links = self.conditions.map_or_else(String::new, |Conditions { delay, loss, bandwidth }| {
             format!("; round trip {} ms, {loss} % loss, {bandwidth} Mbit/s", 2 * delay.as_millis())
         });
+        let change =
+            self.new_delay.map_or_else(String::new, |delay| format!(", then {} ms", 2 * delay.as_millis()));
         let (nodes, rounds, seconds) = (self.nodes, self.rounds, measure.as_secs());
-        format!("nodes: {nodes}{links}; messages of {size} bytes, {offered}; rounds: {rounds} × {seconds} s")
+        format!(
+            "nodes: {nodes}{links}{change}; messages of {size} bytes, {offered}; rounds: {rounds} × {seconds} s"
+        )
     }
 }
 

@@ -94,6 +94,8 @@ type Inbound = HashMap<SocketAddr, (Bottleneck, mpsc::SyncSender<InFlight>)>;
 
 #[derive(Default)]
 struct State {
+    /// Replaces the delay of the conditions.
+    delay: Mutex<Option<Duration>>,
     is_cut: AtomicBool,
     is_stopped: AtomicBool,
     traffic: Mutex<Traffic>,
@@ -140,6 +142,11 @@ impl Network {
         self.state.is_cut.store(is_cut, Relaxed);
     }
 
+    /// Changes the delay of all links, as a new route does. Their queues change with it.
+    pub(super) fn set_delay(&self, delay: Duration) {
+        *self.state.delay.lock() = Some(delay);
+    }
+
     /// What the nodes have sent since the last call, except during outages.
     pub(super) fn take_traffic(&self) -> Traffic {
         std::mem::take(&mut self.state.traffic.lock())
@@ -166,8 +173,11 @@ fn receive(socket: &UdpSocket, mut inbound: Inbound, state: &State) {
     let mut buffer = [0; MTU];
     while !state.is_stopped.load(Relaxed) {
         let Ok((len, from)) = socket.recv_from(&mut buffer) else { continue };
+        let Some((bottleneck, queue)) = inbound.get_mut(&from) else { continue };
+        if let Some(delay) = *state.delay.lock() {
+            bottleneck.conditions.delay = delay;
+        }
         if !state.is_cut.load(Relaxed)
-            && let Some((bottleneck, queue)) = inbound.get_mut(&from)
             && let Some(arrival) = bottleneck.pass(Instant::now(), len, &mut state.traffic.lock())
         {
             // See `MAX_IN_FLIGHT`.
@@ -226,12 +236,15 @@ mod tests {
         let listening = nodes.each_ref().map(|node| node.local_addr().unwrap());
         let conditions = Conditions { delay: DELAY, loss: 0.0, bandwidth: 100.0 };
         let network = Network::start(&listening, conditions).unwrap();
-        for (from, to) in [(0, 1), (1, 0)] {
+        for (from, to, delay) in [(0, 1, DELAY), (1, 0, 2 * DELAY)] {
+            if delay != DELAY {
+                network.set_delay(delay);
+            }
             let (start, mut buffer) = (Instant::now(), [0; 8]);
             nodes[from].send_to(b"hi", network.addresses()[to]).unwrap();
             nodes[to].set_read_timeout(Some(Duration::from_secs(10))).unwrap();
             assert_eq!(nodes[to].recv_from(&mut buffer).unwrap(), (2, network.addresses()[from]));
-            assert!(start.elapsed() >= DELAY);
+            assert!(start.elapsed() >= delay);
         }
         assert_eq!(network.take_traffic(), Traffic { packets: 2, bytes: 60, overflows: 0 });
     }
