@@ -131,6 +131,7 @@ step_types() {
     (cd sdk/js && npx --no-install tsc --noEmit -p .)
     sdk/js/node_modules/.bin/tsc --noEmit -p web/test/tsconfig.json
     sdk/js/node_modules/.bin/tsc --noEmit -p scripts/compare
+    sdk/js/node_modules/.bin/tsc --noEmit -p scripts/bench/rush-hour
 }
 
 step_clippy() {
