@@ -3,6 +3,7 @@
 //! [`Connections`] limits the number of connections. Handshakes, headers, bodies and requests have timeouts. Those of bodies
 //! and requests begin again while data arrives, so a slow upload succeeds. With TLS, clients can use HTTP/2.
 
+mod accept;
 mod http2;
 mod intake;
 
@@ -12,6 +13,7 @@ use super::{
     tls::{self, Tls},
 };
 use crate::assets;
+use accept::PacedListener;
 use axum::{
     Router,
     body::Bytes,
@@ -47,6 +49,7 @@ use tokio::{
     net::{TcpListener, TcpStream},
     time::{Sleep, sleep},
 };
+use tokio_rustls::{TlsAcceptor, server::TlsStream};
 use tokio_util::{sync::CancellationToken, task::TaskTracker};
 use tower::ServiceExt as _;
 
@@ -128,6 +131,7 @@ impl HttpServer {
     pub async fn run(self, listener: TcpListener, stop: CancellationToken) {
         let server = Arc::new(Self { stop: stop.clone(), ..self });
         let warnings = Throttle::new();
+        let mut listener = PacedListener::new(listener);
         loop {
             let accepted = tokio::select! {
                 () = stop.cancelled() => return,
@@ -167,20 +171,22 @@ impl HttpServer {
             None => {
                 self.serve_http(ReadAhead::new(socket), |stream| &stream.socket, address, connection).await;
             }
-            Some(acceptor) => match tokio::time::timeout(HANDSHAKE_TIMEOUT, acceptor.accept(socket)).await {
-                Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2) => {
-                    connection.multiplex();
-                    let buffers = Buffers::new(&self.buffers, address.ip());
-                    let stream = Counted::new(stream, |stream| stream.get_ref().0, &connection, buffers);
-                    // Boxed, so that other connections do not reserve memory for it.
-                    Box::pin(self.serve_http2(stream, address, connection)).await;
+            Some(acceptor) => {
+                match tokio::time::timeout(HANDSHAKE_TIMEOUT, handshake(acceptor, socket)).await {
+                    Ok(Ok(stream)) if stream.get_ref().1.alpn_protocol() == Some(tls::HTTP2) => {
+                        connection.multiplex();
+                        let buffers = Buffers::new(&self.buffers, address.ip());
+                        let stream = Counted::new(stream, |stream| stream.get_ref().0, &connection, buffers);
+                        // Boxed, so that other connections do not reserve memory for it.
+                        Box::pin(self.serve_http2(stream, address, connection)).await;
+                    }
+                    Ok(Ok(stream)) => {
+                        self.serve_http(stream, |stream| stream.get_ref().0, address, connection).await;
+                    }
+                    Ok(Err(error)) => tracing::debug!(%error, %address, "TLS handshake failed"),
+                    Err(_) => tracing::debug!(%address, "TLS handshake timed out"),
                 }
-                Ok(Ok(stream)) => {
-                    self.serve_http(stream, |stream| stream.get_ref().0, address, connection).await;
-                }
-                Ok(Err(error)) => tracing::debug!(%error, %address, "TLS handshake failed"),
-                Err(_) => tracing::debug!(%address, "TLS handshake timed out"),
-            },
+            }
         }
     }
 
@@ -274,6 +280,11 @@ impl HttpServer {
         let Ok(response) = self.routes.respond(request).await;
         response
     }
+}
+
+async fn handshake(acceptor: TlsAcceptor, socket: TcpStream) -> io::Result<TlsStream<TcpStream>> {
+    accept::client_hello(&socket).await?;
+    acceptor.accept(socket).await
 }
 
 /// Adds the timeout to the body of a request.
