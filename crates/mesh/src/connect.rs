@@ -27,7 +27,7 @@ const MAX_ADDRESSES: usize = 8;
 /// Time between the connections to two addresses of a name.
 const ADDRESS_DELAY: Duration = Duration::from_millis(250);
 /// Server name in the TLS handshake. Nodes ignore it.
-const SERVER_NAME: &str = "node.hongyan";
+pub(super) const SERVER_NAME: &str = "node.hongyan";
 
 /// Why an attempt has failed, and the name in the peer's certificate if it is known.
 type Failure = (Option<String>, ConnectError);

@@ -9,7 +9,7 @@
 //!
 //! | module | purpose |
 //! | --- | --- |
-//! | [`certs`], `tls`, `transport` | certificates, TLS, QUIC |
+//! | [`certs`], `tls`, `transport`, `congestion` | certificates, TLS, QUIC, congestion control |
 //! | `hello`, `handshake`, `links` | handshake, and the table of links |
 //! | `lanes`, `queue`, `link`, `streams`, `batching` | transfer of frames |
 //! | `calls` | streams for calls and bulk transfers |
@@ -25,6 +25,7 @@ mod admission;
 mod batching;
 mod calls;
 pub mod certs;
+mod congestion;
 mod connect;
 mod dialer;
 mod discovery;

@@ -9,6 +9,7 @@
 
 use super::{
     calls::{MAX_BULK_STREAMS, MAX_CALLS},
+    congestion,
     error::MeshError,
     tls::Credentials,
 };
@@ -17,7 +18,7 @@ use hmac::{Hmac, Mac as _};
 use quinn::{
     ClientConfig, ConnectionId, ConnectionIdGenerator, Endpoint, EndpointConfig, IdleTimeout,
     MtuDiscoveryConfig, ServerConfig, TokioRuntime, TransportConfig, VarInt,
-    congestion::{BbrConfig, ControllerFactory, CubicConfig},
+    congestion::{ControllerFactory, CubicConfig},
     crypto::{CryptoError, HmacKey},
 };
 use sha2::Sha256;
@@ -30,8 +31,8 @@ pub(super) const IDLE_TIMEOUT: Duration = Duration::from_millis(3_500);
 const KEEP_ALIVE: Duration = Duration::from_secs(1);
 /// Bytes that a peer can send on a stream before they are read. Sufficient for 17 MB/s with a round trip of 160 ms.
 ///
-/// This also limits bursts: quinn's BBR lets its window grow without bound while a link is not full. A burst overflows the queue of
-/// a narrow link, and quinn closes the connection if a stream has more than 1,024 gaps. That happens with a window of 12 MB.
+/// This also limits what is in flight when a line becomes narrow. Its queue overflows then, and quinn closes the connection if a
+/// stream has more than 1,024 gaps. That happens with a window of 12 MB.
 const STREAM_WINDOW: u32 = 3 << 20;
 /// The same for all streams of a connection. Larger than six full lanes, the bulk streams of both nodes and the eighth that quinn
 /// grants late, so that no stream can block another. Calls are read at once.
@@ -48,17 +49,10 @@ const MAX_DATAGRAM: u16 = 6_500;
 /// Initial congestion window of Cubic: ten datagrams of maximum size (RFC 9002, 7.2). With quinn's default of 14,720 bytes, two large
 /// datagrams fill the window, which delays even the close frame.
 const CUBIC_INITIAL_WINDOW: u64 = 10 * MAX_DATAGRAM as u64;
-/// Initial congestion window of BBR. With quinn's default of 240,000 bytes, a new long link needs about 2 s until it keeps up with
-/// 10 MB/s. A narrow link is as fast with either size.
-const BBR_INITIAL_WINDOW: u64 = 1 << 20;
 
 fn controller(congestion: CongestionControl) -> Arc<dyn ControllerFactory + Send + Sync> {
     match congestion {
-        CongestionControl::Bbr => {
-            let mut config = BbrConfig::default();
-            config.initial_window(BBR_INITIAL_WINDOW);
-            Arc::new(config)
-        }
+        CongestionControl::Bbr => Arc::new(congestion::Factory),
         CongestionControl::Cubic => {
             let mut config = CubicConfig::default();
             config.initial_window(CUBIC_INITIAL_WINDOW);

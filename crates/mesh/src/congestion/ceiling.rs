@@ -1,0 +1,131 @@
+//! Limits the window to what a line and its queue hold.
+//!
+//! Loss counts as congestion if it exceeds the random loss of the line by [`TOLERANCE`]. The ceiling then falls below the amount that
+//! has arrived. What is still lost in the next round is taken as random loss. After that, the ceiling rises again, by a step that doubles in
+//! each round.
+
+use super::{MIN_PACKETS, Round};
+use std::time::Instant;
+
+/// Share of the packets that may be lost in addition to the random loss.
+const TOLERANCE: f64 = 0.05;
+/// Lost packets beyond that share which can still be chance.
+const CHANCE_PACKETS: u64 = 8;
+/// With more than these, the ceiling does not rise.
+const QUIET_PACKETS: u64 = 2;
+/// The first step is this fraction of a packet. It is the same for all links, so those on one line approach equal shares.
+const STEPS_PER_PACKET: u64 = 8;
+/// The ceiling falls to this share of what has arrived. This leaves room for other traffic.
+const DECREASE: f64 = 0.85;
+/// A higher share of lost packets is never taken as random.
+const MAX_RANDOM: f64 = 0.25;
+/// The random loss is the average of about this many packets.
+const SAMPLE_PACKETS: u64 = 200;
+/// Each round forgets this fraction of the random loss. Congestion that was mistaken for it is therefore found later.
+const FORGET: u64 = 64;
+
+/// See the module documentation.
+#[derive(Clone, Debug)]
+pub(super) struct Ceiling {
+    window: u64,
+    /// The next increase.
+    step: u64,
+    /// When the ceiling last fell.
+    lowered: Instant,
+    /// When it began to rise again. `None` until then.
+    raised: Option<Instant>,
+    /// Lost bytes beyond the tolerated share. Acknowledged bytes reduce it, but not below zero (a cumulative sum test).
+    excess: f64,
+    /// The fate of the bytes that were sent between `lowered` and `raised`, including earlier such periods.
+    calm_acked: u64,
+    calm_lost: u64,
+}
+
+impl Ceiling {
+    pub(super) const fn new(now: Instant) -> Self {
+        Self {
+            window: u64::MAX,
+            step: 0,
+            lowered: now,
+            raised: Some(now),
+            excess: 0.0,
+            calm_acked: 0,
+            calm_lost: 0,
+        }
+    }
+
+    pub(super) const fn window(&self) -> u64 {
+        self.window
+    }
+
+    fn random_loss(&self) -> f64 {
+        let share = self.calm_lost as f64 / (self.calm_acked + self.calm_lost).max(1) as f64;
+        share.min(MAX_RANDOM)
+    }
+
+    /// Whether the excess is above `bytes`. The bar rises with the random loss, because chance then causes a larger excess.
+    fn exceeds(&self, bytes: u64) -> bool {
+        self.excess > bytes as f64 * (1.0 + self.random_loss() / TOLERANCE)
+    }
+
+    fn is_calm(&self, sent: Instant) -> bool {
+        self.raised.is_none_or(|raised| sent < raised)
+    }
+
+    pub(super) fn acked(&mut self, sent: Instant, bytes: u64) {
+        if sent < self.lowered {
+            return;
+        }
+        if self.is_calm(sent) {
+            self.calm_acked += bytes;
+        }
+        self.excess = (self.excess - bytes as f64 * (self.random_loss() + TOLERANCE)).max(0.0);
+    }
+
+    /// Counts lost bytes. Returns whether the ceiling has to be [lowered](Self::lower).
+    pub(super) fn is_congestion(&mut self, sent: Instant, bytes: u64, mtu: u64) -> bool {
+        if sent < self.lowered {
+            // These bytes were in flight when the ceiling fell, but did not fit.
+            self.window = self.window.saturating_sub((bytes as f64 * DECREASE) as u64);
+            return false;
+        }
+        self.excess += bytes as f64 * (1.0 - self.random_loss() - TOLERANCE);
+        if self.is_calm(sent) {
+            self.calm_lost += bytes;
+        }
+        self.exceeds(CHANCE_PACKETS * mtu)
+    }
+
+    /// * `used`: the bytes in flight.
+    pub(super) fn lower(&mut self, now: Instant, used: u64) {
+        self.window = (used as f64 * DECREASE) as u64;
+        self.step = 0;
+        self.lowered = now;
+        self.raised = None;
+        self.excess = 0.0;
+        // If most was lost, the previous ceiling was still too high.
+        if self.calm_lost > self.calm_acked {
+            self.calm_lost = 0;
+            self.calm_acked = 0;
+        }
+    }
+
+    pub(super) fn end_round(&mut self, now: Instant, round: &Round, mtu: u64) {
+        self.calm_lost -= self.calm_lost.div_ceil(FORGET);
+        while self.calm_acked + self.calm_lost > SAMPLE_PACKETS * mtu {
+            self.calm_acked /= 2;
+            self.calm_lost /= 2;
+        }
+        if round.start <= self.lowered {
+            return;
+        }
+        self.raised.get_or_insert(now);
+        self.window = self.window.max(MIN_PACKETS * mtu);
+        // A ceiling that is not used stays, because nothing shows that the line holds more.
+        let is_used = round.peak + MIN_PACKETS * mtu >= self.window / 2;
+        if is_used && !self.exceeds(QUIET_PACKETS * mtu) {
+            self.step = (2 * self.step).clamp(mtu / STEPS_PER_PACKET, self.window);
+            self.window += self.step;
+        }
+    }
+}
