@@ -38,7 +38,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
         let options = Options { reserve, ..Options::default() };
         let report = hongyan_store::repair(&store, &options).context("the repair has failed")?;
         output::line(&report.to_string())?;
-        if !report.findings.is_empty() {
+        if report.resumed || !report.findings.is_empty() {
             output::line(&next_steps(&store))?;
         }
         return Ok(());

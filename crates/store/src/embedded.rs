@@ -155,6 +155,7 @@ impl Embedded {
             format::rebuilt(&store.path)?;
         }
         store.index_readable()?;
+        store.reindex_requested()?;
         store.measure()?;
         Ok(store)
     }

@@ -4,6 +4,8 @@ use crate::{
     Embedded,
     append::{Rows, Tables},
     codec::{self, LOG},
+    error::io_error,
+    manifest,
     space::Purpose,
 };
 use hongyan_core::{
@@ -12,10 +14,13 @@ use hongyan_core::{
     store::{Batch, Change, Note, Result, Seq, State, Stored},
 };
 use std::{
+    fs,
+    io::ErrorKind,
     ops::{
         Bound::Unbounded,
         ControlFlow::{Break, Continue},
     },
+    path::Path,
     sync::Arc,
 };
 
@@ -24,10 +29,38 @@ const ITEMS: usize = 1_000;
 const BYTES: usize = 16 << 20;
 /// Number of noted items that are read at once.
 const UNREADABLE: usize = 100;
+/// File with the number of the first batch that has to be indexed again. It exists until that has finished.
+const REQUEST: &str = "reindex";
+
+/// The store will index the items of the batch `first` and later ones when it is opened next.
+pub(crate) fn request(directory: &Path, first: u64) -> Result<()> {
+    let first = requested(directory)?.map_or(first, |earlier| earlier.min(first));
+    let path = directory.join(REQUEST);
+    manifest::replace(&path, format!("{first}\n").as_bytes()).map_err(io_error(&path))
+}
+
+/// The first batch of an unfinished [`request`]. An invalid file stands for all batches.
+pub(crate) fn requested(directory: &Path) -> Result<Option<u64>> {
+    let path = directory.join(REQUEST);
+    match fs::read(&path) {
+        Ok(bytes) => Ok(Some(String::from_utf8_lossy(&bytes).trim().parse().unwrap_or(0))),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(io_error(&path)(error)),
+    }
+}
 
 impl Embedded {
+    /// Carries out a [`request`], if there is one.
+    pub(crate) fn reindex_requested(&self) -> Result<()> {
+        let Some(first) = requested(&self.path)? else { return Ok(()) };
+        tracing::info!("indexing the log again after a repair");
+        self.reindex(first)?;
+        let path = self.path.join(REQUEST);
+        fs::remove_file(&path).map_err(io_error(&path))
+    }
+
     /// Indexes the items that were written by the batch `first` or later. The rows are the same as those that were lost.
-    pub(crate) fn reindex(&self, first: u64) -> Result<()> {
+    fn reindex(&self, first: u64) -> Result<()> {
         let mut after = self.last_before(first)?;
         loop {
             let items = self.view().log(after, Seq::MAX, ITEMS, BYTES)?;
@@ -103,6 +136,7 @@ impl Embedded {
             changes.retain(|change| !matches!(change, Change::Log(seq, item) if is_stored(*seq, item)));
             rows.changes(&tables.view, &changes)?;
             rows.commit(&mut writer, Purpose::Store)?;
+            writer.written(&changes);
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use crate::{
     check::{self, Accepted, Check, Finding, Fix},
     damage,
     error::io_error,
-    format, journal, manifest,
+    format, journal, manifest, reindex,
 };
 use hongyan_core::store::{Result, StoreError};
 use std::{
@@ -82,14 +82,19 @@ pub(crate) fn truncate(path: &Path, bytes: &Range<usize>) -> Result<PathBuf> {
 /// What a repair has found and changed.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct RepairReport {
-    /// All damage. Empty if nothing was damaged, and thus nothing changed.
+    /// All damage. Empty if nothing was damaged.
     pub findings: Vec<Finding>,
     /// Directory for the originals of damaged files. `None` if nothing was damaged.
     pub damaged: Option<PathBuf>,
+    /// Whether nothing was damaged, but an earlier repair had not finished.
+    pub resumed: bool,
 }
 
 impl fmt::Display for RepairReport {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if self.resumed {
+            return f.write_str("an interrupted repair was completed");
+        }
         if self.findings.is_empty() {
             return f.write_str("nothing is damaged, nothing was changed");
         }
@@ -130,7 +135,8 @@ fn check_all(path: &Path, found: &Found, accepted: &Accepted) -> Result<Check> {
 }
 
 /// Makes the store in the data directory `path` usable again without the lost data. Intact batches and tables stay, and the
-/// original damaged files are kept. Items that are still in the log are indexed again. A second repair changes nothing.
+/// original damaged files are kept. Items that are still in the log are indexed again. A second repair changes nothing. If a repair is
+/// interrupted, the next one or the next start completes it.
 ///
 /// Older versions of rows reappear if a removed table contained the newer ones, for example a message before it was
 /// recalled.
@@ -144,14 +150,16 @@ pub fn repair(path: &Path, options: &Options) -> Result<RepairReport> {
         let (mut acks, found) = open_existing(path)?;
         let check = check_all(path, &found, &accepted(path)?)?;
         if check.findings.is_empty() {
-            if !report.findings.is_empty() {
-                // The lists may lack rows, or have outdated ones.
-                format::request_rebuild(path)?;
-                let store = Embedded::start(path.into(), options, acks, &check)?;
-                store.reindex(first_lost(&report.findings))?;
+            if reindex::requested(path)?.is_some() {
+                report.resumed = report.findings.is_empty();
+                Embedded::start(path.into(), options, acks, &check)?;
             }
             return Ok(report);
         }
+        // The fixes remove all signs of the damage, so the requests come first. If the repair is interrupted, the next repair or start
+        // carries them out. The lists need a rebuild, because they may lack rows or have outdated ones.
+        format::request_rebuild(path)?;
+        reindex::request(path, first_lost(&check.findings))?;
         let damaged = match report.damaged.clone() {
             Some(damaged) => damaged,
             None => new_directory(&path.join(DAMAGED)).map_err(io_error(path))?,

@@ -246,6 +246,27 @@ fn a_missing_file_is_reported() {
 }
 
 #[test]
+fn an_interrupted_repair_is_completed_by_the_next_repair_or_start() {
+    let directory = Directory::new();
+    let path = directory.crashed(400, 10);
+    // All rows of `history` but those of the redo records.
+    for table in files(&path.join("keyspaces/3/tables"), "") {
+        fs::remove_file(table).unwrap();
+    }
+    let no_space = Options { reserve: u64::MAX / 8, ..options() };
+    assert!(matches!(repair(&path, &no_space), Err(StoreError::Full)));
+    assert_eq!(inspect(&path).unwrap(), []);
+    assert!(matches!(Embedded::open(&path, &no_space), Err(StoreError::Full)));
+    let other = directory.path("other");
+    copy(&path, &other);
+    assert_eq!(repair(&other, &options()).unwrap().to_string(), "an interrupted repair was completed");
+    for path in [path, other] {
+        assert_eq!(numbers(&Embedded::open(&path, &options()).unwrap()).unwrap(), of_batches(1..=400));
+        assert_eq!(repair(&path, &options()).unwrap().to_string(), "nothing is damaged, nothing was changed");
+    }
+}
+
+#[test]
 fn a_missing_journal_is_reported_if_there_are_several() {
     let directory = Directory::new();
     let live = directory.path("live");
