@@ -76,9 +76,8 @@ impl Writer {
 
     /// Waits for a running ingestion, and records that the store was closed normally.
     pub(crate) fn close(&mut self) {
-        if let Err(error) = self.ingester.join() {
-            tracing::warn!(%error, "cannot write or merge the tables of the index");
-        }
+        // The thread has logged its error, and the next start finds the rows in their records.
+        let _ = self.ingester.join();
         if !self.failed
             && let Err(error) = self.acks.set(self.last, self.last_batches, true)
         {
@@ -239,7 +238,7 @@ impl<'a> Rows<'a> {
         self.store.space.check(self.bytes + record.len() as u64, purpose)?;
         let ingested = writer.ingester.before_commit();
         writer.failed = ingested.is_err();
-        ingested.map_err(|error| self.store.read_error(error))?;
+        ingested.map_err(|error| self.store.ingestion_error(error))?;
         let mut batch = self.take_batch();
         if !record.is_empty() {
             batch.insert(&self.store.meta, codec::record_key(self.id.number), record);

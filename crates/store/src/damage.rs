@@ -114,6 +114,11 @@ impl Embedded {
         known.as_ref().map_or_else(|| unknown(&self.path, &error.to_string()), Finding::error)
     }
 
+    /// Converts the error of an ingestion. It writes tables, and reads those that it merges.
+    pub(crate) fn ingestion_error(&self, error: fjall::Error) -> StoreError {
+        if is_damage(&error) { self.read_error(error) } else { self.write_error(error) }
+    }
+
     /// Converts an engine error from writing.
     pub(crate) fn write_error(&self, error: fjall::Error) -> StoreError {
         write_error(&self.path, error, self.space.is_exhausted())

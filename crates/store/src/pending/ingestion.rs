@@ -121,18 +121,9 @@ impl Ingester {
         let db = self.db.clone();
         let keyspaces = self.keyspaces.clone();
         let run = move || {
-            for (index, keyspace) in BUFFERED.into_iter().zip(&keyspaces) {
-                write_table(keyspace, index, &sealed)?.finish()?;
-            }
-            pending.release();
-            let last = sealed.last().number;
-            drop(sealed);
-            for keyspace in &keyspaces {
-                keyspace
-                    .tree
-                    .compact(options::merging(), db.supervisor.snapshot_tracker.get_seqno_safe_to_gc())?;
-            }
-            Ok(last)
+            ingest(&pending, sealed, &db, &keyspaces).inspect_err(|error| {
+                tracing::error!(%error, "cannot write or merge the tables of the index. The node stops at its next write");
+            })
         };
         self.thread = Some(thread::Builder::new().name("ingestion".into()).spawn(run)?);
         Ok(())
@@ -145,6 +136,25 @@ impl Ingester {
         }
         Ok(())
     }
+}
+
+/// Moves the rows of the sealed buffer to tables, and runs one merge per keyspace if it is due. Returns the buffer's last batch.
+fn ingest(
+    pending: &Pending,
+    sealed: Arc<Buffer>,
+    db: &Database,
+    keyspaces: &[Keyspace; 2],
+) -> fjall::Result<u64> {
+    for (index, keyspace) in BUFFERED.into_iter().zip(keyspaces) {
+        write_table(keyspace, index, &sealed)?.finish()?;
+    }
+    pending.release();
+    let last = sealed.last().number;
+    drop(sealed);
+    for keyspace in keyspaces {
+        keyspace.tree.compact(options::merging(), db.supervisor.snapshot_tracker.get_seqno_safe_to_gc())?;
+    }
+    Ok(last)
 }
 
 /// Writes the rows of one keyspace to a table, which is not yet part of the tree.

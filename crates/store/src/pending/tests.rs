@@ -203,6 +203,8 @@ fn a_failed_ingestion_stops_writes_and_loses_nothing() {
     };
     assert!(matches!(error, StoreError::Failed(_)), "{error}");
     assert!(store.trim(Timestamp::MAX, 1).is_err());
+    let full = std::io::Error::from(std::io::ErrorKind::StorageFull);
+    assert!(!store.ingestion_error(full.into()).is_temporary(), "only a restart helps");
     chat.check(&store);
     drop(store);
     fs::remove_file(&tables).unwrap();
