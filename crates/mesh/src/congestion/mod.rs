@@ -1,4 +1,4 @@
-//! The congestion controller of links, which `mesh.congestion_control = "bbr"` selects. `docs/decisions/quic.md` explains why it is not quinn's.
+//! The congestion controller of links, which `mesh.congestion_control = "bbr"` selects. `docs/decisions/congestion-control.md` explains why it is not quinn's.
 //!
 //! The window is the smaller of two limits. Both follow BBR (draft-ietf-ccwg-bbr):
 //!
