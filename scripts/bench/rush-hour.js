@@ -9,8 +9,8 @@
  * --failure 20              seconds after the failure that are measured by themselves
  * --down 45                 seconds from the failure to the restart. Another node takes over webhooks and pushes after about 40
  * --after 10                seconds of load after the restart
- * --per-generator 8000      largest number of sessions in one process
- * --connecting 64           largest number of clients of one process that reconnect at the same time
+ * --per-generator 8000      maximum number of sessions per generator process
+ * --connecting 64           maximum number of concurrent reconnections per generator process
  * --set KEY=VALUE           a setting of the nodes
  * --timeline                also prints the figures of each second
  *

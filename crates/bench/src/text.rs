@@ -6,7 +6,7 @@
 use rand::{RngExt as _, SeedableRng as _, rngs::SmallRng};
 use std::sync::LazyLock;
 
-/// Each letter occurs about as often as in English. None needs an escape in JSON.
+/// Lower-case letters, each repeated in proportion to its frequency in English. They need no escaping in JSON.
 const LETTERS: &[u8] =
     b"eeeeeeeeeeeettttttttaaaaaaaaooooooooiiiiiiinnnnnnnssssssrrrrrrhhhhhllllddddcccuuummffppggwwyybvkxjqz";
 /// Number of different words.

@@ -24,7 +24,7 @@ impl<T> Default for AppCache<T> {
 }
 
 impl<T: Send> AppCache<T> {
-    /// Locks the value of an app. It is `None` until a caller stores one.
+    /// Locks the cached value of an app. The value is `None` until a caller stores one.
     pub async fn lock(&self, app: &str) -> OwnedMutexGuard<Option<T>> {
         let slot = {
             let mut all = self.0.lock();

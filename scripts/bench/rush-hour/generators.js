@@ -41,7 +41,7 @@ export class GeneratorProcess {
  * Each generator has the clients of one node only. The handshakes of those who reconnect therefore do not block the event loops of the others.
  *
  * @param {Pick<import('./generator.js').Plan, 'sessions' | 'connecting' | 'urls'>} common
- * @param {number} perGenerator largest number of sessions in one process
+ * @param {number} perGenerator maximum number of sessions per generator process
  */
 export function startGenerators(common, perGenerator) {
   const perNode = Math.ceil(common.sessions / NODES / perGenerator);

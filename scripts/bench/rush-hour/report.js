@@ -15,7 +15,7 @@ import { checkDeliveries, checkHooks, checkPresence, checkPushes } from './ledge
  * @property {number[]} homes the node of each generator
  * @property {import('./generator.js').Records[]} records of each generator
  * @property {import('./receivers.js').Receivers} receivers
- * @property {Sample[]} samples one per second, and one at each end of a period
+ * @property {Sample[]} samples taken every second, and at the start and end of each measured period
  * @property {Period[]} periods
  * @property {number} killedAt
  * @property {number} restartedAt

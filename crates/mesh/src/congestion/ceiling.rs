@@ -9,9 +9,9 @@ use std::time::Instant;
 
 /// Share of the packets that may be lost in addition to the random loss.
 const TOLERANCE: f64 = 0.05;
-/// Lost packets beyond that share which can still be chance.
+/// Number of lost packets beyond the tolerance that still count as random loss.
 const CHANCE_PACKETS: u64 = 8;
-/// With more than these, the ceiling does not rise.
+/// The ceiling does not rise while the excess loss is above this number of packets.
 const QUIET_PACKETS: u64 = 2;
 /// The first step is this fraction of a packet. It is the same for all links, so those on one line approach equal shares.
 const STEPS_PER_PACKET: u64 = 8;
@@ -32,11 +32,11 @@ pub(super) struct Ceiling {
     step: u64,
     /// When the ceiling last fell.
     lowered: Instant,
-    /// When it began to rise again. `None` until then.
+    /// When the ceiling began to rise again after `lowered`. `None` until then.
     raised: Option<Instant>,
     /// Lost bytes beyond the tolerated share. Acknowledged bytes reduce it, but not below zero (a cumulative sum test).
     excess: f64,
-    /// The fate of the bytes that were sent between `lowered` and `raised`, including earlier such periods.
+    /// Acknowledged and lost bytes among those sent while the ceiling was lowered. Their ratio estimates the random loss.
     calm_acked: u64,
     calm_lost: u64,
 }

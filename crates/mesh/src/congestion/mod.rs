@@ -5,7 +5,9 @@
 //! * [`Model`] allows twice the product of the measured rate and round trip. This bounds the delay in a long queue.
 //! * [`Ceiling`] falls when more packets are lost than the line loses at random. This bounds the loss at a short queue.
 //!
-//! quinn paces packets at 1.25 windows per round trip and accepts no other rate, so there are no pacing gains. All sizes are in bytes.
+//! Unlike BBR, this controller does not set the pacing rate, because quinn fixes it at 1.25 windows per round trip.
+//!
+//! All sizes are in bytes.
 
 mod ceiling;
 mod model;
@@ -72,7 +74,7 @@ struct Window {
     model: Model,
     ceiling: Ceiling,
     round: Round,
-    /// After the latest acknowledgement.
+    /// Bytes in flight after the latest acknowledgement.
     in_flight: u64,
     mtu: u64,
 }

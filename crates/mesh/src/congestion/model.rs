@@ -11,7 +11,7 @@ use std::time::{Duration, Instant};
 
 /// The window, as a multiple of what the line holds.
 const GAIN: f64 = 2.0;
-/// The same during a probe.
+/// The window during a probe, as a multiple of what the line holds.
 const PROBE_GAIN: f64 = 0.5;
 /// Packets that are added to the window. They favour the slower of two links on a line, until both are equally fast.
 const EXTRA_PACKETS: u64 = 8;
@@ -19,7 +19,7 @@ const EXTRA_PACKETS: u64 = 8;
 const RATES: usize = 5;
 /// A round trip up to this multiple of the estimate confirms it.
 const SAME_RTT: f64 = 1.25;
-/// One above this multiple of what the link's own queue explains causes a probe at once.
+/// A probe starts at once if a round trip exceeds this multiple of the delay that the link's own packets can cause.
 const OTHER_RTT: f64 = 1.1;
 /// Time without a confirmation until a probe.
 const RTT_LIFETIME: Duration = Duration::from_secs(10);

@@ -33,7 +33,7 @@ pub(crate) struct Ingester {
     records: VecDeque<u64>,
     /// The records up to this batch are in the tables.
     ingested: u64,
-    /// Returns the last batch that it has ingested.
+    /// The running ingestion. Its result is the number of the last batch that it has written to tables.
     thread: Option<JoinHandle<fjall::Result<u64>>>,
 }
 

@@ -73,7 +73,7 @@ struct List {
     changes: Changes,
 }
 
-/// The list of each app. It is loaded again after an update has failed.
+/// The cached list of each app. A failed update discards it, and the next read loads it again.
 #[derive(Default)]
 pub(crate) struct Directories(AppCache<List>);
 
