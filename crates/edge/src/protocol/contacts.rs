@@ -2,6 +2,7 @@
 
 #![expect(missing_docs, reason = "each field is that of a frame")]
 
+use super::{errors::ClientError, fields::Fields};
 use hongyan_core::contacts::{
     Adding, Attributes, Visibility,
     groups::{LinkAction, PermissionsEdit},
@@ -15,48 +16,56 @@ const MAX_KEYS: usize = 40;
 type Id = Arc<str>;
 type Text = Arc<str>;
 
-/// A request. Its name is the type of its frame.
-#[derive(Clone, Debug, PartialEq, Eq, Deserialize)]
-#[serde(tag = "t", rename_all = "snake_case")]
-pub enum ContactRequest {
-    Card { user: Option<Id>, handle: Option<Text> },
-    CardSet { set: CardEdit },
-    Contacts { text: Option<Text>, after: Option<Text>, limit: Option<u64> },
-    Directory { text: Option<Text>, after: Option<Text>, limit: Option<u64> },
-    FriendAdd { user: Id, text: Option<Text> },
-    FriendRemarks { after: Option<Text>, limit: Option<u64> },
-    FriendRemove { users: Vec<Id> },
-    FriendSet { user: Id, set: FriendEdit },
-    Requests { sent: Option<bool>, after: Option<Text>, limit: Option<u64> },
-    RequestAnswer { request: Id, accept: bool },
-    HostedCreate { id: Option<Id>, name: Text, users: Option<Vec<Id>>, set: Option<GroupEdit> },
-    Hosted { target: Id, link: Option<Text> },
-    HostedGroups { after: Option<Text>, limit: Option<u64> },
-    HostedSet { target: Id, set: GroupEdit },
-    HostedMembers { target: Id, users: Option<Vec<Id>>, after: Option<Text>, limit: Option<u64> },
-    HostedJoin { target: Id, link: Option<Text>, text: Option<Text> },
-    HostedInvite { target: Id, users: Vec<Id> },
-    HostedRemove { target: Id, users: Vec<Id> },
-    HostedLeave { target: Id },
-    HostedDismiss { target: Id },
-    HostedTransfer { target: Id, user: Id, leave: Option<bool> },
-    HostedManagers { target: Id, users: Vec<Id>, on: bool },
-    HostedMemberSet { target: Id, user: Option<Id>, set: MemberEdit },
-    HostedRemark { target: Id, text: Text },
-    HostedFollow { target: Id, users: Vec<Id>, on: bool },
-    HostedPin { target: Id, id: Id, on: bool },
-    HostedPins { target: Id, after: Option<Id> },
-    HostedLink { target: Id, action: Option<LinkAction> },
+/// Declares each request with the type and the fields of its frame.
+macro_rules! requests {
+    ($($t:literal => $name:ident { $($field:ident: $type:ty),* },)*) => {
+        /// A request.
+        #[derive(Clone, Debug, PartialEq, Eq)]
+        pub enum ContactRequest {
+            $($name { $($field: $type),* },)*
+        }
+
+        impl ContactRequest {
+            /// Decodes a frame of type `t`. `None` if no request has this type.
+            pub(super) fn decode(t: &str, frame: &Fields<'_>) -> Result<Option<Self>, ClientError> {
+                Ok(match t {
+                    $($t => Some(Self::$name { $($field: frame.get(stringify!($field))?),* }),)*
+                    _ => None,
+                })
+            }
+        }
+    };
 }
 
-impl ContactRequest {
-    /// Whether a frame of this type is one of these requests, if it is valid.
-    #[must_use]
-    pub fn has_type(t: &str) -> bool {
-        matches!(t, "card" | "card_set" | "contacts" | "directory" | "requests" | "request_answer")
-            || t.starts_with("friend_")
-            || t.starts_with("hosted")
-    }
+requests! {
+    "card" => Card { user: Option<Id>, handle: Option<Text> },
+    "card_set" => CardSet { set: CardEdit },
+    "contacts" => Contacts { text: Option<Text>, after: Option<Text>, limit: Option<u64> },
+    "directory" => Directory { text: Option<Text>, after: Option<Text>, limit: Option<u64> },
+    "friend_add" => FriendAdd { user: Id, text: Option<Text> },
+    "friend_remarks" => FriendRemarks { after: Option<Text>, limit: Option<u64> },
+    "friend_remove" => FriendRemove { users: Vec<Id> },
+    "friend_set" => FriendSet { user: Id, set: FriendEdit },
+    "requests" => Requests { sent: Option<bool>, after: Option<Text>, limit: Option<u64> },
+    "request_answer" => RequestAnswer { request: Id, accept: bool },
+    "hosted_create" => HostedCreate { id: Option<Id>, name: Text, users: Option<Vec<Id>>, set: Option<GroupEdit> },
+    "hosted" => Hosted { target: Id, link: Option<Text> },
+    "hosted_groups" => HostedGroups { after: Option<Text>, limit: Option<u64> },
+    "hosted_set" => HostedSet { target: Id, set: GroupEdit },
+    "hosted_members" => HostedMembers { target: Id, users: Option<Vec<Id>>, after: Option<Text>, limit: Option<u64> },
+    "hosted_join" => HostedJoin { target: Id, link: Option<Text>, text: Option<Text> },
+    "hosted_invite" => HostedInvite { target: Id, users: Vec<Id> },
+    "hosted_remove" => HostedRemove { target: Id, users: Vec<Id> },
+    "hosted_leave" => HostedLeave { target: Id },
+    "hosted_dismiss" => HostedDismiss { target: Id },
+    "hosted_transfer" => HostedTransfer { target: Id, user: Id, leave: Option<bool> },
+    "hosted_managers" => HostedManagers { target: Id, users: Vec<Id>, on: bool },
+    "hosted_member_set" => HostedMemberSet { target: Id, user: Option<Id>, set: MemberEdit },
+    "hosted_remark" => HostedRemark { target: Id, text: Text },
+    "hosted_follow" => HostedFollow { target: Id, users: Vec<Id>, on: bool },
+    "hosted_pin" => HostedPin { target: Id, id: Id, on: bool },
+    "hosted_pins" => HostedPins { target: Id, after: Option<Id> },
+    "hosted_link" => HostedLink { target: Id, action: Option<LinkAction> },
 }
 
 /// A user's choice, or the word `default` for the app's setting.

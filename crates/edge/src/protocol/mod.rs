@@ -5,6 +5,7 @@
 pub mod codec;
 pub mod contacts;
 pub mod errors;
+mod fields;
 pub mod polling;
 
 use errors::ClientError;

@@ -173,7 +173,22 @@ fn cost(frame: &Decoded) -> Cost {
         Of::Users(ids) | Of::Watch(ids) => return Cost { lookups: ids.len(), ..Cost::default() },
         Of::Piece { .. } => return Cost { is_open_ended: true, ..Cost::default() },
         Of::Find(..) => return Cost { lookups: FOUND, ..Cost::default() },
-        _ => return Cost::default(),
+        // The time of a read is charged when it has run.
+        Of::Blocks
+        | Of::IsBlocked(_)
+        | Of::History { .. }
+        | Of::HistoryAt { .. }
+        | Of::Conversations { .. }
+        | Of::Conversation(..)
+        | Of::Unread { .. }
+        | Of::Groups { .. }
+        | Of::Members { .. }
+        | Of::Readers(..)
+        | Of::Push(PushRequest::Key)
+        | Of::Profile
+        | Of::Search(_)
+        | Of::LeaveRoom(_)
+        | Of::RoomInfo { .. } => return Cost::default(),
     };
     Cost { send: true, written, ..Cost::default() }
 }

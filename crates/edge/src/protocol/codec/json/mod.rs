@@ -1,11 +1,11 @@
 //! The native encoding (`docs/protocol.md`): frames are JSON objects, messages are arrays of frames.
 
 mod amendments;
-mod contacts;
 mod decode;
 mod encode;
 mod former;
 mod object;
+mod requests;
 
 pub use decode::MAX_FRAMES;
 pub use former::relay_list;
