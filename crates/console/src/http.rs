@@ -104,7 +104,7 @@ impl Console {
             Code::Unauthorized.because("this needs a login. Get a link with: hongyan console")
         })?;
         let login = self.logins.of_token(token).await?;
-        if !rates.allow(&login.name.as_str().into(), self.hub.now()) {
+        if !rates.allow(&login.name.as_str().into(), std::time::Instant::now()) {
             return Err(Code::TooMany.because(format_args!("a login can make {RATE} requests per second")));
         }
         let arguments = read_json(body, MAX_BODY).await?;

@@ -9,6 +9,7 @@ use hongyan_core::{
     read::{Position, View},
     store::{Store, StoreError},
 };
+use hongyan_support::token_bucket::TokenBucket;
 use parking_lot::{Mutex, RwLock};
 use std::{
     any::Any,
@@ -18,7 +19,7 @@ use std::{
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 /// After a pause, the reads of a payer can take this long before they have to wait.
-const BURST: Duration = Duration::from_secs(1);
+const BURST_MILLIS: u32 = 1_000;
 /// Maximum price of a read. One that takes longer has waited for the disk or the database.
 const MAX_CHARGE: Duration = Duration::from_secs(1);
 /// Minimum number of reads that run at a time.
@@ -28,10 +29,8 @@ const MIN_RUNNING: usize = 4;
 #[derive(Debug)]
 pub struct ReadQuota {
     running: Arc<Semaphore>,
-    /// How many seconds pass for each second of reading, on average. 0: no limit.
-    cost: f64,
-    /// At this time, the reads until now are paid for.
-    paid: Mutex<Instant>,
+    /// In milliseconds of reading.
+    time: Mutex<TokenBucket>,
 }
 
 impl ReadQuota {
@@ -39,25 +38,24 @@ impl ReadQuota {
     /// * `millis_per_second`: average time that the reads can take per second. 0: no limit.
     #[must_use]
     pub fn new(concurrent: usize, millis_per_second: u32) -> Self {
-        let cost = if millis_per_second == 0 { 0.0 } else { 1_000.0 / f64::from(millis_per_second) };
-        Self { running: Arc::new(Semaphore::new(concurrent)), cost, paid: Mutex::new(Instant::now()) }
+        let time = TokenBucket::new(millis_per_second, BURST_MILLIS, Instant::now());
+        Self { running: Arc::new(Semaphore::new(concurrent)), time: Mutex::new(time) }
     }
 
     /// When the next read can start.
     fn next(&self) -> Instant {
-        let paid = *self.paid.lock();
-        paid.checked_sub(BURST.mul_f64(self.cost)).unwrap_or(paid)
+        let now = Instant::now();
+        now + self.time.lock().delay(now)
     }
 
     fn charge(&self, time: Duration) {
-        let mut paid = self.paid.lock();
-        *paid = (*paid).max(Instant::now()) + time.min(MAX_CHARGE).mul_f64(self.cost);
+        self.time.lock().charge(time.min(MAX_CHARGE).as_secs_f64() * 1_000.0, Instant::now());
     }
 
     /// Whether a new quota would allow no more than this one.
     #[must_use]
     pub fn is_full(&self) -> bool {
-        *self.paid.lock() <= Instant::now()
+        self.time.lock().is_full(Instant::now())
     }
 }
 

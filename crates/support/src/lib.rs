@@ -10,6 +10,7 @@ pub mod output;
 pub mod subprocess;
 pub mod text;
 pub mod throttle;
+pub mod token_bucket;
 
 #[cfg(test)]
 mod tests;

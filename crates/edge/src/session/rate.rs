@@ -6,59 +6,13 @@
 use hongyan_config::Limits;
 use hongyan_core::model::UserKey;
 use hongyan_hub::ReadQuota;
+use hongyan_support::token_bucket::TokenBucket;
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
     sync::Arc,
     time::{Duration, Instant},
 };
-
-/// Holds at most `burst` tokens and gains `rate` per second. A rate of 0 means no limit.
-#[derive(Debug)]
-struct Bucket {
-    rate: f64,
-    burst: f64,
-    tokens: f64,
-}
-
-impl Bucket {
-    fn new(rate: u32, burst: u32) -> Self {
-        let burst = f64::from(burst.max(rate).max(1));
-        Self { rate: rate.into(), burst, tokens: burst }
-    }
-
-    fn refill(&mut self, seconds: f64) {
-        self.tokens = (self.tokens + seconds * self.rate).min(self.burst);
-    }
-
-    /// Takes a token. The error is the number of milliseconds until there is one.
-    fn take(&mut self) -> Result<(), u64> {
-        if self.rate == 0.0 {
-            return Ok(());
-        }
-        if self.tokens >= 1.0 {
-            self.tokens -= 1.0;
-            return Ok(());
-        }
-        Err(((1.0 - self.tokens) / self.rate * 1_000.0).ceil() as u64)
-    }
-
-    /// Takes tokens even if there are not enough. The others are owed.
-    fn charge(&mut self, cost: usize) {
-        if self.rate > 0.0 {
-            self.tokens -= cost as f64;
-        }
-    }
-
-    /// Seconds until nothing is owed.
-    fn owed(&self) -> f64 {
-        if self.tokens < 0.0 { -self.tokens / self.rate } else { 0.0 }
-    }
-
-    fn is_full(&self) -> bool {
-        self.tokens >= self.burst
-    }
-}
 
 /// What a frame costs.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -76,14 +30,15 @@ pub struct Cost {
 /// The limits of one user.
 #[derive(Debug)]
 pub struct RateLimiter {
-    sends: Bucket,
-    bytes: Bucket,
-    frames: Bucket,
-    lookups: Bucket,
-    opens: Bucket,
+    sends: TokenBucket,
+    bytes: TokenBucket,
+    frames: TokenBucket,
+    lookups: TokenBucket,
+    opens: TokenBucket,
     /// Frames that were refused since the last accepted one.
     refused: u32,
-    last: Instant,
+    /// The time of the last [`Self::refill`]. The frames of a message share it.
+    now: Instant,
 }
 
 /// After a pause, a user can send this many times `limits.bytes_per_second` at once.
@@ -102,65 +57,65 @@ impl RateLimiter {
     /// A limiter that accepts a full burst.
     #[must_use]
     pub fn new(limits: &Limits) -> Self {
+        let now = Instant::now();
+        let bucket = |rate, burst: u32| TokenBucket::new(rate, burst.max(rate), now);
         let unless_off = |rate| if limits.frames_per_second == 0 { 0 } else { rate };
         Self {
-            sends: Bucket::new(limits.sends_per_second, limits.sends_burst),
-            bytes: Bucket::new(limits.bytes_per_second, limits.bytes_per_second.saturating_mul(BURST)),
-            frames: Bucket::new(limits.frames_per_second, limits.frames_per_second.saturating_mul(4)),
-            lookups: Bucket::new(unless_off(LOOKUPS.0), LOOKUPS.1),
-            opens: Bucket::new(unless_off(OPENS.0), OPENS.1),
+            sends: bucket(limits.sends_per_second, limits.sends_burst),
+            bytes: bucket(limits.bytes_per_second, limits.bytes_per_second.saturating_mul(BURST)),
+            frames: bucket(limits.frames_per_second, limits.frames_per_second.saturating_mul(4)),
+            lookups: bucket(unless_off(LOOKUPS.0), LOOKUPS.1),
+            opens: bucket(unless_off(OPENS.0), OPENS.1),
             refused: 0,
-            last: Instant::now(),
+            now,
         }
     }
 
     /// Adds tokens for the time since the last call, and charges `received` bytes. Call it once for each transport message.
     pub fn refill(&mut self, received: usize) {
-        let now = Instant::now();
-        let seconds = now.duration_since(self.last).as_secs_f64();
-        self.last = now;
-        self.sends.refill(seconds);
-        self.bytes.refill(seconds);
-        self.bytes.charge(received);
-        self.frames.refill(seconds);
-        self.lookups.refill(seconds);
-        self.opens.refill(seconds);
+        self.now = Instant::now();
+        self.bytes.charge(received as f64, self.now);
     }
 
     /// Whether a frame is accepted. The error is the number of milliseconds after which the next one is.
     pub fn frame(&mut self, cost: Cost) -> Result<(), u64> {
-        let excess = self.bytes.owed() - MAX_PAUSE.as_secs_f64();
-        let taken = if cost.is_open_ended && excess > 0.0 {
-            Err((excess * 1_000.0).ceil() as u64)
-        } else {
-            self.frames.take()
-        };
-        let taken = taken.and_then(|()| if cost.send { self.sends.take() } else { Ok(()) });
-        let taken = taken.and_then(|()| if cost.lookups > 0 { self.lookups.take() } else { Ok(()) });
-        if taken.is_ok() {
-            self.bytes.charge(cost.written);
-            self.lookups.charge(cost.lookups.saturating_sub(1));
-        }
+        let taken = self.take(cost).map_err(whole_millis);
         self.refused = if taken.is_ok() { 0 } else { self.refused.saturating_add(1) };
         taken
+    }
+
+    fn take(&mut self, cost: Cost) -> Result<(), Duration> {
+        let excess = self.bytes.delay(self.now).saturating_sub(MAX_PAUSE);
+        if cost.is_open_ended && !excess.is_zero() {
+            return Err(excess);
+        }
+        self.frames.take(self.now)?;
+        if cost.send {
+            self.sends.take(self.now)?;
+        }
+        if cost.lookups > 0 {
+            self.lookups.take(self.now)?;
+            self.lookups.charge((cost.lookups - 1) as f64, self.now);
+        }
+        self.bytes.charge(cost.written as f64, self.now);
+        Ok(())
     }
 
     /// Whether a new session is accepted. The error is the same as that of [`Self::frame`].
     pub fn open(&mut self) -> Result<(), u64> {
         self.refill(0);
-        self.opens.take()
+        self.opens.take(self.now).map_err(whole_millis)
     }
 
     /// Takes back the last [`Self::open`].
     pub fn refund_open(&mut self) {
-        self.opens.tokens += 1.0;
+        self.opens.refund();
     }
 
     /// How long the node has to wait before it reads more from the user.
     #[must_use]
     pub fn pause(&self) -> Option<Duration> {
-        let owed = self.bytes.owed();
-        (owed > 0.0).then(|| Duration::from_secs_f64(owed.min(MAX_PAUSE.as_secs_f64())))
+        Some(self.bytes.delay(self.now).min(MAX_PAUSE)).filter(|pause| !pause.is_zero())
     }
 
     /// Whether too many frames in a row were refused, so that the session has to end.
@@ -168,6 +123,11 @@ impl RateLimiter {
     pub const fn is_exceeded_for_long(&self) -> bool {
         self.refused > MAX_REFUSED
     }
+}
+
+/// Rounds up.
+fn whole_millis(time: Duration) -> u64 {
+    time.as_nanos().div_ceil(1_000_000) as u64
 }
 
 /// Reads of a user that run at a time. The others wait.
@@ -204,7 +164,7 @@ impl Quotas {
             let buckets = [&of.sends, &of.bytes, &of.frames, &of.lookups, &of.opens];
             Arc::strong_count(frames) > 1
                 || !reads.is_full()
-                || !buckets.iter().all(|bucket| bucket.is_full())
+                || !buckets.iter().all(|bucket| bucket.is_full(of.now))
         });
     }
 }
@@ -234,22 +194,5 @@ mod tests {
         assert_eq!((0..200).filter(|_| limiter.frame(lookup).is_ok()).count(), 100);
         assert!(limiter.frame(Cost { send: true, written: 100, ..Cost::default() }).is_ok());
         assert_eq!((0..200).filter(|_| limiter.open().is_ok()).count(), 100);
-    }
-
-    #[test]
-    fn a_burst_is_accepted_before_the_rate_applies() {
-        let mut bucket = Bucket::new(10, 20);
-        assert_eq!((0..30).filter(|_| bucket.take().is_ok()).count(), 20);
-        assert_eq!(bucket.take(), Err(100));
-        bucket.refill(0.5);
-        assert_eq!((0..30).filter(|_| bucket.take().is_ok()).count(), 5);
-        bucket.refill(1e9);
-        assert_eq!((0..30).filter(|_| bucket.take().is_ok()).count(), 20);
-    }
-
-    #[test]
-    fn a_rate_of_zero_means_no_limit() {
-        let mut bucket = Bucket::new(0, 0);
-        assert!((0..10_000).all(|_| bucket.take().is_ok()));
     }
 }

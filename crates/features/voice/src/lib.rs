@@ -4,7 +4,6 @@
 //!
 //! Invariants: the codec never runs on an async thread. Its panic fails one request. No sound is stored or logged.
 
-mod budget;
 mod clip;
 mod codec;
 mod failure;

@@ -1,6 +1,7 @@
 //! Decides whether a client may start a conversion: by the memory of those in progress, and by the work of its network address.
 
-use crate::{budget::Budget, failure::Failure};
+use crate::failure::Failure;
+use hongyan_support::token_bucket::TokenBucket;
 use parking_lot::Mutex;
 use std::{
     collections::HashMap,
@@ -17,7 +18,7 @@ const JOB_BYTES: usize = 64 << 10;
 /// The time in which an address earns one unit of [work](crate::codec::Cost::work). It can decode 200 s of sound per second.
 const UNIT: Duration = Duration::from_micros(100);
 /// An address can decode 100,000 s of sound at once.
-const BURST: Duration = Duration::from_secs(500);
+const BURST_SECONDS: u32 = 500;
 /// A job counts at least as one second of sound.
 const MIN_WORK: usize = 50;
 const MAX_ADDRESSES: usize = 100_000;
@@ -37,7 +38,8 @@ struct Usage {
 
 struct Account {
     bytes: usize,
-    work: Budget,
+    /// In seconds.
+    work: TokenBucket,
     queue: Arc<Queue<()>>,
 }
 
@@ -80,7 +82,7 @@ impl Usage {
     fn sweep(&mut self, now: Instant) {
         if now >= self.swept_at + SWEEP_INTERVAL {
             self.swept_at = now;
-            self.addresses.retain(|_, account| account.bytes > 0 || !account.work.is_repaid(now));
+            self.addresses.retain(|_, account| account.bytes > 0 || !account.work.is_full(now));
         }
     }
 
@@ -94,7 +96,8 @@ impl Usage {
         if self.addresses.len() >= MAX_ADDRESSES && !self.addresses.contains_key(&address) {
             return Err(Failure::NodeFull);
         }
-        let empty = || Account { bytes: 0, work: Budget::new(BURST, now), queue: Arc::default() };
+        let empty =
+            || Account { bytes: 0, work: TokenBucket::new(1, BURST_SECONDS, now), queue: Arc::default() };
         let account = self.addresses.entry(address).or_insert_with(empty);
         if account.bytes + bytes > MIN_BYTES.max(self.max_bytes / 4) {
             return Err(Failure::AddressMemory);
@@ -117,7 +120,7 @@ impl Reservation {
         if !account.work.delay(now).is_zero() {
             return Err(Failure::AddressRate);
         }
-        account.work.spend(UNIT * work.max(MIN_WORK) as u32, now);
+        account.work.charge((UNIT * work.max(MIN_WORK) as u32).as_secs_f64(), now);
         Ok(())
     }
 

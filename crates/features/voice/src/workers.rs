@@ -2,13 +2,10 @@
 //!
 //! Addresses take turns after each step, and so do the jobs of an address. A long job thus does not hold up a short one. A job ends when its future is dropped.
 
-use crate::{budget::Budget, codec::Job, failure::Failure, metrics::Metrics};
+use crate::{codec::Job, failure::Failure, metrics::Metrics};
+use hongyan_support::token_bucket::TokenBucket;
 use parking_lot::Mutex;
-use std::{
-    num::NonZeroUsize,
-    sync::Arc,
-    time::{Duration, Instant},
-};
+use std::{num::NonZeroUsize, sync::Arc, time::Instant};
 use tokio::{
     sync::{Mutex as Queue, Semaphore},
     task::spawn_blocking,
@@ -18,13 +15,13 @@ use tokio::{
 /// The codec gets one of this many cores.
 const SHARE: u32 = 4;
 /// The share of this period can be used at once.
-const BURST: Duration = Duration::from_secs(20);
+const BURST_SECONDS: u32 = 20;
 
 /// See the module documentation.
 pub struct Workers {
     threads: Arc<Semaphore>,
     cores: u32,
-    time: Arc<Mutex<Budget>>,
+    time: Arc<Mutex<TokenBucket>>,
     metrics: Arc<Metrics>,
 }
 
@@ -34,7 +31,7 @@ impl Workers {
         Self {
             threads: Arc::new(Semaphore::new(cores.div_ceil(SHARE) as usize)),
             cores,
-            time: Arc::new(Mutex::new(Budget::new(BURST, Instant::now()))),
+            time: Arc::new(Mutex::new(TokenBucket::new(1, BURST_SECONDS, Instant::now()))),
             metrics,
         }
     }
@@ -72,7 +69,7 @@ impl Workers {
 struct Meter {
     began: Instant,
     cores: u32,
-    time: Arc<Mutex<Budget>>,
+    time: Arc<Mutex<TokenBucket>>,
     metrics: Arc<Metrics>,
 }
 
@@ -80,7 +77,7 @@ impl Drop for Meter {
     fn drop(&mut self) {
         let elapsed = self.began.elapsed();
         self.metrics.steps.observe_time(elapsed);
-        self.time.lock().spend(elapsed * SHARE / self.cores, self.began);
+        self.time.lock().charge((elapsed * SHARE / self.cores).as_secs_f64(), self.began);
     }
 }
 
@@ -89,6 +86,7 @@ mod tests {
     use super::*;
     use crate::codec::Cost;
     use std::thread;
+    use std::time::Duration;
 
     /// A job whose steps call a function, until that returns `true`.
     struct Steps<F>(F);
@@ -157,7 +155,7 @@ mod tests {
     async fn after_the_burst_the_codec_gets_a_quarter_of_the_time() {
         let workers = one_core();
         let start = Instant::now();
-        workers.time.lock().spend(BURST, start);
+        workers.time.lock().charge(BURST_SECONDS.into(), start);
         let step = || {
             thread::sleep(Duration::from_millis(20));
             true

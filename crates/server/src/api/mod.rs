@@ -250,7 +250,7 @@ impl Gate {
         let apps = self.apps.now();
         let app = auth::admit(headers, &apps, now, self.options.timestamp_skew)?;
         match &self.rates {
-            Some(rates) if !rates.allow(&app.key, now) => {
+            Some(rates) if !rates.allow(&app.key, std::time::Instant::now()) => {
                 Err(ApiError::new(Code::RateLimited, "the app makes too many calls. Try again later."))
             }
             _ => Ok(app.clone()),
