@@ -3,13 +3,13 @@
 use super::{Answer, LIFETIME, Verdict, jwt, post};
 use crate::{Registration, notification::Notification};
 use anyhow::{Context as _, anyhow, ensure};
-use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair};
 use hongyan_config::PushServices;
 use hongyan_core::read::records::Record;
 use hongyan_http::{
     Client, Options,
     http::{HeaderValue, Request, header},
 };
+use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use parking_lot::Mutex;
 use serde_json::{Value, json};
 
@@ -25,7 +25,7 @@ const RENEWAL_TIME: u64 = 20 * 60;
 const SERVER_ERROR_WAIT: u64 = 15 * 60;
 
 pub(super) struct Apns {
-    key: EcdsaKeyPair,
+    key: EncodingKey,
     settings: PushServices,
     /// The token and when it was signed.
     token: Mutex<(String, u64)>,
@@ -56,8 +56,8 @@ impl Apns {
         ensure!(url.is_empty() || url.starts_with("https://"), "push.apns_url must start with https://");
         let named = || format!("push.apns_key = {}", path.display());
         let key = hongyan_pem::private_key(path).with_context(named)?;
-        let key = EcdsaKeyPair::from_private_key_der(&ECDSA_P256_SHA256_FIXED_SIGNING, key.secret_der())
-            .map_err(|_| anyhow!("{}: is not a key of P-256. Use the .p8 file from Apple", named()))?;
+        let key = jwt::ec_key(key.secret_der())
+            .ok_or_else(|| anyhow!("{}: is not a key of P-256. Use the .p8 file from Apple", named()))?;
         Ok(Some(Self {
             key,
             settings: settings.clone(),
@@ -70,9 +70,10 @@ impl Apns {
     fn token(&self) -> Result<String, Answer> {
         let (mut token, now) = (self.token.lock(), jwt::now());
         if now.abs_diff(token.1) > TOKEN_TIME {
-            let header = json!({"alg": "ES256", "kid": self.settings.apns_key_id});
+            let kid = Some(self.settings.apns_key_id.clone());
+            let header = Header { typ: None, kid, ..Header::new(Algorithm::ES256) };
             *token = (
-                jwt::es256(&self.key, &header, &json!({"iss": self.settings.apns_team_id, "iat": now}))?,
+                jwt::sign(&self.key, &header, &json!({"iss": self.settings.apns_team_id, "iat": now}))?,
                 now,
             );
         }

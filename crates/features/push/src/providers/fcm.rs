@@ -3,12 +3,12 @@
 use super::{Answer, LIFETIME, Verdict, apns, jwt, post};
 use crate::{Registration, notification::Notification};
 use anyhow::{Context as _, anyhow};
-use aws_lc_rs::signature::RsaKeyPair;
 use hongyan_config::PushServices;
 use hongyan_http::{
     Client,
     http::{Request, Uri, header},
 };
+use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use std::time::{Duration, Instant};
@@ -36,7 +36,7 @@ struct Account {
 }
 
 pub(super) struct Fcm {
-    key: RsaKeyPair,
+    key: EncodingKey,
     key_id: Option<String>,
     email: String,
     url: Uri,
@@ -58,10 +58,8 @@ impl Fcm {
             anyhow!("{}: is not the JSON file of a service account, with project_id, client_email and private_key", named())
         })?;
         let key = hongyan_pem::parse_private_key(account.private_key.as_bytes()).with_context(named)?;
-        let key =
-            RsaKeyPair::from_pkcs8(key.secret_der()).or_else(|_| RsaKeyPair::from_der(key.secret_der()));
-        let key =
-            key.map_err(|_| anyhow!("{}: private_key is not an RSA key of 2048 bits or more", named()))?;
+        let key = jwt::rsa_key(key.secret_der())
+            .ok_or_else(|| anyhow!("{}: private_key is not an RSA key of 2048 bits or more", named()))?;
         let server = if settings.fcm_url.is_empty() { SERVER } else { settings.fcm_url.as_str() };
         let url = format!("{server}/v1/projects/{}/messages:send", account.project_id).parse::<Uri>();
         Ok(Some(Self {
@@ -90,13 +88,10 @@ impl Fcm {
     /// A new access token, and how long it is used.
     async fn request_token(&self, client: &Client) -> Result<(String, Duration), Answer> {
         let now = jwt::now();
-        let mut head = json!({"alg": "RS256", "typ": "JWT"});
-        if let Some(id) = &self.key_id {
-            head["kid"] = id.as_str().into();
-        }
+        let head = Header { kid: self.key_id.clone(), ..Header::new(Algorithm::RS256) };
         let claims =
             json!({"iss": self.email, "scope": SCOPE, "aud": self.token_url, "iat": now, "exp": now + 3_600});
-        let assertion = jwt::rs256(&self.key, &head, &claims)?;
+        let assertion = jwt::sign(&self.key, &head, &claims)?;
         let request = Request::post(self.token_url.as_str())
             .header(header::CONTENT_TYPE, "application/x-www-form-urlencoded");
         let response =

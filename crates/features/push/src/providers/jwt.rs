@@ -1,10 +1,9 @@
-//! Signs JSON Web Tokens (RFC 7519).
+//! The keys with which push services authenticate a node, in the forms that `jsonwebtoken` takes.
 
-use super::{Answer, base64};
-use aws_lc_rs::{
-    rand::SystemRandom,
-    signature::{EcdsaKeyPair, RSA_PKCS1_SHA256, RsaKeyPair},
-};
+use super::Answer;
+use aws_lc_rs::signature::{ECDSA_P256_SHA256_FIXED_SIGNING, EcdsaKeyPair, RsaKeyPair};
+use jsonwebtoken::{EncodingKey, Header};
+use pkcs8::PrivateKeyInfo;
 use serde_json::Value;
 
 /// Seconds since 1970.
@@ -12,23 +11,18 @@ pub(super) fn now() -> u64 {
     hongyan_hub::now().millis() / 1_000
 }
 
-fn unsigned(header: &Value, claims: &Value) -> String {
-    format!("{}.{}", base64(header.to_string().as_bytes()), base64(claims.to_string().as_bytes()))
+/// A key of P-256, from PKCS #8 or SEC 1.
+pub(super) fn ec_key(der: &[u8]) -> Option<EncodingKey> {
+    let pair = EcdsaKeyPair::from_private_key_der(&ECDSA_P256_SHA256_FIXED_SIGNING, der).ok()?;
+    Some(EncodingKey::from_ec_der(pair.to_pkcs8v1().ok()?.as_ref()))
 }
 
-fn not_signed<E>(_: E) -> Answer {
-    Answer::failed("cannot sign a token")
+/// An RSA key of at least 2,048 bits, from PKCS #8 or PKCS #1.
+pub(super) fn rsa_key(der: &[u8]) -> Option<EncodingKey> {
+    let pkcs1 = PrivateKeyInfo::try_from(der).map_or(der, |info| info.private_key);
+    RsaKeyPair::from_der(pkcs1).is_ok().then(|| EncodingKey::from_rsa_der(pkcs1))
 }
 
-pub(super) fn es256(key: &EcdsaKeyPair, header: &Value, claims: &Value) -> Result<String, Answer> {
-    let text = unsigned(header, claims);
-    let signature = key.sign(&SystemRandom::new(), text.as_bytes()).map_err(not_signed)?;
-    Ok(format!("{text}.{}", base64(signature.as_ref())))
-}
-
-pub(super) fn rs256(key: &RsaKeyPair, header: &Value, claims: &Value) -> Result<String, Answer> {
-    let text = unsigned(header, claims);
-    let mut signature = vec![0; key.public_modulus_len()];
-    key.sign(&RSA_PKCS1_SHA256, &SystemRandom::new(), text.as_bytes(), &mut signature).map_err(not_signed)?;
-    Ok(format!("{text}.{}", base64(&signature)))
+pub(super) fn sign(key: &EncodingKey, header: &Header, claims: &Value) -> Result<String, Answer> {
+    jsonwebtoken::encode(header, claims, key).map_err(|_| Answer::failed("cannot sign a token"))
 }

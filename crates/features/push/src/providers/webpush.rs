@@ -14,6 +14,7 @@ use hongyan_http::{
     http::{Request, StatusCode, Uri, header},
 };
 use hongyan_hub::{Hub, NotRegistered};
+use jsonwebtoken::{Algorithm, EncodingKey, Header};
 use parking_lot::Mutex;
 use serde_json::json;
 use std::{collections::HashMap, sync::Arc};
@@ -77,7 +78,7 @@ pub(super) struct WebPush {
     pub options: Options,
     client: Client,
     contact: String,
-    keys: Mutex<HashMap<String, Arc<EcdsaKeyPair>>>,
+    keys: Mutex<HashMap<String, Arc<EncodingKey>>>,
     creating: tokio::sync::Mutex<()>,
     /// `Authorization` headers and when they were signed, by key and origin.
     tokens: Mutex<RecentMap<(String, String), (String, u64), 1_000>>,
@@ -111,26 +112,25 @@ impl WebPush {
     }
 
     /// The key with this public key, if the cluster has it.
-    pub async fn key(&self, hub: &Hub, public: &str) -> Result<Option<Arc<EcdsaKeyPair>>, NotRegistered> {
+    pub async fn key(&self, hub: &Hub, public: &str) -> Result<Option<Arc<EncodingKey>>, NotRegistered> {
         let known = self.keys.lock().get(public).cloned();
         if known.is_some() {
             return Ok(known);
         }
         let private = hub.record::<String>(Table::PUSH_KEYS, &UserKey::of_cluster(), public).await?;
-        let key = private
-            .and_then(|key| EcdsaKeyPair::from_pkcs8(&ECDSA_P256_SHA256_FIXED_SIGNING, &decode(&key)).ok());
+        let key = private.and_then(|key| jwt::ec_key(&decode(&key)));
         let key = key.map(Arc::new);
         self.keys.lock().extend(key.clone().map(|key| (public.to_owned(), key)));
         Ok(key)
     }
 
-    fn authorization(&self, key: &EcdsaKeyPair, public: &str, origin: &str) -> Result<String, Answer> {
+    fn authorization(&self, key: &EncodingKey, public: &str, origin: &str) -> Result<String, Answer> {
         let now = jwt::now();
         let mut tokens = self.tokens.lock();
         let (value, signed) = tokens.entry((public.to_owned(), origin.to_owned()));
         if now.abs_diff(*signed) > TOKEN_LIFETIME / 2 {
             let claims = json!({"aud": origin, "exp": now + TOKEN_LIFETIME, "sub": self.contact});
-            let token = jwt::es256(key, &json!({"typ": "JWT", "alg": "ES256"}), &claims)?;
+            let token = jwt::sign(key, &Header::new(Algorithm::ES256), &claims)?;
             (*value, *signed) = (format!("vapid t={token}, k={public}"), now);
         }
         Ok(value.clone())
