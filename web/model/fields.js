@@ -83,7 +83,7 @@ function embeddedGroupData(value) {
 const textMessage = record({ content: text, mentionedInfo, format: optional });
 const notice = record({ message: label, data: optional });
 
-const CLASSES = {
+export const CLASSES = {
   'RC:TxtMsg': (/** @type {unknown} */ value) => textMessage(typeof value === 'string' ? { content: value } : value),
   'RC:ReferenceMsg': record({ content: text, mentionedInfo, format: optional, referMsgUserId: label, referMsgUid: label, objName: label }),
   'RC:StreamMsg': record({ content: text, mentionedInfo, format: optional, type: optional }),

@@ -14,6 +14,8 @@ pub struct Found<'a> {
     pub is_number: bool,
     /// The member of the outermost object that contains it. Empty if there is none.
     pub member: &'a str,
+    /// The member of the next object within that one. Empty if there is none.
+    pub inner: &'a str,
     /// The last name before it, at any depth. Empty if there is none.
     pub name: &'a str,
 }
@@ -30,6 +32,7 @@ pub fn rewrite<E>(
     let bytes = json.as_bytes();
     let (mut out, mut copied) = (String::new(), 0);
     let (mut member, mut name) = (Cow::Borrowed(""), Cow::Borrowed(""));
+    let mut inner = Cow::Borrowed("");
     let (mut at, mut depth) = (0, 0_usize);
     while let Some(byte) = bytes.get(at) {
         let start = at;
@@ -43,9 +46,14 @@ pub fn rewrite<E>(
                 let Some((text, end)) = token else { break };
                 at = end;
                 let is_name = bytes[end..].trim_ascii_start().starts_with(b":");
-                if let Some(new) =
-                    change(Found { text: &text, is_name, is_number, member: &member, name: &name })?
-                {
+                if let Some(new) = change(Found {
+                    text: &text,
+                    is_name,
+                    is_number,
+                    member: &member,
+                    inner: &inner,
+                    name: &name,
+                })? {
                     out.push_str(&json[copied..start]);
                     out.push_str(&serde_json::Value::String(new).to_string());
                     copied = end;
@@ -53,6 +61,9 @@ pub fn rewrite<E>(
                 if is_name {
                     if depth == 1 {
                         member.clone_from(&text);
+                        inner = Cow::Borrowed("");
+                    } else if depth == 2 {
+                        inner.clone_from(&text);
                     }
                     name = text;
                 }

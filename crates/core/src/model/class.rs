@@ -32,12 +32,6 @@ pub fn class_flags(name: &str) -> ClassFlags {
     ClassFlags { counted, stored, status }
 }
 
-/// Whether clients show `caption` of the content with the picture, video or file of this class.
-#[must_use]
-pub fn has_caption(class: &str) -> bool {
-    matches!(class, "RC:ImgMsg" | "RC:GIFMsg" | "RC:SightMsg" | "RC:FileMsg")
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,6 +1,7 @@
 //! Basic types: users, conversations, messages, time.
 
 mod class;
+mod class_texts;
 mod clock;
 mod content;
 mod conversation;
@@ -11,7 +12,8 @@ mod message;
 mod node;
 mod preview;
 
-pub use class::{ClassFlags, class_flags, has_caption};
+pub use class::{ClassFlags, class_flags};
+pub use class_texts::ClassTexts;
 pub use clock::{Clock, Timestamp};
 pub use content::{Content, ContentError, MAX_DEPTH};
 pub use conversation::{Conversation, ConversationId, Kind};

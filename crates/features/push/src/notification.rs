@@ -3,7 +3,7 @@
 use super::{Registration, providers::base64};
 use hongyan_core::{
     log::{Item, ItemId},
-    model::{Content, Conversation, Flags, Kind, Message, MessageId, Timestamp, has_caption},
+    model::{ClassTexts, Content, Conversation, Flags, Kind, Message, MessageId, Timestamp},
     notification::Mention,
 };
 use hongyan_support::text::shorten;
@@ -86,14 +86,8 @@ impl Digest {
     pub fn of(item: &Item) -> Option<Self> {
         let message = item.message()?;
         let push = message.push.as_deref().cloned().unwrap_or_default();
-        let field = match &*message.class {
-            "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => Some("content"),
-            "RC:FileMsg" => Some("name"),
-            "RC:ImgTextMsg" => Some("title"),
-            "RC:LBSMsg" => Some("poi"),
-            _ => None,
-        };
-        let is_known = field.is_some() || LABELS.iter().any(|(class, _)| **class == *message.class);
+        let members = ClassTexts::of(&message.class).notified;
+        let is_known = !members.is_empty() || LABELS.iter().any(|(class, _)| **class == *message.class);
         let is_listed = matches!(message.kind, Kind::Private | Kind::Discussion | Kind::Group | Kind::System);
         if !is_listed || push.options.disabled || message.flags.has(Flags::RECALLED) {
             return None;
@@ -102,12 +96,11 @@ impl Digest {
             return None;
         }
         let content = hongyan_core::model::json::parse(message.content.json()).unwrap_or_default();
-        let caption = scalar(&content["caption"]);
-        let text = match field {
-            _ if has_caption(&message.class) && !caption.trim().is_empty() => caption,
-            Some("content") if content.is_string() => scalar(&content),
-            Some(field) => scalar(&content[field]),
-            None => String::new(),
+        let text = if content.is_string() && members == ["content"] {
+            scalar(&content)
+        } else {
+            let mut texts = members.iter().map(|member| scalar(&content[member]));
+            texts.find(|text| !text.trim().is_empty()).unwrap_or_default()
         };
         let nobody = Value::Null;
         let info = if message.flags.has(Flags::MENTIONED) { &content["mentionedInfo"] } else { &nobody };

@@ -4,32 +4,27 @@
 
 use hongyan_core::{
     log::{Amend, Body, Item},
-    model::{Content, ConversationId, Flags, Timestamp, UserId, has_caption},
+    model::{ClassTexts, Content, ConversationId, Flags, Timestamp, UserId},
     store::Seq,
     text::fold,
 };
 use hongyan_index::Document;
 use serde_json::value::RawValue;
-use std::collections::BTreeMap;
+use std::{
+    collections::{BTreeMap, BTreeSet},
+    sync::LazyLock,
+};
 
 /// An edit does not name the class of its message. It has this key instead, and all members that any class has.
 pub(super) const EDIT: u64 = 0;
-const ALL_MEMBERS: &[&str] =
-    &["content", "title", "text", "name", "caption", "poi", "message", "summaryList"];
+static ALL_MEMBERS: LazyLock<Vec<&str>> = LazyLock::new(|| {
+    let members: BTreeSet<_> = ClassTexts::all().flat_map(|texts| texts.searched).copied().collect();
+    members.into_iter().collect()
+});
 
 /// The members of a class's content that are searched.
 fn members(class: &str) -> &'static [&'static str] {
-    match class {
-        "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
-        "RC:ImgTextMsg" => &["title", "content"],
-        "RC:FileMsg" => &["name", "caption"],
-        _ if has_caption(class) => &["caption"],
-        "RC:LBSMsg" => &["poi"],
-        "RC:InfoNtf" => &["message"],
-        "RC:CombineMsg" => &["summaryList"],
-        _ if class.starts_with("RC:") => &[],
-        _ => &["content", "title", "text"],
-    }
+    ClassTexts::of(class).searched
 }
 
 /// Appends the texts in a JSON value, each on a line.
@@ -49,7 +44,7 @@ fn collect(json: &str, members: &[&str], out: &mut String) {
         // Clients parse a content that is a string, if they can.
         if serde_json::from_str::<BTreeMap<String, &RawValue>>(&text).is_ok() {
             collect(&text, members, out);
-        } else if members != ["caption"] {
+        } else if ClassTexts::covers_plain_string(members) {
             out.push_str(&text);
         }
     }
@@ -86,7 +81,7 @@ impl<'a> Searched<'a> {
 
     /// Its text, [folded](fold).
     pub fn text(&self) -> String {
-        let (members, mut text) = (self.class.map_or(ALL_MEMBERS, members), String::new());
+        let (members, mut text) = (self.class.map_or(&ALL_MEMBERS[..], members), String::new());
         if !members.is_empty() {
             collect(std::str::from_utf8(self.content.json()).unwrap_or_default(), members, &mut text);
         }

@@ -2,35 +2,26 @@
 //! not, because their encoded data can contain any word by chance.
 
 use super::Verdict;
-use hongyan_core::model::{Content, has_caption};
+use hongyan_core::model::{ClassTexts, Content};
 use hongyan_support::json_strings::{self, Found};
 use serde::de::IgnoredAny;
 
 /// A word blocks the message.
 struct Blocked;
 
-/// The members of a class's content that clients display as text.
-fn displayed(class: &str) -> &'static [&'static str] {
-    match class {
-        "RC:TxtMsg" | "RC:ReferenceMsg" | "RC:StreamMsg" => &["content"],
-        "RC:ImgTextMsg" => &["title", "content"],
-        "RC:FileMsg" | "RC:SightMsg" | "RC:CmdNtf" => &["name"],
-        "RC:CombineMsg" | "RC:CombineV2Msg" => &["title", "nameList", "summaryList"],
-        "RC:LBSMsg" => &["poi"],
-        "RC:InfoNtf" => &["message"],
-        "RC:GrpNtf" | "RC:ContactNtf" | "RC:ProfileNtf" => &["message", "data"],
-        "RC:DizNtf" => &["extension"],
-        _ => &[],
-    }
-}
-
 /// Whether a string is a text of the message that a reply quotes. If that is a picture, `content` has its thumbnail.
 fn is_quote(found: Found<'_>) -> bool {
     const THUMBNAIL: usize = 200;
+    let is_text = |name| ClassTexts::all().any(|texts| texts.displayed.contains(&name));
     let is_base64 = |byte: u8| byte.is_ascii_alphanumeric() || b"+/=\r\n".contains(&byte);
     found.member == "referMsg"
-        && matches!(found.name, "referMsg" | "content" | "title" | "name" | "caption" | "poi" | "message")
+        && (found.inner.is_empty() || is_text(found.inner) || is_text(found.name))
         && !(found.text.len() >= THUMBNAIL && found.text.bytes().all(is_base64))
+}
+
+/// Whether a value is in the member `data` of a content, or of the content that it quotes.
+fn is_notice_data(found: Found<'_>) -> bool {
+    matches!((found.member, found.inner), ("data", _) | ("referMsg", "data"))
 }
 
 /// Whether a message of this class displays a string of its content.
@@ -39,13 +30,12 @@ fn is_displayed(class: &str, found: Found<'_>) -> bool {
     let is_mention = (found.member, found.name) == ("mentionedInfo", "mentionedContent");
     let is_sender_name = (found.member, found.name) == ("user", "name");
     // The numbers in the data of a notice are times and types.
-    if found.is_number && found.member == "data" {
+    if found.is_number && is_notice_data(found) {
         return false;
     }
     is_mention
-        || has_caption(class) && found.member == "caption"
         || class.starts_with("RC:")
-            && (displayed(class).contains(&found.member) || is_quote(found) || is_sender_name)
+            && (ClassTexts::of(class).displayed.contains(&found.member) || is_quote(found) || is_sender_name)
 }
 
 /// Checks a content with `check_text`. A result of more than `max` bytes is blocked.
@@ -89,11 +79,11 @@ fn rewrite(
         if !is_object && is_json_object(found.text) {
             return rewrite(found.text, class, check_text);
         }
-        if !is_object && displayed(class).is_empty() {
+        if !is_object && !ClassTexts::covers_plain_string(ClassTexts::of(class).displayed) {
             return Ok(None);
         }
         // They parse the data of a notice, too.
-        if found.member == "data" && is_json_object(found.text) {
+        if is_notice_data(found) && is_json_object(found.text) {
             let is_text = |inner: Found<'_>| !inner.is_name && !inner.is_number;
             let check = |inner: Found<'_>| {
                 if is_text(inner) { replacement(check_text(inner.text)) } else { Ok(None) }

@@ -1,0 +1,76 @@
+//! Which members of a message's content are text. Sensitive words, the search and push notifications read this table.
+//!
+//! `tests/services/words-page.test.js` compares it with what the chat page shows.
+
+type Members = &'static [&'static str];
+
+/// The members of a class's content that are text.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub struct ClassTexts {
+    /// Clients display these.
+    pub displayed: Members,
+    /// The search finds these. A change needs a new version of the index's files (`crates/index/src/file.rs`).
+    pub searched: Members,
+    /// A notification shows the first of these that is not blank.
+    pub notified: Members,
+}
+
+const fn texts(displayed: Members, searched: Members, notified: Members) -> ClassTexts {
+    ClassTexts { displayed, searched, notified }
+}
+
+/// Classes, and their displayed, searched and notified members.
+const BUILT_IN: &[(&[&str], ClassTexts)] = &[
+    (&["RC:TxtMsg", "RC:ReferenceMsg", "RC:StreamMsg"], texts(&["content"], &["content"], &["content"])),
+    (&["RC:ImgTextMsg"], texts(&["title", "content"], &["title", "content"], &["title"])),
+    (&["RC:ImgMsg", "RC:GIFMsg"], texts(&["caption"], &["caption"], &["caption"])),
+    (&["RC:SightMsg"], texts(&["name", "caption"], &["caption"], &["caption"])),
+    (&["RC:FileMsg"], texts(&["name", "caption"], &["name", "caption"], &["caption", "name"])),
+    (&["RC:LBSMsg"], texts(&["poi"], &["poi"], &["poi"])),
+    (&["RC:CombineMsg"], texts(&["title", "nameList", "summaryList"], &["summaryList"], &[])),
+    (&["RC:CombineV2Msg"], texts(&["title", "nameList", "summaryList"], &[], &[])),
+    (&["RC:InfoNtf"], texts(&["message", "data"], &["message"], &[])),
+    (&["RC:GrpNtf", "RC:ContactNtf", "RC:ProfileNtf"], texts(&["message", "data"], &[], &[])),
+    (&["RC:DizNtf"], texts(&["extension", "message"], &[], &[])),
+    (&["RC:CmdNtf"], texts(&["name"], &[], &[])),
+];
+
+/// The server does not know how the classes of applications are displayed.
+const CUSTOM: ClassTexts = texts(&[], &["content", "title", "text"], &[]);
+
+impl ClassTexts {
+    /// The texts of a class.
+    #[must_use]
+    pub fn of(class: &str) -> Self {
+        match BUILT_IN.iter().find(|(classes, _)| classes.contains(&class)) {
+            Some((_, texts)) => *texts,
+            None if class.starts_with("RC:") => texts(&[], &[], &[]),
+            None => CUSTOM,
+        }
+    }
+
+    /// The texts of all classes, for a content whose class is not known.
+    pub fn all() -> impl Iterator<Item = Self> {
+        BUILT_IN.iter().map(|(_, texts)| *texts).chain([CUSTOM])
+    }
+
+    /// Whether a content that is a plain string counts as text, for a reader of these members. That of a picture is its thumbnail.
+    #[must_use]
+    pub fn covers_plain_string(members: &[&str]) -> bool {
+        members.iter().any(|member| *member != "caption")
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn searches_and_notifications_use_only_displayed_texts() {
+        for (classes, texts) in BUILT_IN {
+            for member in texts.searched.iter().chain(texts.notified) {
+                assert!(texts.displayed.contains(member), "{member} of {classes:?}");
+            }
+        }
+    }
+}
