@@ -46,11 +46,23 @@ describe('an erasure', { concurrency: true }, () => {
     await gone.joinRoom('room');
     await eventually(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 3, 60_000);
     await node.backend.call('user/erase', { userId: 'MARK-gone' });
-    await eventually(() => node.output.match(/an event was set aside/g).length >= 4, 60_000);
+    await eventually(() => node.output.match(/an event was set aside.*presence/g).length >= 3, 60_000);
     await eventually(async () => (await count()) === 1);
     receiver.answer = ({ event }) => (event.userid ? 200 : 422);
     await node.command('webhooks', 'retry');
     assert.deepEqual(receiver.events('presence').map(({ userid }) => userid), ['MARK-kept']);
+  });
+
+  test('holds for a retry that follows it at once', async (t) => {
+    const { node, receiver, users } = await start(t, { hooks: ['presence'] });
+    receiver.answer = ({ event }) => (event.userid === 'gone' ? 422 : 200);
+    await (await users.connect(node, 'gone')).disconnect();
+    await users.connect(node, 'kept');
+    await eventually(async () => (await node.metric('hongyan_webhook_events_set_aside')) === 2, 90_000);
+    receiver.answer = () => 200;
+    await node.backend.call('user/erase', { userId: 'gone' });
+    await succeeds(node, 'webhooks', 'retry');
+    assert.deepEqual(receiver.events('presence').map(({ userid }) => userid), ['kept']);
   });
 
   test('covers a file that only an absent node has known', async (t) => {

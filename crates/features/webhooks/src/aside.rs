@@ -179,6 +179,10 @@ impl Webhooks {
     /// Why it is still set aside.
     pub async fn send_again(&self, app: &str, name: &str) -> Result<bool, String> {
         let (owner, of) = (UserKey::of_app(app), name.to_owned());
+        // The background task removes the events about erased users only after a delay.
+        self.remove_erased_among(vec![(owner.clone(), name.into())])
+            .await
+            .map_err(|error| error.to_string())?;
         let lists = self.lists(app);
         let found = self.hub.read(move |view| load(view, &owner, &of, lists)).await;
         let Some((hook, payload)) = found.map_err(|error| error.to_string())? else { return Ok(false) };

@@ -57,7 +57,10 @@ impl Webhooks {
     }
 
     /// The same for the events with these apps and names.
-    async fn remove_erased_among(&self, names: Vec<(UserKey, Arc<str>)>) -> Result<(), NotRegistered> {
+    pub(super) async fn remove_erased_among(
+        &self,
+        names: Vec<(UserKey, Arc<str>)>,
+    ) -> Result<(), NotRegistered> {
         let erasures = self.hub.erasing();
         let events = self.hub.read(move |view| {
             let mut events = Vec::new();
