@@ -182,3 +182,20 @@ test('a link opens one group, until the owner or a manager resets or removes it'
   for (let n = 0; n < 2; n++) assert.deepEqual(await guest.ok('hosted_join', { target, link }), { state: 'accepted' });
   assert.equal(await isIn(target), true);
 });
+
+test('a member whom the back end or an operator has removed cannot return with the link', async (t) => {
+  const { nodes, backend, owner, guest, club, isIn, linkOf } = await scene(t);
+  for (const remove of [
+    (groupId) => backend.call('group/quit', { groupId, userId: 'guest' }),
+    () => backend.call('group/sync', { userId: 'guest' }),
+    (group) => nodes[0].command('group', 'remove', '--app', 'test', '--group', group, '--user', 'guest'),
+  ]) {
+    const target = await club({ join: 'open' });
+    const link = await linkOf(target);
+    await guest.ok('hosted_join', { target, link });
+    await remove(target);
+    await guest.refused('hosted_join', { target, link }, 'not_found');
+    assert.equal(await isIn(target), false);
+    await guest.ok('hosted_join', { target, link: (await owner.ok('hosted_link', { target, action: 'reset' })).link });
+  }
+});

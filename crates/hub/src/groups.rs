@@ -38,11 +38,12 @@ impl Hub {
         Ok(total)
     }
 
-    /// Removes members from a group. Nothing is stored for other users.
+    /// Removes members from a group, and ends its links for them. Nothing is stored for users who have never been members.
     ///
     /// # Errors
     /// If the store cannot be read, or the change was refused.
     pub async fn remove_members(&self, group: &GroupKey, users: Vec<UserKey>) -> Result<(), NotRegistered> {
+        self.bar_from_links(vec![group.clone()], users.clone()).await?;
         self.change(group, self.changing(group, users, false).await?, false).await
     }
 

@@ -2,7 +2,7 @@
 
 use super::{GroupNames, group_key, setting};
 use crate::context::Context;
-use futures_util::future::try_join_all;
+use futures_util::{TryFutureExt as _, future::try_join_all};
 use hongyan_core::{
     log::{FactKey, FactValue, GroupSetting},
     model::{Kind, UserKey},
@@ -49,6 +49,11 @@ impl Sync {
             context.set(names.to_vec()).await?;
         }
         for changes in plan.changes.chunks(PAGE) {
+            let left = changes.iter().filter(|(_, joined)| !joined);
+            let left: Vec<_> = left.filter_map(|(id, _)| self.user.sibling(id).ok()).map(group_key).collect();
+            context
+                .retry(|| context.hub.bar_from_links(left.clone(), vec![self.user.clone()]).err_into())
+                .await?;
             let request = |(group, joined): &(Arc<str>, bool)| {
                 (
                     self.user.clone(),

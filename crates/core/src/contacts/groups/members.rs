@@ -150,9 +150,7 @@ impl Plan<'_> {
         let members = self.removable(&group, users, role)?;
         for user in BTreeSet::from_iter(users).into_iter().filter(|user| !members.contains(user)) {
             self.withdraw_invitations(&group, user)?;
-            if !self.view.store.member(key.conversation(), user.id())?.is_empty() {
-                self.bar_from_links(&group, std::slice::from_ref(user))?;
-            }
+            self.bar_if_ever_member(&group, user)?;
         }
         self.expel(&group, &members, keep, true)
     }
