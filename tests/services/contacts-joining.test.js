@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { NOW, createClub, start, timeless } from './support/contacts.js';
 import { DAY } from './support/migrate.js';
-import { say, to } from './support/wire.js';
+import { newId, say, to } from './support/wire.js';
 
 /** Who approves with each value of the permission `join`. */
 const APPROVERS = { owner: ['owner'], managers: ['owner', 'manager'], closed: ['owner'], open: [] };
@@ -198,4 +198,14 @@ test('a member whom the back end or an operator has removed cannot return with t
     assert.equal(await isIn(target), false);
     await guest.ok('hosted_join', { target, link: (await owner.ok('hosted_link', { target, action: 'reset' })).link });
   }
+});
+
+test('the members of a dismissed group keep its history when the owner repeats its creation', async (t) => {
+  const { owner, member } = await scene(t);
+  const creation = { id: newId(), name: 'Deal', users: ['member'] };
+  const { target } = await owner.ok('hosted_create', creation);
+  const { id } = await owner.ok('send', { id: newId(), ...to(target, 3), type: 'RC:TxtMsg', content: { content: 'I owe you 500' } });
+  await owner.ok('hosted_dismiss', { target });
+  await owner.refused('hosted_create', creation, 'not_found');
+  assert.ok((await member.ok('history', to(target, 3))).messages.some((message) => message.id === id));
 });

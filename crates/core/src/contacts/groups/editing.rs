@@ -121,6 +121,10 @@ impl Plan<'_> {
         {
             return Err(Why::GroupExists.because("there is a group with this id"));
         }
+        // A new group would hide the history of the dismissed one from its members.
+        if self.by.is_some() && read::dismissed(self.view, key)? != crate::model::Timestamp::ZERO {
+            return Err(Why::NoGroup.because("the group with this id was dismissed"));
+        }
         self.check_unmuted()?;
         let group = self.host(key, owner, edit)?;
         self.notice(key, "Create", &json!({ "targetGroupName": group.name }));
