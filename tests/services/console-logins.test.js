@@ -120,6 +120,13 @@ describe('in a cluster', () => {
     await visitor.refused('sign-in.finish', provider.authorize(await begin(), { ...ann, aud: 'chat' }), 'provider_failed');
   });
 
+  test('without UserInfo, a sign-in fails if an earlier rule could have selected another role', async (t) => {
+    provider.isUserInfoDown = true;
+    t.after(() => (provider.isUserInfoDown = false));
+    await visitor.refused('sign-in.finish', provider.authorize(await begin(), account('bo@example.com')), 'provider_failed');
+    await visitor.call('sign-in.finish', provider.authorize(await begin(), account('ann@example.com')));
+  });
+
   test('the sign-in of an app does not open the console, nor that of the console the app', async () => {
     // Even with the same provider, client and secret.
     const settings = { 'oidc.issuer': provider.issuer, 'oidc.client_id': 'console', 'oidc.client_secret': CLIENT_SECRET, 'oidc.allow': ['*'] };

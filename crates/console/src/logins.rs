@@ -174,9 +174,17 @@ impl Logins {
 
     /// Asks the provider who has signed in. Returns the login that `console.oidc_allow` grants, which is not stored yet.
     pub async fn finish(&self, callback: Callback) -> Result<Login> {
-        let claims = self.parts.sign_in.finish_administrator(&self.provider()?, callback).await?;
-        let Some((role, _)) = self.parts.config.console.grants().find(|(_, rule)| claims.matches(rule))
-        else {
+        let (claims, incomplete) =
+            self.parts.sign_in.finish_administrator(&self.provider()?, callback).await?;
+        let grants: Vec<_> = self.parts.config.console.grants().collect();
+        let first_match = grants.iter().position(|(_, rule)| claims.matches(rule));
+        // With the missing claims, an earlier rule might have matched.
+        let is_certain =
+            first_match.is_some_and(|at| grants[..at].iter().all(|(role, _)| *role == grants[at].0));
+        if let Some(failure) = incomplete.filter(|_| !is_certain) {
+            return Err(failure.into());
+        }
+        let Some(role) = first_match.map(|at| grants[at].0.clone()) else {
             tracing::info!(reason = claims.overview(), "no rule of console.oidc_allow admits a sign-in");
             return Err(Code::NotAdmitted.because("no rule of console.oidc_allow matches this account"));
         };

@@ -233,6 +233,9 @@ export class Endpoint {
 export class Provider {
   #keys = generateKeyPairSync('ec', { namedCurve: 'P-256' });
   #grants = new Map();
+  /** Who has signed in last. */
+  #subject = '';
+  isUserInfoDown = false;
   #server = createServer(async (incoming, response) => {
     const body = this.#respond(incoming.url, new URLSearchParams(await text(incoming)));
     response.writeHead(body.error ? 400 : 200, { 'content-type': 'application/json' }).end(JSON.stringify(body));
@@ -248,7 +251,8 @@ export class Provider {
     const { issuer } = this;
     if (path === '/keys') return { keys: [this.#keys.publicKey.export({ format: 'jwk' })] };
     if (path === '/token') return this.#exchange(form);
-    const endpoints = { authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys` };
+    if (path === '/userinfo') return this.isUserInfoDown ? { error: 'server_error' } : { sub: this.#subject };
+    const endpoints = { authorization_endpoint: `${issuer}/authorize`, token_endpoint: `${issuer}/token`, jwks_uri: `${issuer}/keys`, userinfo_endpoint: `${issuer}/userinfo` };
     return { issuer, ...endpoints, id_token_signing_alg_values_supported: ['ES256'] };
   }
 
@@ -261,7 +265,8 @@ export class Provider {
     const payload = { iss: this.issuer, aud: query.get('client_id'), nonce: query.get('nonce'), iat: now, exp: now + 600, ...claims };
     const signed = [{ alg: 'ES256' }, payload].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.');
     const signature = sign('sha256', Buffer.from(signed), { key: this.#keys.privateKey, dsaEncoding: 'ieee-p1363' });
-    return { token_type: 'Bearer', id_token: `${signed}.${signature.toString('base64url')}` };
+    this.#subject = claims.sub;
+    return { token_type: 'Bearer', access_token: 'access', id_token: `${signed}.${signature.toString('base64url')}` };
   }
 
   /** Takes the response that begins a sign-in, and returns the request that finishes it. */

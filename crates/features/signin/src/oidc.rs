@@ -110,12 +110,18 @@ impl SignIn {
         self.authorize(oidc, &administrators_secret(oidc), begin).await
     }
 
-    /// Finishes the sign-in of an administrator. The caller decides whether the claims admit this person.
+    /// Finishes the sign-in of an administrator. Returns the claims, and why those of the UserInfo endpoint are missing.
+    /// The caller decides whether the claims admit this person.
     ///
     /// # Errors
     /// If the sign-in has expired, or the provider does not confirm it.
-    pub async fn finish_administrator(&self, oidc: &Oidc, callback: Callback) -> Result<Claims, Failure> {
-        self.claims(oidc, &[&administrators_secret(oidc)], callback).await.map(|(claims, _)| claims)
+    pub async fn finish_administrator(
+        &self,
+        oidc: &Oidc,
+        callback: Callback,
+    ) -> Result<(Claims, Option<Failure>), Failure> {
+        let (claims, incomplete) = self.claims(oidc, &[&administrators_secret(oidc)], callback).await?;
+        Ok((claims, incomplete.map(Failure::from)))
     }
 
     async fn authorize(
