@@ -190,6 +190,10 @@ describe('hongyan migrate', { concurrency: 3 }, () => {
     assert.equal((await backend.call('user/info', { userId: 'di' })).userName, 'Old di');
     assert.deepEqual(marksBelow(node.data), []);
     assert.match((await migrate(node, 'users', file(node, [{ userId: 'ed', token: second }]), 1)).text, /:1: token already belongs to another user/);
+    const trial = file(node, [{ userId: 'ed', token: oldToken() }]);
+    assert.equal((await node.command('migrate', 'users', '--app', 'other', trial)).code, 0);
+    assert.equal((await node.command('app', 'disable', 'other')).code, 0);
+    assert.match((await migrate(node, 'users', trial, 1)).text, /:1: token already belongs to another user, of the app other/);
 
     await fetch(`${node.url}/v1/sign-out`, { method: 'POST', body: JSON.stringify({ token: second }) });
     await backend.call('user/token/expire', { userId: 'bo', time: Date.now() });

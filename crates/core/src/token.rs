@@ -108,6 +108,13 @@ pub fn verify(
     }
 }
 
+/// The user whom a token names. It is not verified, so use this only for tokens from the store.
+#[must_use]
+pub fn named_user(text: &str) -> Option<UserKey> {
+    let bytes = URL_SAFE_NO_PAD.decode(text).ok()?;
+    parse(bytes.split_last_chunk::<SIGNATURE>()?.0).map(|claims| claims.user)
+}
+
 fn parse(signed: &[u8]) -> Option<Claims> {
     let (&[version], rest) = signed.split_first_chunk()?;
     if version != VERSION {

@@ -58,10 +58,13 @@ fn add_token(plan: &mut Plan, rules: &Rules, user: &UserKey, text: &str) -> Resu
     let old =
         old.ok_or_else(|| format!("token must have {shortest} to {longest} ASCII characters before any @"))?;
     if let Some(record) = plan.facts.get(&old.record()) {
-        let verified = old.open(record).and_then(|token| rules.apps.verify(&token, rules.now).ok());
-        return match verified {
-            Some((claims, _)) if claims.user != *user => Err("token already belongs to another user".into()),
-            _ => Ok(()),
+        // Even if its app is disabled or it has expired.
+        return match old.open(record).and_then(|token| token::named_user(&token)) {
+            Some(owner) if owner.app() != user.app() => {
+                Err(format!("token already belongs to another user, of the app {}", owner.app()))
+            }
+            Some(owner) if owner != *user => Err("token already belongs to another user".into()),
+            Some(_) | None => Ok(()),
         };
     }
     let expires = rules.options.token_lifetime.map(|lifetime| rules.now.plus(micros(lifetime)));
