@@ -6,7 +6,7 @@ import { describe } from './model/content.js';
 import { hasMembers, keyOf } from './model/conversation.js';
 import { objectOf } from './model/fields.js';
 import { findMentions, mentionedUsers } from './model/mentions.js';
-import { forwarded, referenceTo, textOf } from './model/replies.js';
+import { audienceOf, forwarded, referenceTo, textOf } from './model/replies.js';
 import { parts } from './parts.js';
 import { sameEmoji } from '../sdk/js/amendments.js';
 import { confirm } from './view/dialogs.js';
@@ -49,9 +49,10 @@ export function messageActions(page) {
       page.composer?.focus();
     },
     reply: (item) => page.composer?.about({
-      title: t('reply.title', { name: store.people.name(item.from, keyOf(item.kind, item.target)) }),
+      title: t(item.to_users?.length ? 'reply.directed' : 'reply.title', { name: store.people.name(item.from, keyOf(item.kind, item.target)) }),
       preview: previewOf(item),
       fields: referenceTo(item),
+      options: audienceOf(item, store.people.me.id),
       alerts: hasMembers(item) && !item.mine ? [item.from] : [],
     }),
     edit(item) {

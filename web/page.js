@@ -239,10 +239,10 @@ export class Page {
     this.alerts.withdraw(() => true);
   }
 
-  /** Sends a message to the open conversation, and scrolls to it. @param {string} type @param {object} content */
-  send(type, content) {
+  /** Sends a message to the open conversation, and scrolls to it. @param {string} type @param {object} content @param {import('../sdk/js/message.js').SendOptions} [options] */
+  send(type, content, options) {
     if (this.thread) this.thread.stuck = true;
-    this.chat.send(type, content);
+    this.chat.send(type, content, this.store.open, options);
   }
 
   #createViews() {
@@ -274,14 +274,14 @@ export class Page {
     });
     this.settings = new SettingsView(ui, this.alerts, this.profile, this.host.showDevices, () => actions.ownCard());
     this.composer = new Composer(ui, {
-      send: (type, content) => this.send(type, content),
-      attach: (key, files, fields) => {
+      send: (type, content, options) => this.send(type, content, options),
+      attach: (key, files, fields, options) => {
         if (this.thread) this.thread.stuck = true;
-        files.forEach((file, i) => this.uploads.send(key, file, i === 0 ? fields : {}));
+        files.forEach((file, i) => this.uploads.send(key, file, i === 0 ? fields : {}, options));
       },
-      record: (key, recording, fields) => {
+      record: (key, recording, fields, options) => {
         if (this.thread) this.thread.stuck = true;
-        this.uploads.sendRecording(key, recording, fields);
+        this.uploads.sendRecording(key, recording, fields, options);
       },
       typing: (what) => chat.sendTyping(what),
       draft: (key, draft, mentions) => this.memory.setDraft(key, draft, mentions),
@@ -352,10 +352,10 @@ export class Page {
   }
 
   /** A message of an earlier page has failed. @param {{kind: number, target: string, type: string, content?: unknown, error: Error}} message */
-  async #unsent({ kind, target, type, content, error }) {
+  async #unsent({ kind, target, type, content, error, ...options }) {
     const { t, toast, explain } = this.ui;
     await this.host.connected.catch(() => {}); // the thread needs the user, whom `start` sets
-    if (content !== undefined) this.chat.follow({ kind, target, type, content, result: Promise.reject(error) });
+    if (content !== undefined) this.chat.follow({ ...options, kind, target, type, content, result: Promise.reject(error) });
     await (kind === KIND.private ? this.names.load([target]) : this.names.loadGroups());
     toast(t('unsent', { name: this.store.people.peer({ kind, target }).name, why: explain(error) }));
   }

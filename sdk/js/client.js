@@ -183,7 +183,7 @@ export class Client extends Emitter {
    * The messages that an earlier page of this tab has not sent yet, oldest first. Call it after `connect`, which need not have resolved.
    * `result` settles like `send`, instead of the events `sent` and `unsent`.
    *
-   * @returns {Promise<{kind: number, target: string, type: string, content: any, result: Promise<Message>}[]>}
+   * @returns {Promise<(import('./message.js').Unsent & {content: any, result: Promise<Message>})[]>}
    */
   pending() {
     return this.#driver.pending();

@@ -5,6 +5,7 @@
  */
 
 import { HongyanError } from './errors.js';
+import { unsentMessage } from './message.js';
 import { randomName } from './locks.js';
 import { measure } from './measure.js';
 import { Session } from './session.js';
@@ -161,10 +162,10 @@ export class Driver {
     await this.#claimed;
     const user = this.session.user ?? this.#expectedUser;
     const records = user === null ? [] : this.#tab.store.unsentRecords(user, this.device);
-    return records.filter(({ key, frame }) => frame && !this.#sends.has(key)).map(({ key, frame: { kind, target, type, content } }) => {
+    return records.filter(({ key, frame }) => frame && !this.#sends.has(key)).map(({ key, frame }) => {
       /** @type {Promise<Message>} */
       const result = new Promise((resolve, reject) => this.#sends.set(key, { resolve, reject }));
-      return { kind, target, type, content, result };
+      return { ...unsentMessage(frame), result };
     });
   }
 
@@ -339,8 +340,8 @@ export class Driver {
   }
 
   /** @param {any} frame @param {HongyanError} error */
-  #reportUnsent({ kind, target, type, content }, error) {
-    this.#emit('unsent', { kind, target, type, content, error });
+  #reportUnsent(frame, error) {
+    this.#emit('unsent', { ...unsentMessage(frame), error });
   }
 
   /** @param {number} key @param {any} ok @param {HongyanError} [error] */

@@ -12,7 +12,7 @@
  * @property {{state: State, retryIn?: number, error?: HongyanError}} state
  * @property {Message} message
  * @property {Message} sent
- * @property {{kind: number, target: string, type: string, content?: any, error: HongyanError}} unsent
+ * @property {import('./message.js').Unsent & {error: HongyanError}} unsent
  * @property {{what: 'read' | 'delivered', kind: number, target: string, id: string}} receipt
  * @property {{kind: number, target: string, id?: string, removed?: boolean}} read
  * @property {{kind: number, target: string, id: string, by: string, extra?: string, admin?: boolean, delete?: boolean}} recall

@@ -64,6 +64,24 @@ export function toMessage(m, user) {
 }
 
 /**
+ * @typedef {{to?: string[], counted?: boolean, stored?: boolean, status?: boolean, mentioned?: boolean, push?: any}} SendOptions
+ * @typedef {{kind: number, target: string, type: string, content?: any} & SendOptions} Unsent
+ */
+
+const SEND_OPTIONS = ['to', 'counted', 'stored', 'status', 'mentioned', 'push'];
+
+/** The options that a second attempt has to repeat. @param {object} message an argument of `send`, or its frame @returns {SendOptions} */
+export function sendOptions(message) {
+  return Object.fromEntries(Object.entries(message).filter(([name, value]) => SEND_OPTIONS.includes(name) && value !== undefined));
+}
+
+/** The argument of `send` that has made a frame. @param {any} frame @returns {Unsent} */
+export function unsentMessage(frame) {
+  const { kind, target, type, content } = frame;
+  return { kind, target, type, content, ...sendOptions(frame) };
+}
+
+/**
  * Creates the message of a successful `send`.
  *
  * @param {any} frame the `send` frame

@@ -51,6 +51,26 @@ describe('the chat page', () => {
     for (const one of [ann, bo]) await one.leave();
   });
 
+  it('marks a message for some members, and replies only to them', async (t) => {
+    const una = await Person.login('Una', PHONE);
+    for (const userId of ['una', 'vic', 'wes']) await Person.server.api('group/join', { userId, groupId: 'party', groupName: 'Party' });
+    const [vic, wes] = [client({ url: Person.server.origin }), client({ url: Person.server.origin })];
+    t.after(() => Promise.all([vic.disconnect(), wes.disconnect()]));
+    await vic.connect(await Person.server.token('vic'));
+    await wes.connect(await Person.server.token('wes'));
+    await vic.send(text('The gift is a bicycle', 'party', { kind: 3, to: ['una'] }));
+    await una.open('Party');
+    assert.equal(await una.message('bicycle').locator('.directed').textContent(), 'Only for some members');
+    await act(una.message('bicycle'), 'Reply');
+    await una.shot('directed-phone');
+    await una.say('Good idea');
+    await una.say('Hello all');
+    await until('both have the last message', () => [vic, wes].every((one) => one.texts().includes('Hello all')));
+    assert.deepEqual(vic.texts(), ['Good idea', 'Hello all']);
+    assert.deepEqual(wes.texts(), ['Hello all']);
+    await una.leave();
+  });
+
   it('edits, reacts, deletes for oneself, and shows an answer grow', async () => {
     const gus = await Person.login('Gus', { ...DESK, colorScheme: 'dark' });
     const hal = await Person.login('Hal', PHONE);

@@ -46,3 +46,11 @@ export function referenceTo(m) {
   delete fields.format;
   return { referMsgUid: m.id, referMsgUserId: m.from, objName: type, referMsg: { ...abridged(fields, QUOTED_FIELDS), content: words } };
 }
+
+/** The options with which a reply reaches only those who see the original. @param {Message} m @param {string} me @returns {{to?: string[]}} */
+export function audienceOf(m, me) {
+  if (!m.to_users?.length) return {};
+  const others = [...new Set([m.from, ...m.to_users])].filter((id) => id !== me);
+  // An empty list would mean all members.
+  return { to: others.length ? others : [me] };
+}

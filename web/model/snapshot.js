@@ -23,7 +23,7 @@ const LAST_SIZE = 1000;
 /** Characters of all names and addresses of pictures. */
 const PEOPLE_SIZE = 200_000;
 /** Fields of a message that the page does not show. Others choose their size. */
-const UNUSED = { expansion: undefined, push: undefined, to_users: undefined, local: undefined, again: undefined, readers: undefined };
+const UNUSED = { expansion: undefined, push: undefined, options: undefined, local: undefined, again: undefined, readers: undefined };
 
 /** @param {Store} store */
 export function takeSnapshot(store) {
@@ -46,7 +46,7 @@ export function takeSnapshot(store) {
     return { ...c, draft: '', last: c.last && shortened(c.last), messages, name, portrait, remark };
   });
   const remarks = [...users].filter((id) => people.remark(id)).map((id) => /** @type {[string, string]} */ ([id, people.remark(id)]));
-  return { format: FORMAT, me: people.me, people: named(users, people), remarks, conversations };
+  return { format: FORMAT, hasAudiences: true, me: people.me, people: named(users, people), remarks, conversations };
 }
 
 /** Characters of JSON; Infinity if the value is nested too deeply to be stored. @param {unknown} value */
@@ -67,7 +67,7 @@ function named(users, people) {
 
 /** With as much as the list shows. @param {Message} m */
 function shortened(m) {
-  const last = { ...m, ...UNUSED, reactions: undefined };
+  const last = { ...m, ...UNUSED, reactions: undefined, to_users: undefined };
   if (sizeOf(m.content ?? null) <= LAST_SIZE) return last;
   const { content, name, title, duration, format, caption } = typeof m.content === 'string' ? objectOf({ content: m.content }) : objectOf(m.content);
   return { ...last, content: abridged({ content: typeof content === 'string' ? beginning(content, 200) : '', name, title, duration, format, caption }, LAST_SIZE) };
@@ -85,7 +85,9 @@ export function restoreSnapshot(store, snapshot) {
   store.people.setRemarks(new Map(snapshot.remarks));
   for (const { messages, name, portrait, remark, last, ...c } of snapshot.conversations) {
     Object.assign(store.conversation(c.kind, c.target), c, { last: last && { ...last, cached: true } });
-    store.thread(c.key).items = messages.map((m) => ({ ...m, cached: true, seq: nextSeq() }));
+    // Snapshots of release 0.3 lack `to_users`.
+    const doubt = !snapshot.hasAudiences && hasMembers(c) ? { isAudienceUnknown: true } : {};
+    store.thread(c.key).items = messages.map((m) => ({ ...m, ...doubt, cached: true, seq: nextSeq() }));
     if (name) store.people.setGroup(c.key, { name, portrait, remark });
   }
   return true;

@@ -278,7 +278,7 @@ export class Store extends EventTarget {
   /**
    * Adds a message that the server has not stored yet.
    *
-   * @param {{kind: number, target: string, type: string, content: any, local: string, time: number, mentioned?: boolean}} m
+   * @param {{kind: number, target: string, type: string, content: any, local: string, time: number, mentioned?: boolean, options?: Item['options']}} m
    * @returns {Item}
    */
   addPending(m) {
@@ -348,7 +348,7 @@ export class Store extends EventTarget {
     const recalled = { recalled: true, content: {}, ...(admin && { admin }) };
     const item = this.threads.get(key)?.items.find((i) => i.id === id);
     if (item && !item.recalled) {
-      if (item.mine && item.type === 'RC:TxtMsg' && !admin) item.again = item.content;
+      if (item.mine && item.type === 'RC:TxtMsg' && !admin && !item.to_users?.length) item.again = item.content;
       Object.assign(item, recalled);
     }
     const c = this.conversations.get(key);

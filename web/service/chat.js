@@ -2,10 +2,12 @@
  * Connects the SDK with the store: receives, sends and reads messages, and loads conversations and history.
  */
 
+import { sendOptions } from '../../sdk/js/message.js';
 import { code } from '../errors.js';
 import { hasMembers, keyOf, KIND, parseKey } from '../model/conversation.js';
 import { hasAllUnread } from '../model/thread.js';
 
+/** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
 /** @typedef {import('../model/types.js').Item} Item */
 /** @typedef {import('../model/types.js').Message} Message */
 
@@ -367,31 +369,33 @@ export class Chat extends EventTarget {
    * @param {string} type
    * @param {any} content
    * @param {string} [key] default: the open conversation
+   * @param {SendOptions} [options]
    */
-  send(type, content, key = this.store.open) {
-    const item = this.addPending(key, type, content);
+  send(type, content, key = this.store.open, options = {}) {
+    const item = this.addPending(key, type, content, options);
     if (item) this.#deliver(key, item);
   }
 
-  /** Shows a message without sending it. @param {string} key @param {string} type @param {any} content */
-  addPending(key, type, content) {
+  /** Shows a message without sending it. @param {string} key @param {string} type @param {any} content @param {SendOptions} [options] */
+  addPending(key, type, content, options = {}) {
     const c = this.store.conversations.get(key);
     if (!c) return null;
     this.leavePast(key);
     clearTimeout(this.#typingPause);
     this.#typingPause = undefined;
     const mentioned = content?.mentionedInfo ? { mentioned: true } : {};
-    return this.store.addPending({ kind: c.kind, target: c.target, type, content, ...mentioned, local: String(++this.#sent), time: Date.now() });
+    const audience = Array.isArray(options.to) ? { to_users: options.to } : {};
+    return this.store.addPending({ kind: c.kind, target: c.target, type, content, options: { ...mentioned, ...options }, ...mentioned, ...audience, local: String(++this.#sent), time: Date.now() });
   }
 
   /**
    * Shows a message that the SDK is already sending.
    *
-   * @param {{kind: number, target: string, type: string, content: any, result: Promise<Message>}} message
+   * @param {{kind: number, target: string, type: string, content: any, result: Promise<Message>} & SendOptions} message
    */
-  follow({ kind, target, type, content, result }) {
+  follow({ kind, target, type, content, result, ...rest }) {
     const { key } = this.store.conversation(kind, target);
-    const item = this.addPending(key, type, content);
+    const item = this.addPending(key, type, content, sendOptions(rest));
     if (item) this.#deliver(key, item, result);
   }
 
@@ -403,12 +407,12 @@ export class Chat extends EventTarget {
   }
 
   /** @param {string} key @param {Item} item @param {Promise<Message>} [result] if it has been sent already */
-  async #deliver(key, { kind, target, type, content, mentioned, local = '' }, result) {
+  async #deliver(key, { kind, target, type, content, options, local = '' }, result) {
     const size = JSON.stringify(content).length;
     this.#uploading += size;
     const slow = setTimeout(() => this.dispatchEvent(new Event('slow')), SLOW + this.#uploading / SLOW_LINE);
     try {
-      const sent = await (result ?? this.client.send({ kind, target, type, content, ...(mentioned ? { mentioned } : {}) }));
+      const sent = await (result ?? this.client.send({ kind, target, type, content, ...options }));
       if (sent.dropped) this.store.setSending(key, local, 'failed', 'dropped');
       else {
         this.store.setSent(key, local, sent);

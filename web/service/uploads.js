@@ -6,6 +6,7 @@ import { code, needsNewToken } from '../errors.js';
 import { keyOf } from '../model/conversation.js';
 
 /** @typedef {import('../model/types.js').Item} Item */
+/** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
 
 /**
  * @typedef {object} Attachment
@@ -72,15 +73,15 @@ export class Uploads {
     return [...this.#jobs.values()].map(({ item }) => item).filter(({ kind, target }) => keyOf(kind, target) === key);
   }
 
-  /** @param {string} key of the conversation @param {Attachment} attachment @param {object} [fields] of its content, such as a caption or a quote */
-  send(key, attachment, fields = {}) {
-    const item = this.chat.addPending(key, attachment.type, { ...fields, ...attachment.content });
+  /** @param {string} key of the conversation @param {Attachment} attachment @param {object} [fields] of its content, such as a caption or a quote @param {SendOptions} [options] */
+  send(key, attachment, fields = {}, options = {}) {
+    const item = this.chat.addPending(key, attachment.type, { ...fields, ...attachment.content }, options);
     this.#add(item, attachment.blob.size, async (transfer) => ({ ...fields, ...(await this.#upload(attachment, sizeOf(fields), transfer)) }));
   }
 
-  /** @param {string} key of the conversation @param {Recording} recording @param {object} [fields] of its content */
-  sendRecording(key, { duration, convert }, fields = {}) {
-    const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration });
+  /** @param {string} key of the conversation @param {Recording} recording @param {object} [fields] of its content @param {SendOptions} [options] */
+  sendRecording(key, { duration, convert }, fields = {}, options = {}) {
+    const item = this.chat.addPending(key, 'RC:VcMsg', { ...fields, content: '', duration }, options);
     this.#add(item, 0, async ({ signal }) => ({ ...fields, ...(await this.#convert(() => convert(signal, sizeOf(fields)), signal)) }));
   }
 

@@ -205,3 +205,13 @@ test('messages of a chatroom that the user has left are ignored', async (t) => {
   client.emit('message', groupMessage(1, { kind: 4, target: 'live' }));
   assert.ok(!store.conversations.has('4:live'));
 });
+
+test('a second attempt has the options of the first', async (t) => {
+  const { client, store, chat } = await started(t);
+  const first = { kind: 3, target: 'club', type: 'RC:TxtMsg', content: { content: 'hi' }, to: ['bo'], counted: false, push: { disabled: true } };
+  chat.follow({ ...first, result: Promise.reject(error('muted')) });
+  await settle();
+  chat.retry(store.thread('3:club').items[0]);
+  await settle();
+  assert.deepEqual(client.requests('send'), [[first]]);
+});

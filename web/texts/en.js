@@ -324,6 +324,8 @@ export const en = {
   'message.reply': 'Reply',
   'message.forward': 'Forward',
   'message.edit': 'Edit',
+  'message.directed': 'Only for some members',
+  'reply.directed': 'Reply to {name}, for the same members',
   'message.edited': 'edited',
   'message.interrupted': 'interrupted',
   'message.remove': 'Delete for me',

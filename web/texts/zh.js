@@ -324,6 +324,8 @@ export const zh = {
   'message.reply': '引用',
   'message.forward': '转发',
   'message.edit': '编辑',
+  'message.directed': '仅部分成员可见',
+  'reply.directed': '回复 {name}（可见范围不变）',
   'message.edited': '已编辑',
   'message.interrupted': '已中断',
   'message.remove': '删除',

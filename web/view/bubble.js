@@ -38,6 +38,7 @@ export function bubbleBody(ui, row, people, actions) {
     return {
       kind: caption ? `${kind} captioned` : kind,
       body: [
+        Boolean(item.to_users?.length) && h('p', { class: 'forwarded directed' }, h('span', {}, ui.t('message.directed'))),
         forwardedFrom && h('p', { class: 'forwarded' }, icon('forward'), h('span', {}, ui.t('forward.from', { name: people.name(forwardedFrom) }))),
         quote && quoteOf(ui, quote, people, item, actions),
         body,

@@ -14,6 +14,7 @@ import { askFiles } from './send-files.js';
 /** @typedef {import('./ui.js').Ui} Ui */
 
 /** @typedef {import('../model/mentions.js').Mention} Mention */
+/** @typedef {import('../../sdk/js/message.js').SendOptions} SendOptions */
 
 /**
  * The message that the user replies to or edits.
@@ -22,6 +23,7 @@ import { askFiles } from './send-files.js';
  * @property {string} title
  * @property {string} preview
  * @property {object} fields are added to the content
+ * @property {SendOptions} [options] of the reply, such as its receivers
  * @property {string[]} [alerts] users whom the message mentions without naming them
  * @property {string} [text] replaces the draft meanwhile
  * @property {Mention[]} [mentions] those in `text`
@@ -30,9 +32,9 @@ import { askFiles } from './send-files.js';
 
 /**
  * @typedef {object} ComposerActions
- * @property {(type: string, content: any) => void} send
- * @property {(key: string, files: import('../service/uploads.js').Attachment[], fields: object) => void} attach `fields` are for the first file
- * @property {(key: string, recording: import('../service/uploads.js').Recording, fields: object) => void} record
+ * @property {(type: string, content: any, options?: SendOptions) => void} send
+ * @property {(key: string, files: import('../service/uploads.js').Attachment[], fields: object, options?: SendOptions) => void} attach `fields` are for the first file
+ * @property {(key: string, recording: import('../service/uploads.js').Recording, fields: object, options?: SendOptions) => void} record
  * @property {(what: string) => void} typing
  * @property {(key: string, draft: string, mentions: Mention[]) => void} draft
  * @property {(key: string, draft: string) => Mention[]} mentions those of a stored draft
@@ -194,18 +196,18 @@ export class Composer {
       return;
     }
     if (this.#subject?.send) this.#subject.send(content);
-    else this.actions.send(this.#subject ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content);
+    else this.actions.send(this.#subject ? 'RC:ReferenceMsg' : 'RC:TxtMsg', content, this.#subject?.options);
     this.mentions.setText('');
     this.about(null);
     this.actions.draft(this.#key, this.input.value, this.mentions.chosen);
   }
 
-  /** Ends the reply in a conversation, because a file or a recording is sent as that. @param {string} key @returns {object} its fields */
+  /** Ends the reply in a conversation, because a file or a recording is sent as that. @param {string} key */
   #takeReply(key) {
     const reply = this.actions.reply(key);
     if (reply && key === this.#key) this.about(null);
     else this.actions.keepReply(key, null);
-    return { ...reply?.fields, ...mentionFields(reply?.alerts ?? []) };
+    return { fields: { ...reply?.fields, ...mentionFields(reply?.alerts ?? []) }, options: reply?.options };
   }
 
   // ---- files ----
@@ -214,7 +216,10 @@ export class Composer {
   async #attach(files) {
     const key = this.#key;
     const { files: chosen, caption } = await askFiles(this.ui, files);
-    if (chosen.length) this.actions.attach(key, chosen, { ...this.#takeReply(key), ...(caption && { caption }) });
+    if (chosen.length) {
+      const { fields, options } = this.#takeReply(key);
+      this.actions.attach(key, chosen, { ...fields, ...(caption && { caption }) }, options);
+    }
     this.focus();
   }
 
@@ -305,7 +310,9 @@ export class Composer {
     this.#sentAt = performance.now();
     this.#endRecording();
     try {
-      this.actions.record(key, await finished, this.#takeReply(key));
+      const recording = await finished;
+      const { fields, options } = this.#takeReply(key);
+      this.actions.record(key, recording, fields, options);
     } catch (e) {
       toast(t(`record.${code(e) === 'unknown' ? 'failed' : code(e)}`));
     }

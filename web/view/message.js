@@ -180,7 +180,7 @@ export function actionsOf(ui, row, actions) {
     list.push({ label: t(key), icon: symbol, danger, run: () => run(item) });
   const isComplete = item.state === 'sent' && !item.unfinished;
   const isKnown = what.as !== 'unknown' || ui.renderers?.draws(item);
-  if (isComplete && isKnown && actions.canWrite() && ui.has('reply')) add('message.reply', 'reply', actions.reply);
+  if (isComplete && isKnown && !item.isAudienceUnknown && actions.canWrite() && ui.has('reply')) add('message.reply', 'reply', actions.reply);
   if (what.as === 'text') add('message.copy', 'copy', () => copyText(ui, textOf(item) ?? ''));
   if (row.progress === 'failed') {
     if (needsFriend(item, actions)) add('friend.ask', 'invite', actions.befriend);
