@@ -124,6 +124,7 @@ test('find shows the refusals of another node', async (t) => {
   const { messages: found, refusals, unreachable } = await call('messages.find', { from: 'ed', to: 'cy' });
   assert.deepEqual([found, unreachable, refusals.map(({ node, count }) => [node, count])], [[], [], [['west', 1]]]);
   assert.match(refusals[0].reason, /block/);
+  assert.equal(refusals[0].code, 'blocked');
   assert.doesNotMatch(refusals[0].reason, /let me in/);
 });
 

@@ -48,9 +48,9 @@
 /**
  * @typedef {{id: string, name: string, registered?: number, bannedUntil?: number, isRemoved: boolean, isDeactivated: boolean}} User
  * @typedef {{node: string, text: string}} Connection
- * @typedef {{node: string, at: number, count: number, reason: string}} Refusal
+ * @typedef {{node: string, at: number, count: number, reason: string, code: string | null, isOfServerApi: boolean}} Refusal
  * @typedef {{id: string, label: string, via: string, created: number}} Device
- * @typedef {{id: string, name: string, link?: string, isNew?: boolean, error?: {code: string, message: string}}} Invitation
+ * @typedef {{id: string, name: string, link?: string, isNew?: boolean, error?: {code: string, reason?: string, message: string}}} Invitation
  * @typedef {{id: string, kind: string, name: string}} Group
  * @typedef {{id: string, name: string, joined: number, mutedUntil?: number, isRemoved: boolean, role: string | null, nickname: string}} Member
  * @typedef {{join: string, invite: string, consent: boolean, remove: string, edit: string, member_edit: string}} Permissions
@@ -77,7 +77,7 @@
  * @typedef {object} Why
  * @property {Message} message
  * @property {string} acceptedBy
- * @property {{name: string, has?: boolean, storedBy?: number, error?: string}[]} nodes
+ * @property {{name: string, has?: boolean, storedBy?: number, error?: string, reason?: 'not_linked' | 'no_answer'}[]} nodes
  * @property {{state: string, reason?: string}} webhook
  * @property {Receiver} [receiver]
  */

@@ -4,7 +4,6 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { periodOf, segmentsOf, timeTicks, valueTicks } from '../console/model/chart.js';
 import { linksOf, linkTone, nodesOf, problemsOf } from '../console/model/cluster.js';
-import { invitationError, refusalOf } from '../console/model/reasons.js';
 import { parseRoute, periodIn, routeAddress } from '../console/model/route.js';
 import { changedSettings, settingText } from '../console/model/settings.js';
 import { verdictOf } from '../console/model/verdict.js';
@@ -68,15 +67,6 @@ test('a problem names the node that it concerns', () => {
   assert.deepEqual(concerned('behind', 'us-1 lacks 5 items and is 12 s behind'), ['us-1']);
   assert.deepEqual(concerned('overloaded', 'it is overloaded'), ['eu-1']);
   assert.deepEqual(concerned('clock', 'another node has sent a timestamp in the future'), []);
-});
-
-test('the reasons of a node are recognised', () => {
-  assert.deepEqual(refusalOf('muted: the user is muted in club'), { code: 'muted', isOfServerApi: false });
-  assert.deepEqual(refusalOf('server API: bo has blocked the sender'), { code: 'blocked', isOfServerApi: true });
-  assert.equal(refusalOf('server API: something new').code, '');
-  assert.equal(refusalOf('something new').code, '');
-  assert.equal(invitationError({ code: 'conflict', message: 'the user was removed. Restore the user first' }), 'user_removed');
-  assert.equal(invitationError({ code: 'conflict', message: 'the user is banned' }), 'conflict');
 });
 
 test('the verdict names the first thing that holds a message back', () => {

@@ -60,7 +60,7 @@ pub enum Code {
 impl Code {
     /// An error of this kind.
     pub fn because(self, message: impl Display) -> Error {
-        Error { code: self, message: message.to_string() }
+        Error { code: self, reason: None, message: message.to_string() }
     }
 
     const fn status(self) -> StatusCode {
@@ -88,6 +88,9 @@ impl Code {
 pub struct Error {
     /// The kind.
     pub code: Code,
+    /// A word that is more specific than the code, such as `user_removed`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reason: Option<String>,
     /// A sentence in English.
     pub message: String,
 }

@@ -26,6 +26,7 @@ pub mod access;
 pub mod account;
 pub mod amendments;
 pub mod attributes;
+pub mod code;
 pub mod contacts;
 pub mod discussion;
 mod fault;

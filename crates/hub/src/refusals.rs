@@ -1,6 +1,10 @@
 //! Remembers the latest refusals of each user, in bounded memory.
 
-use hongyan_core::model::{Timestamp, UserId, UserKey};
+use hongyan_core::{
+    code::Code,
+    model::{Timestamp, UserId, UserKey},
+    replica::Refused,
+};
 use parking_lot::Mutex;
 use serde::{Deserialize, Serialize};
 use std::collections::HashMap;
@@ -11,6 +15,8 @@ const USERS: usize = 5_000;
 const EACH: usize = 10;
 /// Longest reason, in characters. A longer one ends with an ellipsis.
 const REASON: usize = 200;
+/// Precedes the reason if the request was a call of the server API.
+const SERVER_API: &str = "server API: ";
 
 /// Refusals with the same reason that followed each other.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -19,8 +25,24 @@ pub struct Refusal {
     pub at: Timestamp,
     /// Their number.
     pub count: u64,
-    /// Why. It contains no content of a message.
+    /// `CODE: sentence` or `server API: CODE: sentence`. It contains no content of a message.
+    /// Nodes of all releases exchange this struct, so the code cannot be a field of its own.
     pub reason: String,
+}
+
+impl Refusal {
+    /// Its code. Nodes of release 0.3 record none for the server API.
+    #[must_use]
+    pub fn code(&self) -> Option<Code> {
+        let (word, _) = self.reason.trim_start_matches(SERVER_API).split_once(':')?;
+        Code::ALL.iter().copied().find(|code| code.word() == word)
+    }
+
+    /// Whether the request was a call of the server API.
+    #[must_use]
+    pub fn is_of_server_api(&self) -> bool {
+        self.reason.starts_with(SERVER_API)
+    }
 }
 
 /// Two generations of users. When the newer one is full, it replaces the older one.
@@ -28,8 +50,17 @@ pub struct Refusal {
 pub struct Refusals(Mutex<[HashMap<UserId, Vec<Refusal>>; 2]>);
 
 impl Refusals {
-    /// Adds a refusal.
-    pub fn add(&self, user: &UserKey, at: Timestamp, reason: &str) {
+    /// Adds the refusal of a client's request.
+    pub fn add_request(&self, user: &UserKey, at: Timestamp, code: Code, sentence: &str) {
+        self.add(user, at, &format!("{}: {sentence}", code.word()));
+    }
+
+    /// Adds the refusal of a call of the server API.
+    pub fn add_call(&self, user: &UserKey, at: Timestamp, why: &Refused) {
+        self.add(user, at, &format!("{SERVER_API}{}: {why}", Code::of(why).word()));
+    }
+
+    fn add(&self, user: &UserKey, at: Timestamp, reason: &str) {
         let mut reason: String =
             reason.chars().map(|c| if c.is_control() { ' ' } else { c }).take(REASON + 1).collect();
         if reason.chars().count() > REASON {
@@ -53,5 +84,26 @@ impl Refusals {
     pub fn of(&self, user: &UserKey) -> Vec<Refusal> {
         let id = UserId::of(user);
         self.0.lock().iter().find_map(|users| users.get(&id)).cloned().unwrap_or_default()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_refusal_has_its_code_and_its_origin() {
+        let refusals = Refusals::default();
+        let user = UserKey::new("app", "ann").unwrap();
+        refusals.add_request(&user, Timestamp(1), Code::Sensitive, "server API: muted: no");
+        refusals.add_call(&user, Timestamp(2), &Refused::Blocked { to: "bo".into() });
+        refusals.add(&user, Timestamp(3), "server API: something new");
+        refusals.add(&user, Timestamp(4), "something new");
+        let found: Vec<_> =
+            refusals.of(&user).iter().map(|one| (one.code(), one.is_of_server_api())).collect();
+        assert_eq!(
+            found,
+            [(Some(Code::Sensitive), false), (Some(Code::Blocked), true), (None, true), (None, false)]
+        );
     }
 }

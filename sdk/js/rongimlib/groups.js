@@ -97,18 +97,12 @@ export const groupMethods = {
 
 /** @param {any} engine @param {string} id @param {any} name for a group that does not exist yet */
 function join(engine, id, name) {
-  return engine.addMembers(ConversationType.GROUP, id, [engine.user], { name: toText(name) || undefined }).catch(nameSetting);
+  return engine.addMembers(ConversationType.GROUP, id, [engine.user], { name: toText(name) || undefined });
 }
 
 /** @param {any} engine @param {string} id */
 function leave(engine, id) {
-  return engine.leaveGroup(ConversationType.GROUP, id).catch(nameSetting);
-}
-
-/** Throws the error, with the setting that causes it. @param {any} error */
-function nameSetting(error) {
-  if (error?.code !== 'not_allowed' || error.message.includes('groups.client_join')) throw error;
-  throw { code: error.code, message: `${error.message}. Pages can join and leave groups if the server's setting groups.client_join is true` };
+  return engine.leaveGroup(ConversationType.GROUP, id);
 }
 
 /** @param {any} engine @returns {Promise<Set<string>>} the groups of the user */

@@ -4,7 +4,6 @@
 
 import { fill, h } from '../../view/dom.js';
 import { DAY, ending, hasText, HOUR, listOf, number, t, term } from '../language.js';
-import { refusalOf } from '../model/reasons.js';
 import { isBanned } from '../model/verdict.js';
 import { afterTyping, choice, durations, field } from './form.js';
 import { badge, bdi, code, note, table, time } from './layout.js';
@@ -39,17 +38,16 @@ export function groupColumns(view) {
   };
 }
 
-/** @param {string} reason */
-function refusalCell(reason) {
-  const refusal = refusalOf(reason);
+/** @param {import('../types.js').Refusal} refusal */
+function refusalCell(refusal) {
   const sentence = t(hasText(`refusal.${refusal.code}`) ? `refusal.${refusal.code}` : 'refusal.other');
   const text = refusal.isOfServerApi ? t('refusals.api', { sentence }) : sentence;
-  return h('div', {}, h('p', {}, text), h('p', { class: 'detail', lang: 'en' }, bdi(reason)));
+  return h('div', {}, h('p', {}, text), h('p', { class: 'detail', lang: 'en' }, bdi(refusal.reason)));
 }
 
 /** @param {import('../types.js').Refusal[]} refusals */
 export function refusalTable(refusals) {
-  const rows = refusals.map(({ at, reason, count, node }) => [time(at), refusalCell(reason), number(count), node]);
+  const rows = refusals.map((refusal) => [time(refusal.at), refusalCell(refusal), number(refusal.count), refusal.node]);
   return table([t('column.time'), t('column.reason'), t('column.count'), t('column.node')], rows);
 }
 

@@ -4,7 +4,6 @@
 
 import { fill, h } from '../../view/dom.js';
 import { dateTime, t } from '../language.js';
-import { invitationError } from '../model/reasons.js';
 import { ask } from '../parts/dialog.js';
 import { button } from '../parts/form.js';
 import { actions, bdi, card, code, errorText, note } from '../parts/layout.js';
@@ -21,7 +20,7 @@ export const isTaken = ({ error }) => error?.code === 'user_exists';
 /** @param {Result} result */
 function outcome({ id, name, error, isNew }) {
   if (!error) return isNew ? t('invite.new') : t('invite.known');
-  const reason = invitationError(error);
+  const reason = error.reason ?? error.code;
   if (reason === 'user_exists') return t('invite.taken', { name: name || id });
   return reason === error.code ? `${errorText(reason)}${t('space')}${error.message}` : errorText(reason);
 }

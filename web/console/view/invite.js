@@ -6,7 +6,6 @@ import { fill, h } from '../../view/dom.js';
 import { asFailure, Failure } from '../api.js';
 import { dateTime, DAY, t } from '../language.js';
 import { inParts, parsePeople } from '../model/lists.js';
-import { invitationError } from '../model/reasons.js';
 import { ask, tell } from '../parts/dialog.js';
 import { afterTyping, button, choice, durations, field, form, textArea } from '../parts/form.js';
 import { backLink, badge, bdi, card, code, heading, hint, note, phrase } from '../parts/layout.js';
@@ -44,7 +43,7 @@ async function showInvitation(view, person, options) {
     ask(phrase('invite.taken', fullName(invitation)), t('invite.taken.text'), { fields: [], label: t('invite.taken.confirm'), submit, isDanger: true });
     return;
   }
-  if (invitation.error) throw new Failure(invitationError(invitation.error), invitation.error.message);
+  if (invitation.error) throw new Failure(invitation.error.reason ?? invitation.error.code, invitation.error.message);
   tell(phrase('invite.for', fullName(invitation)), copyable(invitation.link ?? ''), hint(t('link.once', { time: dateTime(expires) })), searchNote(view));
   view.refresh();
 }

@@ -4,7 +4,6 @@
 
 import { fill, h } from '../../view/dom.js';
 import { hasText, listOf, t, term } from '../language.js';
-import { isNotLinked } from '../model/reasons.js';
 import { verdictOf } from '../model/verdict.js';
 import { operation } from '../parts/dialog.js';
 import { button, searchForm } from '../parts/form.js';
@@ -57,9 +56,9 @@ function nodeSteps({ message, acceptedBy, nodes, webhook }) {
   others.sort((a, b) => Number(Boolean(b.has)) - Number(Boolean(a.has)) || (a.storedBy ?? 0) - (b.storedBy ?? 0));
   /** @type {Step[]} */
   const steps = [{ tone: 'good', text: t('step.accepted', { node: acceptedBy }), at: message.at }];
-  for (const { name: node, has, storedBy, error } of others) {
+  for (const { name: node, has, storedBy, error, reason } of others) {
     if (has) steps.push({ tone: 'good', text: storedBy ? t('step.stored.by', { node }) : t('step.stored', { node }), at: storedBy });
-    else if (error && isNotLinked(error)) steps.push({ tone: 'bad', text: t('step.unlinked', { node }) });
+    else if (reason === 'not_linked') steps.push({ tone: 'bad', text: t('step.unlinked', { node }) });
     else if (error) steps.push({ tone: 'bad', text: t('step.silent', { node }), detail: error });
     else steps.push({ tone: 'warn', text: t('step.lacks', { node }) });
   }

@@ -91,7 +91,8 @@ async fn register(
     let (profile, account, exists) = read.await?;
     match account.denies(call.hub.now()) {
         Some(Denied::Removed) => {
-            return Err(Code::Conflict.because("the user was removed. Restore the user first"));
+            let error = Code::Conflict.because("the user was removed. Restore the user first");
+            return Err(Error { reason: Some("user_removed".into()), ..error });
         }
         Some(why) => return Err(Code::Conflict.because(why)),
         None => {}

@@ -79,7 +79,7 @@ impl Call {
         let mut presence = self.why.presence(user).await;
         for refusal in presence.refusals.iter_mut().filter(|_| self.by.role == Role::Read) {
             // The reason of a back end can quote the message.
-            if refusal["reason"].as_str().is_some_and(|reason| reason.starts_with("not_allowed:")) {
+            if refusal["code"] == "not_allowed" && refusal["isOfServerApi"] == false {
                 refusal["reason"] =
                     "not_allowed: a rule or the back end has refused it. This role does not see the details"
                         .into();

@@ -39,6 +39,16 @@ fn collect(answers: &Answers, of: impl Fn(&Answer) -> Vec<Value>) -> Vec<Value> 
     all
 }
 
+fn refusal(refusal: &hongyan_hub::refusals::Refusal) -> Value {
+    json!({
+        "at": refusal.at.millis(),
+        "count": refusal.count,
+        "reason": refusal.reason,
+        "code": refusal.code().map(hongyan_core::code::Code::word),
+        "isOfServerApi": refusal.is_of_server_api(),
+    })
+}
+
 fn sessions(answers: &Answers) -> Vec<Value> {
     collect(answers, |answer| answer.devices.iter().map(|text| json!({ "text": text })).collect())
 }
@@ -62,10 +72,7 @@ impl Why {
 
     pub(crate) async fn presence(&self, user: &UserKey) -> Presence {
         let answers = self.ask(&Question { user: Some(user.clone()), ..Question::default() }, TIMEOUT).await;
-        let mut refusals = collect(&answers, |answer| {
-            let all = answer.refusals.iter();
-            all.map(|of| json!({ "at": of.at.millis(), "count": of.count, "reason": of.reason })).collect()
-        });
+        let mut refusals = collect(&answers, |answer| answer.refusals.iter().map(refusal).collect());
         refusals.sort_by_key(|refusal| std::cmp::Reverse(refusal["at"].as_u64()));
         let silent = answers.iter().filter(|(_, answer)| answer.is_err());
         let unreachable = silent.map(|(node, _)| self.parts.node_name(*node)).collect();
@@ -115,7 +122,14 @@ impl Why {
         let (name, about) = (self.parts.node_name(node), item.concerned());
         let has = match answer {
             Ok(answer) => answer.has_item,
-            Err(why) => return json!({ "name": name, "error": why }),
+            Err(why) => {
+                let reason = if self.parts.peers.linked().contains(&node) || node == self.parts.hub.node() {
+                    "no_answer"
+                } else {
+                    "not_linked"
+                };
+                return json!({ "name": name, "error": why, "reason": reason });
+            }
         };
         let stored = if node == self.parts.hub.node() {
             self.arrival(about.conversation, about.message).await

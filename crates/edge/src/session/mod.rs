@@ -389,11 +389,7 @@ impl Session {
     pub(super) fn remember(&self, error: &ClientError) {
         // The error of the JSON parser can quote the frame.
         let message = if error.code == Code::BadFrame { "a frame is invalid" } else { &error.message };
-        self.edge.refusals.add(
-            &self.client.user,
-            self.hub.now(),
-            &format!("{}: {message}", error.code.word()),
-        );
+        self.edge.refusals.add_request(&self.client.user, self.hub.now(), error.code, message);
     }
 
     /// The next transport message, and whether the session has ended.

@@ -273,7 +273,7 @@ impl Context {
             .zip(&answers)
             .filter_map(|(request, answer)| Some((request, answer.as_ref().err()?)))
         {
-            self.refusals.add(user, self.hub.now(), &format!("server API: {why}"));
+            self.refusals.add_call(user, self.hub.now(), why);
         }
         answers
     }

@@ -40,7 +40,8 @@ export const groupRequests = {
     const { service, user } = this;
     const { kind, target, users, name } = frame;
     if (kind === 3) {
-      if (!service.clientJoin || users.some((id) => id !== user.id)) return this.error(frame, 'not_allowed');
+      if (users.some((id) => id !== user.id)) return this.error(frame, 'not_allowed');
+      if (!service.clientJoin) return this.error(frame, 'not_allowed', { msg: 'users cannot join or leave groups themselves (groups.client_join)' });
       if (!service.groups.has(target)) service.group(target, name);
       service.groups.get(target).members.add(user.id);
       return this.answer(frame, {});
