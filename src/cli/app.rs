@@ -4,10 +4,10 @@ mod node;
 mod settings;
 
 use super::{operator, output};
-use crate::node::apps::Listing;
 use anyhow::Context as _;
 use clap::{Args, Subcommand};
 use hongyan_config::{App, Config, apps_file};
+use hongyan_console::AppListing;
 use hongyan_hub::apps::cluster::Change;
 use std::path::{Path, PathBuf};
 
@@ -151,7 +151,7 @@ pub(super) fn all(config: &Config) -> anyhow::Result<Vec<App>> {
 }
 
 /// What the running node knows, if it can be asked.
-fn listing(config: &Config) -> Listing {
+fn listing(config: &Config) -> AppListing {
     let listing = node::listing(config);
     listing
         .inspect_err(|error| eprintln!("The apps of the cluster are not known: {error:#}"))

@@ -1,7 +1,7 @@
 //! `hongyan backup`: copy the data of the local node while it runs.
 
 use super::{http, operator, output, status};
-use anyhow::{Context as _, bail};
+use anyhow::bail;
 use clap::Args;
 use hongyan_config::Config;
 use std::path::PathBuf;
@@ -19,9 +19,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let directory = std::path::absolute(&arguments.directory)?;
     let Some(text) = directory.to_str() else { bail!("{} is not UTF-8", directory.display()) };
     let path = format!("/backup?directory={}", http::percent_encode(text));
-    let response = operator::post_to(config, address, None, &path).with_context(|| {
-        format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
-    })?;
+    let response = operator::post_to(config, address, None, &path)?;
     if response.body.starts_with(hongyan_files::INCOMPLETE) || response.body.starts_with(crate::admin::BEHIND)
     {
         bail!("{}", response.body.trim());

@@ -4,7 +4,7 @@
 
 use super::{http, operator, output, status};
 use crate::{admin::MAX_DRAIN, node::Drain};
-use anyhow::{Context as _, bail};
+use anyhow::bail;
 use clap::Args;
 use hongyan_config::Config;
 use std::{
@@ -38,8 +38,7 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
     let (node, has_peers) = (before.node, !before.address.is_empty());
     let path =
         arguments.timeout.map_or_else(|| "/drain".to_owned(), |seconds| format!("/drain?timeout={seconds}"));
-    let response = operator::post_to(config, address, Some(REQUEST_TIMEOUT), &path)
-        .with_context(|| format!("cannot reach {node} at {address}"))?;
+    let response = operator::post_to(config, address, Some(REQUEST_TIMEOUT), &path)?;
     if response.status != 202 {
         bail!("cannot drain {node} at {address}: {} {}", response.status, response.body.trim());
     }

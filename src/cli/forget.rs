@@ -1,7 +1,7 @@
 //! `hongyan forget`: remove lost nodes from the whole cluster.
 
 use super::{http, operator, output, status};
-use anyhow::{Context as _, bail};
+use anyhow::bail;
 use clap::Args;
 use hongyan_config::Config;
 use std::time::Duration;
@@ -20,9 +20,7 @@ pub(super) struct Arguments {
 pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> {
     let address = status::admin_address(config)?;
     let path = format!("/forget?nodes={}", http::percent_encode(&arguments.nodes.join(",")));
-    let response = operator::post_to(config, address, Some(TIMEOUT), &path).with_context(|| {
-        format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
-    })?;
+    let response = operator::post_to(config, address, Some(TIMEOUT), &path)?;
     let nodes = arguments.nodes.join(", ");
     match response.status {
         200 => {}

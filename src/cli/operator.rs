@@ -14,7 +14,15 @@ const PAGE: usize = 200;
 /// How long a command waits for an entry of the audit log that it can do without.
 const NOTE_TIME: Duration = Duration::from_secs(5);
 
-fn no_node(config: &Config) -> String {
+/// The error if nothing responds at the admin address.
+pub(super) fn unreachable(address: SocketAddr) -> String {
+    format!(
+        "cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)"
+    )
+}
+
+/// The error if no node uses the data directory.
+pub(super) fn no_node(config: &Config) -> String {
     let data = config.data.display();
     format!(
         "no node with admin_listen is running in the data directory {data}. Start it, or name its directory with --data or --config"
@@ -53,11 +61,13 @@ pub(super) fn post_to(
     address: SocketAddr,
     timeout: Option<Duration>,
     path: &str,
-) -> io::Result<http::Response> {
-    match access(config).ok().filter(|access| http::connect_address(access.address) == address) {
+) -> anyhow::Result<http::Response> {
+    let response = match access(config).ok().filter(|access| http::connect_address(access.address) == address)
+    {
         Some(access) => post(&access, timeout, path, &[]),
         None => http::post_within(timeout, address, path, &[], &[]),
-    }
+    };
+    response.with_context(|| unreachable(address))
 }
 
 /// Runs one of the commands that return text.

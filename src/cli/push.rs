@@ -38,9 +38,7 @@ pub(super) fn run(command: &Command, config: &Config) -> anyhow::Result<()> {
     };
     let address = status::admin_address(config)?;
     let path = format!("/push/test?app={}&user={}", http::percent_encode(&app), http::percent_encode(user));
-    let response = operator::post_to(config, address, Some(TIMEOUT), &path).with_context(|| {
-        format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
-    })?;
+    let response = operator::post_to(config, address, Some(TIMEOUT), &path)?;
     let tested: Vec<Tested> = match response.status {
         200 => serde_json::from_str(&response.body).context("the node's response is invalid")?,
         404 => bail!("the node at {address} runs an older version. Upgrade it first"),

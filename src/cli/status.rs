@@ -114,9 +114,7 @@ pub(super) fn admin_address(config: &Config) -> Result<SocketAddr, UsageError> {
 /// # Errors
 /// If the node cannot be reached.
 pub(super) fn fetch(address: SocketAddr) -> anyhow::Result<Status> {
-    let response = http::get(address, "/status").with_context(|| {
-        format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
-    })?;
+    let response = http::get(address, "/status").with_context(|| super::operator::unreachable(address))?;
     if response.status != 200 {
         bail!(
             "the server at {address} is not a node of this version: GET /status returned {}",

@@ -61,9 +61,8 @@ pub(super) fn run(arguments: &Arguments, config: &Config) -> anyhow::Result<()> 
 fn fetch(address: SocketAddr) -> anyhow::Result<Listing> {
     let (mut query, mut earlier) = (String::new(), Vec::new());
     loop {
-        let response = http::get(address, &format!("/webhooks{query}")).with_context(|| {
-            format!("cannot reach a node at {address} (is it running? Set its address with --admin-listen or --config)")
-        })?;
+        let response = http::get(address, &format!("/webhooks{query}"))
+            .with_context(|| super::operator::unreachable(address))?;
         match response.status {
             200 => {}
             404 => bail!("the node at {address} runs an older version. Upgrade it first"),
@@ -133,8 +132,7 @@ fn change(config: &Config, address: SocketAddr, action: &str, events: &[Listed])
     let mut failed = 0;
     for event in events {
         let path = format!("/webhooks/{action}{}", name(event));
-        let response = operator::post_to(config, address, Some(TIMEOUT), &path)
-            .with_context(|| format!("cannot reach the node at {address}"))?;
+        let response = operator::post_to(config, address, Some(TIMEOUT), &path)?;
         // 404: it was delivered in the meantime.
         failed += usize::from(!matches!(response.status, 200 | 404));
         output::line(&format!("{}  {}", event.id, response.body.trim()))?;

@@ -4,7 +4,6 @@
 //! connects. [`Node::run`] serves until it is stopped, then drains and shuts down.
 
 mod addresses;
-pub(crate) mod apps;
 mod buffers;
 mod collector;
 mod commands;
@@ -30,7 +29,7 @@ mod written;
 pub use lifecycle::Drain;
 pub(crate) use storage::Storage;
 
-use crate::{admin::access::AccessFile, assets, node::apps::AppRoutes, services::Services};
+use crate::{admin::access::AccessFile, assets, services::Services};
 use anyhow::{Context as _, anyhow};
 use futures_util::{FutureExt as _, TryFutureExt as _, future::OptionFuture};
 use hongyan_config::{self as config, Config, apps_file};
@@ -255,11 +254,13 @@ impl Node {
             &store,
             (&differences, &incomplete),
         ));
+        let purge = purge::Purge::new(&config, &services, &store);
         let console = Console::new(hongyan_console::Parts {
             config: config.clone(),
             listen: listener.local_addr()?,
             node: Arc::<collector::Collector>::downgrade(&collector),
             hub: hub.clone(),
+            stores: Arc::<purge::Purge>::downgrade(&purge),
             peers: services.calls.clone(),
             edge: Arc::downgrade(&edge),
             apps: all_apps.clone(),
@@ -301,7 +302,6 @@ impl Node {
             tasks.spawn("guide", &hub, move |hub| guide::run(hub, app.clone()));
         }
         tasks.spawn("streams", &hub, hongyan_hub::streams::run);
-        let purge = purge::Purge::new(&config, &services, &store);
         tasks.spawn("purge", &purge, purge::Purge::run);
         console.tasks(&mut tasks);
         let (age, unsent) = (config.retention.messages, config.retention.unsent);
@@ -341,13 +341,6 @@ impl Node {
             let operator = operator::Operator {
                 services: services.clone(),
                 console: console.clone(),
-                commands: commands::Commands { services: services.clone(), console: console.clone(), purge },
-                apps: AppRoutes {
-                    apps: all_apps,
-                    differences,
-                    audit: console.audit.clone(),
-                    is_cluster: config.is_cluster(),
-                },
                 access,
                 requires_token: config.admin_require_token,
             };

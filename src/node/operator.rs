@@ -2,13 +2,11 @@
 //!
 //! | request | body | needs the token of [`access`] |
 //! | --- | --- | --- |
-//! | `POST /operations/NAME` | a form whose field `arguments` is JSON, see `hongyan_console` | yes |
-//! | `POST /commands/NAME` | a form. Errors have the status 409 and a text | yes |
+//! | those of [`commands`] | a form | yes |
 //! | the route of `hongyan migrate` | a batch. The status 503 says that it can be repeated | yes |
-//! | `POST /apps` | see `node::apps` | yes |
 //! | other `POST` requests, except those of the console | | with `admin_require_token` |
 
-use super::{apps::AppRoutes, collector::Collector, commands::Commands};
+use super::{collector::Collector, commands};
 use crate::{
     admin::{
         self,
@@ -18,20 +16,18 @@ use crate::{
     services::Services,
 };
 use axum::{
-    Extension, Json, Router,
+    Router,
     body::Bytes,
-    extract::{ConnectInfo, DefaultBodyLimit, Path, Query, Request, State},
+    extract::{ConnectInfo, DefaultBodyLimit, Query, Request, State},
     http::StatusCode,
     middleware::{self, Next},
     response::{IntoResponse as _, Response},
     routing::post,
 };
-use hongyan_console::{Action, Actor, Code, Console, Error, Via};
+use hongyan_console::{Action, Actor, Code, Console, Via};
 use hongyan_hub::metrics::Metrics;
 use hongyan_migrate::{batch, node::Error as ImportError};
-use hongyan_server::api::body::{Encoding, decode};
 use hongyan_support::text::shorten;
-use serde_json::Value;
 use std::{collections::BTreeMap, net::SocketAddr, sync::Arc};
 
 /// Longest name of an operator and longest value of a query in the audit log, in characters.
@@ -42,8 +38,6 @@ const MAX_VALUE: usize = 1_024;
 pub(super) struct Operator {
     pub services: Arc<Services>,
     pub console: Arc<Console>,
-    pub commands: Commands,
-    pub apps: AppRoutes,
     /// `None` if the file could not be written. No request has the token then.
     pub access: Option<Arc<AccessFile>>,
     /// `admin_require_token`.
@@ -59,7 +53,7 @@ struct Gate {
 impl Operator {
     /// `is_local`: whether the admin address is a loopback address.
     pub fn router(self, metrics: Arc<Metrics>, collector: Arc<Collector>, is_local: bool) -> Router {
-        let Self { services, console, commands, apps, access, requires_token } = self;
+        let Self { services, console, access, requires_token } = self;
         let gate = |requires_token| {
             middleware::from_fn_with_state(Gate { access: access.clone(), requires_token }, admit)
         };
@@ -67,13 +61,8 @@ impl Operator {
             .merge(services.admin_routes())
             .route_layer(middleware::from_fn_with_state(console.clone(), audit_route))
             .route_layer(gate(requires_token));
-        let private = Router::new()
-            .route("/operations/{name}", post(operation))
-            .with_state(console.clone())
-            .merge(commands.router())
-            .merge(import_route(&services))
-            .merge(apps.router())
-            .route_layer(gate(true));
+        let private =
+            commands::router(console.clone()).merge(import_route(&services)).route_layer(gate(true));
         let routes =
             admin::without_browsers(open).merge(private).merge(console.routes()).merge(assets::console());
         if is_local { routes.layer(middleware::from_fn(admin::only_local_names)) } else { routes }
@@ -134,17 +123,6 @@ async fn audit_route(State(console): State<Arc<Console>>, request: Request, next
     };
     let recorded = console.audit.record(&actor, action, work).await;
     response.unwrap_or_else(|| recorded.into_response())
-}
-
-async fn operation(
-    State(console): State<Arc<Console>>,
-    Extension(actor): Extension<Actor>,
-    Path(name): Path<String>,
-    body: Bytes,
-) -> Result<Json<Value>, Error> {
-    let parse = || anyhow::Ok(serde_json::from_str(&decode(Encoding::Form, &body)?.required("arguments")?)?);
-    let arguments = parse().map_err(|error| Code::Invalid.because(error))?;
-    console.command(actor, &name, arguments).await.map(Json)
 }
 
 fn import_route(services: &Services) -> Router {

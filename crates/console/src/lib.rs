@@ -21,7 +21,7 @@ mod why;
 
 pub use audit::{Action, Actor, Audit, Via};
 pub use error::{Code, Error};
-pub use why::Why;
+pub use operations::AppListing;
 
 use axum::Router;
 use futures_util::future::BoxFuture;
@@ -48,6 +48,7 @@ use std::{
     net::SocketAddr,
     sync::{Arc, Weak},
 };
+use why::Why;
 
 /// Reads of all administrators that run at a time. The others wait.
 const READS: usize = 2;
@@ -69,6 +70,12 @@ pub trait Node: Send + Sync {
     fn name(&self, node: NodeId) -> String;
 }
 
+/// The stores of all nodes.
+pub trait Stores: Send + Sync {
+    /// Removes deleted data from their files. Returns a line for each node, and whether all have succeeded.
+    fn purge(&self) -> BoxFuture<'_, (Vec<String>, bool)>;
+}
+
 /// What the operations use.
 pub struct Parts {
     /// The configuration.
@@ -77,6 +84,8 @@ pub struct Parts {
     pub listen: SocketAddr,
     /// The node.
     pub node: Weak<dyn Node>,
+    /// The stores of all nodes.
+    pub stores: Weak<dyn Stores>,
     /// Requests and reads.
     pub hub: Hub,
     /// Calls to and from other nodes.
@@ -124,7 +133,7 @@ pub struct Console {
     /// The audit log.
     pub audit: Arc<Audit>,
     /// The explanations of `hongyan why`.
-    pub why: Arc<Why>,
+    why: Arc<Why>,
 }
 
 impl Console {

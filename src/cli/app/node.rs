@@ -3,10 +3,10 @@
 use crate::{
     admin::access::Access,
     cli::{http, operator},
-    node::apps::Listing,
 };
 use anyhow::{Context as _, bail};
 use hongyan_config::Config;
+use hongyan_console::AppListing;
 use hongyan_hub::apps::cluster::Change;
 use std::{io, time::Duration};
 
@@ -14,7 +14,7 @@ use std::{io, time::Duration};
 const TIMEOUT: Duration = Duration::from_secs(30);
 
 /// The apps that the node knows. `None` if no node is running.
-pub(super) fn listing(config: &Config) -> anyhow::Result<Option<Listing>> {
+pub(super) fn listing(config: &Config) -> anyhow::Result<Option<AppListing>> {
     request(config, &[])
 }
 
@@ -22,15 +22,13 @@ pub(super) fn listing(config: &Config) -> anyhow::Result<Option<Listing>> {
 pub(super) fn change(config: &Config, key: &str, change: &Change) -> anyhow::Result<()> {
     let change = serde_json::to_string(change)?;
     let changed = request(config, &[("key", key), ("change", &change)]);
-    changed.with_context(|| format!("cannot change the app {key}"))?.map(drop).with_context(|| {
-        format!(
-            "no node with admin_listen is running in the data directory {}. Start it, or name its directory with --data or --config",
-            config.data.display()
-        )
-    })
+    changed
+        .with_context(|| format!("cannot change the app {key}"))?
+        .map(drop)
+        .with_context(|| operator::no_node(config))
 }
 
-fn request(config: &Config, form: &[(&str, &str)]) -> anyhow::Result<Option<Listing>> {
+fn request(config: &Config, form: &[(&str, &str)]) -> anyhow::Result<Option<AppListing>> {
     let access = Access::read(&config.data);
     let access = access.with_context(|| format!("cannot read admin.json in {}", config.data.display()))?;
     let Some(access) = access else { return Ok(None) };

@@ -4,6 +4,7 @@ mod access;
 mod apps;
 mod calls;
 mod cluster;
+mod commands;
 mod groups;
 mod hosted;
 mod invitations;
@@ -14,6 +15,7 @@ mod users;
 mod webhooks;
 
 pub(crate) use cluster::answer_peers;
+pub use commands::AppListing;
 
 use crate::{
     Action, Actor, Console,
@@ -109,8 +111,7 @@ impl Call {
 
     /// The app, and whether the cluster stores it.
     fn settings(&self) -> Result<(config::App, bool)> {
-        let found = self.parts.apps.all().into_iter().find(|(app, _)| app.key == self.key());
-        found.ok_or_else(|| Code::UnknownApp.because("unknown app. List all apps with: hongyan app list"))
+        self.app_settings(self.key())
     }
 
     /// The user or group whose id is in the argument `name`.
@@ -155,8 +156,13 @@ impl Console {
     ///
     /// # Errors
     /// Why it has failed.
-    pub async fn command(self: &Arc<Self>, actor: Actor, name: &str, arguments: Value) -> Result {
-        self.run(Administrator { actor, role: Role::All, login: None, base: None }, name, arguments).await
+    pub fn command<'a>(
+        self: &'a Arc<Self>,
+        actor: Actor,
+        name: &'a str,
+        arguments: Value,
+    ) -> BoxFuture<'a, Result> {
+        Box::pin(self.run(Administrator { actor, role: Role::All, login: None, base: None }, name, arguments))
     }
 
     /// Checks the role, writes the audit log, and runs an operation. It is completed even if the caller gives up.
@@ -198,6 +204,12 @@ impl Console {
             Ok(result) => result,
             Err(_) => Err(Code::Failed.because("the operation has failed, see the log of the node")),
         }
+    }
+
+    /// An app, and whether the cluster stores it.
+    fn app_settings(&self, key: &str) -> Result<(config::App, bool)> {
+        let found = self.parts.apps.all().into_iter().find(|(app, _)| app.key == key);
+        found.ok_or_else(|| Code::UnknownApp.because("unknown app. List all apps with: hongyan app list"))
     }
 
     /// Adds why the store refuses writes, if it does.

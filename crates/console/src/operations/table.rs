@@ -1,8 +1,8 @@
 //! The table of operations.
 
 use super::{
-    Administrator, Call, access, apps, arguments, calls, cluster, groups, hosted, invitations, messages,
-    users, webhooks,
+    Administrator, Call, access, apps, arguments, calls, cluster, commands, groups, hosted, invitations,
+    messages, users, webhooks,
 };
 use crate::error::Result;
 use futures_util::{FutureExt as _, future::BoxFuture};
@@ -38,7 +38,7 @@ pub(super) enum Scope {
 /// How the audit log records an operation. It records every refused attempt.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(super) enum Audited {
-    /// It shows nothing about users or apps.
+    /// It shows nothing about users or apps, or only what a command can read in the data directory.
     No,
     Read,
     Change,
@@ -138,6 +138,10 @@ operations! {
     "events.discard": Manager, App, Change, webhooks::discard;
     "api.list": Manager, Node, No, calls::list;
     "api.call": Manager, App, Itself, calls::call;
+    "apps.list": Command, Node, No, commands::list_apps;
+    "apps.change": Command, Node, Itself, commands::change_app;
+    "purge": Command, Node, Change, commands::purge;
+    "why": Command, AnyApp, Itself, commands::why;
 }
 
 pub(super) fn find(name: &str) -> Option<&'static Operation> {

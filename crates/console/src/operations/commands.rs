@@ -1,0 +1,136 @@
+//! The operations that only commands use.
+
+use super::{Call, Nothing};
+use crate::{
+    Action,
+    error::{Code, Error, Result},
+};
+use hongyan_config::{self as config, console::Role};
+use hongyan_core::model::MessageId;
+use hongyan_hub::apps::cluster::Change;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+use std::collections::BTreeSet;
+
+pub(super) async fn purge(call: &Call, _: Nothing) -> Result {
+    let stores =
+        call.parts.stores.upgrade().ok_or_else(|| Code::Busy.because("the node is shutting down"))?;
+    let (lines, is_complete) = stores.purge().await;
+    if !is_complete {
+        return Err(Code::Failed.because(format_args!("not all nodes were purged\n{}", lines.join("\n"))));
+    }
+    Ok(json!({ "lines": lines }))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct Question {
+    message: Option<String>,
+    user: Option<String>,
+}
+
+/// The text of `hongyan why`.
+pub(super) async fn why(call: &Call, Question { message, user }: Question) -> Result {
+    if let Some(message) = message {
+        let id = message_id(call, &message).await?;
+        let action =
+            Action { action: "messages.why".into(), app: None, target: format!("id={id}"), is_change: false };
+        return explain(call, action, call.why.message(id, user.as_deref())).await;
+    }
+    let id = user.ok_or_else(|| Error::field("--user", "is missing"))?;
+    let app = call.app_of(&Role::All, super::Scope::App, call.app.clone())?.unwrap_or_default();
+    call.app_settings(&app)?;
+    let user = hongyan_core::model::UserKey::new(&app, &id).map_err(|bad| Error::field("--user", bad))?;
+    let action = Action {
+        action: "users.show".into(),
+        app: Some(app),
+        target: format!("user={id}"),
+        is_change: false,
+    };
+    explain(call, action, call.why.user(&user)).await
+}
+
+async fn explain(
+    call: &Call,
+    action: Action,
+    lines: impl Future<Output = anyhow::Result<Vec<String>>>,
+) -> Result {
+    let work = async { lines.await.map_err(|error| Code::Failed.because(format_args!("{error:#}"))) };
+    Ok(json!({ "lines": call.audit.record(&call.by.actor, action, work).await? }))
+}
+
+/// The id of a message. For an imported message of any app, `text` can be the old id.
+async fn message_id(call: &Call, text: &str) -> Result<MessageId> {
+    let parsed = text.parse::<MessageId>();
+    for (app, _) in call.parts.apps.all() {
+        let id = call.hub.message_id(&app.key, None, text).await?;
+        if let Some(id) = id.filter(|id| parsed != Ok(*id)) {
+            return Ok(id);
+        }
+    }
+    parsed.map_err(|bad| Error::field("the message id", bad))
+}
+
+/// What a node knows about apps.
+#[derive(Default, Serialize, Deserialize)]
+pub struct AppListing {
+    /// Whether the node has a mesh or a shared store.
+    pub is_cluster: bool,
+    /// The apps that the cluster stores: key, secret, name, `disabled` and `oidc`.
+    pub stored: Vec<config::App>,
+    /// The keys that this node or a linked one uses.
+    pub taken: BTreeSet<String>,
+}
+
+pub(super) async fn list_apps(call: &Call, _: Nothing) -> Result {
+    let mut taken = call.parts.differences.other_keys();
+    let (keys, stored) = call.parts.apps.list();
+    taken.extend(keys);
+    let brief = |app: &config::App| config::App {
+        key: app.key.clone(),
+        secret: app.secret.clone(),
+        name: app.name.clone(),
+        disabled: app.disabled,
+        oidc: app.oidc.clone(),
+        ..config::App::default()
+    };
+    let stored = stored.iter().map(brief).collect();
+    Ok(json!(AppListing { is_cluster: call.parts.config.is_cluster(), stored, taken }))
+}
+
+#[derive(Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct AppChange {
+    key: String,
+    /// The JSON of a [`Change`].
+    change: String,
+}
+
+pub(super) async fn change_app(call: &Call, AppChange { key, change }: AppChange) -> Result {
+    // The error of the decoder can quote a secret.
+    let change: Change = serde_json::from_str(&change).map_err(|_| {
+        Code::Invalid
+            .because("the node does not know this change. Use the same version of hongyan as the node")
+    })?;
+    let (action, target) = match &change {
+        Change::Create(_) => ("apps.create", ""),
+        Change::Update { settings: Some(_), .. } | Change::Edit(_) => ("apps.set", "settings=all"),
+        Change::Update { disabled: Some(true), .. } => ("apps.set", "settings=disabled disabled=true"),
+        Change::Update { disabled: Some(false), .. } => ("apps.set", "settings=disabled disabled=false"),
+        Change::Update { name: Some(_), .. } => ("apps.set", "settings=name"),
+        Change::Update { .. } => ("apps.share", ""),
+        Change::Rotate { .. } => ("apps.rotate", ""),
+        Change::Unshare => ("apps.unshare", ""),
+    };
+    let action =
+        Action { action: action.into(), app: Some(key.clone()), target: target.into(), is_change: true };
+    let work = async {
+        call.parts
+            .apps
+            .change(&key, change)
+            .await
+            .map_err(|error| Code::Conflict.because(format_args!("{error:#}")))
+    };
+    call.audit.record(&call.by.actor, action, work).await?;
+    list_apps(call, Nothing {}).await
+}
