@@ -27,6 +27,7 @@ Runs the same loads against Hongyan and other servers, in turns. Writes results.
   --baseline PATH   also measure this older Hongyan program
   --program PATH    Hongyan [default: $TEST_HONGYAN, or a new release build]
   --generator PATH  the Hongyan program that generates the load [default: --program]
+  --brokers PATH    hongyan-brokers, which does so for other servers [default: a new release build]
   --set KEY=VALUE   a setting of Hongyan, but not of the baseline; can be repeated
   --rounds N        idle sessions are measured only in the first round [default: 3]
   --seconds S       shortest duration of a measurement [default: 4]
@@ -48,7 +49,7 @@ function readOptions() {
   const [text, flag] = /** @type {const} */ ([{ type: 'string' }, { type: 'boolean' }]);
   const { values } = parseArgs({
     options: {
-      rows: text, servers: text, baseline: text, program: text, generator: text, set: { ...text, multiple: true }, rounds: text, seconds: text, warmup: text, pairs: text,
+      rows: text, servers: text, baseline: text, program: text, generator: text, brokers: text, set: { ...text, multiple: true }, rounds: text, seconds: text, warmup: text, pairs: text,
       messages: text, size: text, members: text, sessions: text, tcp: flag, 'no-pin': flag, data: text, out: text,
       from: { ...text, multiple: true }, docs: text, help: { ...flag, short: 'h' },
     },
@@ -88,11 +89,11 @@ function readOptions() {
   const plan = rows(settings).filter(({ name }) => names.includes(name)).map((row) => ({ ...row, servers: row.servers.filter((server) => servers.includes(server)) }));
   if (plan.every((row) => row.servers.length === 0)) throw new Error('none of these servers takes part in these rows');
   if (settings.pin && !values.help && !values.from && availableParallelism() < 2) throw new Error('pinning needs two cores. Use --no-pin');
-  const [program, generator, baseline] = [values.program ?? process.env.TEST_HONGYAN, values.generator, values.baseline].map(file);
+  const [program, generator, brokers, baseline] = [values.program ?? process.env.TEST_HONGYAN, values.generator, values.brokers, values.baseline].map(file);
   const from = values.from && joinRuns(values.from.map((path) => JSON.parse(readFileSync(file(path) ?? path, 'utf8'))));
   const docs = file(values.docs);
   const [data, out] = [values.data, values.out].map((path) => resolve(path ?? join(TARGET, 'compare')));
-  return { settings, plan, program, generator, baseline, from, data, out, docs, help: values.help };
+  return { settings, plan, program, generator, brokers, baseline, from, data, out, docs, help: values.help };
 }
 
 /** Installs the servers of `plan`. Those that remain missing are failures. @param {Row[]} plan @param {Results} results */
@@ -107,17 +108,18 @@ function install(plan, results) {
   }
 }
 
-/** @returns {string} the path of a current release build */
-function build() {
-  execFileSync('cargo', ['build', '--release', '--bin', 'hongyan'], { cwd: ROOT, stdio: ['ignore', 2, 2] });
-  return join(TARGET, 'release/hongyan');
+/** @param {string} name of a program @returns {string} the path of its current release build */
+function build(name) {
+  execFileSync('cargo', ['build', '--release', '--workspace', '--bin', name], { cwd: ROOT, stdio: ['ignore', 2, 2] });
+  return join(TARGET, 'release', name);
 }
 
 /** Runs all turns. After a signal, it returns those that are complete. @param {ReturnType<typeof readOptions>} options @returns {Promise<Results>} */
-async function measure({ settings, plan, program = build(), generator, baseline, data }) {
+async function measure({ settings, plan, program = build('hongyan'), generator, brokers, baseline, data }) {
   /** @type {Results} */
   const results = { settings, machine: `${cpus()[0].model}, ${cpus().length} cores`, versions: {}, rounds: {}, failures: [] };
   install(plan, results);
+  brokers ??= plan.some((row) => row.servers.some((server) => SERVERS[server].needs)) ? build('hongyan-brokers') : '';
   mkdirSync(data, { recursive: true });
   const stop = new AbortController();
   for (const signal of ['SIGINT', 'SIGTERM']) process.on(signal, () => stop.abort());
@@ -133,7 +135,7 @@ async function measure({ settings, plan, program = build(), generator, baseline,
         const name = `round ${number}, ${row.name}, ${server}`;
         const began = performance.now();
         try {
-          const turn = await runTurn(row, server, { ...settings, program, generator, baseline, data }, stop.signal);
+          const turn = await runTurn(row, server, { ...settings, program, generator, brokers, baseline, data }, stop.signal);
           round[server] = turn;
           console.error(`${name}: ${brief(row, turn)} (${((performance.now() - began) / 1000).toFixed(1)} s)`);
         } catch (error) {

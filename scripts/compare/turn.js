@@ -13,6 +13,7 @@ import { Processes, startMosquitto, startNats, startSocketIo } from './brokers.j
  * @typedef {object} Settings
  * @property {string} program Hongyan
  * @property {string} [generator] another program that generates the load and runs the echo server
+ * @property {string} brokers the program that generates the load for the servers of other projects
  * @property {string} [baseline]
  * @property {string[]} set settings of Hongyan's nodes, but not of the baseline
  * @property {string} data the parent of the data directories
@@ -45,7 +46,7 @@ export async function runTurn(row, server, settings, signal) {
     const broker = await startBroker(row, server, settings, processes);
     const isHongyan = SUBJECTS[server] === 'hongyan';
     const turn = {
-      server: broker ? { broker: { ...broker, pids: processes.pids } } : SUBJECTS[server],
+      server: SUBJECTS[server],
       warmup_ms: Math.round(settings.warmup * 1000 * (server === 'socket.io' ? NODE_WARMUP : 1)),
       measure_ms: Math.round(settings.seconds * 1000),
       deliveries: isHongyan ? Math.round(settings.messages * (row.stored ?? 0)) : 0,
@@ -56,7 +57,10 @@ export async function runTurn(row, server, settings, signal) {
     if (settings.pin) flags.push('--pin');
     if (server === 'hongyan') flags.push(...settings.set.map((setting) => `--set=${setting}`));
     signal.throwIfAborted();
-    const running = promisify(execFile)(settings.generator ?? settings.program, ['bench', ...flags], { env: { PATH: process.env.PATH } });
+    const [generator, subject] = broker
+      ? [settings.brokers, `--broker=${JSON.stringify({ ...broker, pids: processes.pids })}`]
+      : [settings.generator ?? settings.program, 'bench'];
+    const running = promisify(execFile)(generator, [subject, ...flags], { env: { PATH: process.env.PATH } });
     // It stops its servers before it ends.
     const stop = () => running.child.kill();
     signal.addEventListener('abort', stop);

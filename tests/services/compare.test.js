@@ -17,7 +17,7 @@ function temporary(t) {
 }
 
 function compare(directory, options, ...more) {
-  const flags = [...`${SMALL} ${options}`.trim().split(' '), '--program', binary, '--data', directory, '--out', directory, ...more];
+  const flags = [...`${SMALL} ${options}`.trim().split(' '), '--program', binary, '--brokers', `${binary}-brokers`, '--data', directory, '--out', directory, ...more];
   return spawnSync(join(ROOT, 'scripts/compare.sh'), flags, { encoding: 'utf8', timeout: 300_000 });
 }
 

@@ -62,7 +62,7 @@ pub struct Arguments {
     pub(super) pin: bool,
     /// Measure the memory of N idle sessions
     #[arg(long, value_name = "N", conflicts_with_all = ["users", "pairs", "url"])]
-    pub(super) idle: Option<u32>,
+    pub idle: Option<u32>,
     /// Measure a chatroom with N members, of which --pairs (default: 10) send messages to all
     #[arg(long, value_name = "N", conflicts_with_all = ["users", "url", "idle", "drain"], value_parser = clap::value_parser!(u32).range(2..=20_000))]
     pub(super) room: Option<u32>,
@@ -107,7 +107,7 @@ pub struct Arguments {
     pub(super) rounds: u8,
     /// Run one turn of scripts/compare.sh
     #[arg(long, value_name = "JSON", hide = true, value_parser = turn::parse, conflicts_with_all = ["url", "drain", "room", "large_group", "returning", "groups", "delay", "loss", "bandwidth", "cut", "baseline"])]
-    pub(super) turn: Option<Turn>,
+    pub turn: Option<Turn>,
     /// Skip the echo server
     #[arg(long)]
     pub(super) no_echo: bool,
@@ -117,6 +117,11 @@ pub struct Arguments {
 }
 
 impl Arguments {
+    /// The size of the group or chatroom, if the load has one.
+    pub fn members(&self) -> Option<usize> {
+        self.fanout().map(|(_, members)| members)
+    }
+
     /// Validates the arguments and returns the load.
     pub(super) fn load(&self, max_content: usize) -> Result<Load, UsageError> {
         let pairs = self.pairs.unwrap_or(if self.fanout().is_some() { 10 } else { 100 }) as usize;

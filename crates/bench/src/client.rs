@@ -25,10 +25,10 @@ const BATCH_FRAMES: usize = 512;
 const WINDOW: u32 = 1_024;
 
 /// The [`Protocol::deadline`] of a session that has none: a year in nanoseconds.
-pub(super) const NEVER: u64 = 86_400_000_000_000 * 365;
+pub const NEVER: u64 = 86_400_000_000_000 * 365;
 
 /// A protocol that is independent of its transport. Times are in nanoseconds since the run began.
-pub(super) trait Protocol {
+pub trait Protocol {
     /// Processes a transport message.
     ///
     /// # Errors

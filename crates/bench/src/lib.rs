@@ -9,8 +9,7 @@
 
 mod arguments;
 mod background;
-mod brokers;
-mod client;
+pub mod client;
 mod cluster;
 mod configuration;
 mod device;
@@ -22,24 +21,24 @@ mod idle;
 mod large_group;
 mod links;
 mod listener;
-mod load;
+pub mod load;
 mod many_groups;
 mod network;
 mod order;
-mod pace;
+pub mod pace;
 mod pair;
-mod poll;
+pub mod poll;
 mod probe;
 mod report;
 mod returning;
 mod roaming;
 mod rounds;
-mod scan;
+pub mod scan;
 mod server;
-mod stats;
+pub mod stats;
 mod text;
-mod turn;
-mod websocket;
+pub mod turn;
+pub mod websocket;
 
 pub use arguments::Arguments;
 pub use configuration::{App, Configuration};
@@ -70,7 +69,21 @@ const OTHER_FILES: u64 = 512;
 /// # Errors
 /// If it cannot run, or messages were lost, duplicated or out of order.
 pub fn run(arguments: &Arguments, config: &dyn Configuration) -> anyhow::Result<()> {
-    let load = arguments.load(config.max_content())?;
+    generate(arguments, config.max_content(), async |load, pinned| {
+        measure(arguments, load, pinned, config).await
+    })
+}
+
+/// Prepares this process for a load, and runs `measure` with the load and with whether the process is pinned to a core.
+///
+/// # Errors
+/// If the arguments are invalid, `measure` fails, or a signal arrives.
+pub fn generate(
+    arguments: &Arguments,
+    max_content: usize,
+    measure: impl AsyncFnOnce(&Load, bool) -> anyhow::Result<()>,
+) -> anyhow::Result<()> {
+    let load = arguments.load(max_content)?;
     raise_file_limit(arguments.connections(&load) as u64 + OTHER_FILES)?;
     let pinned = arguments.pin && pin()?;
     let runtime = tokio::runtime::Builder::new_current_thread().enable_all().build();
@@ -81,7 +94,7 @@ pub fn run(arguments: &Arguments, config: &dyn Configuration) -> anyhow::Result<
         let (mut terminate, mut interrupt) =
             (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
         tokio::select! {
-            result = measure(arguments, &load, pinned, config) => result,
+            result = measure(&load, pinned) => result,
             _ = terminate.recv() => bail!("ended by SIGTERM"),
             _ = interrupt.recv() => bail!("ended by SIGINT"),
         }

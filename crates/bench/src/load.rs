@@ -32,7 +32,7 @@ use std::{
 use tokio::{sync::Semaphore, task::JoinSet};
 
 /// Maximum number of sessions that are opened concurrently.
-pub(super) const MAX_OPENING: usize = 64;
+pub const MAX_OPENING: usize = 64;
 /// Time to open 1,000 sessions.
 const OPEN_TIMEOUT: Duration = Duration::from_secs(60);
 /// Time for the last messages to arrive.
@@ -42,11 +42,11 @@ const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 /// How to reach a server.
 #[derive(Clone, Debug)]
-pub(super) struct Endpoint {
+pub struct Endpoint {
     /// Address for clients.
-    pub(super) address: SocketAddr,
+    pub address: SocketAddr,
     /// The `Host` header.
-    pub(super) host: String,
+    pub host: String,
 }
 
 impl Endpoint {
@@ -105,21 +105,21 @@ pub(super) enum Transport {
 
 /// The size of the load.
 #[derive(Clone, Copy, Debug)]
-pub(super) struct Load {
+pub struct Load {
     /// Pairs of a sender and a receiver.
-    pub(super) pairs: usize,
+    pub pairs: usize,
     /// Number of users. Users who belong to no pair send nothing.
     pub(super) users: usize,
     /// Largest number of unacknowledged messages per sender.
-    pub(super) window: usize,
+    pub window: usize,
     /// Size of a message's text in bytes.
-    pub(super) size: usize,
+    pub size: usize,
     /// Time between two messages of a sender. Zero: as soon as the window allows.
-    pub(super) every: Duration,
+    pub every: Duration,
     /// Duration of the load before the measurement.
     pub(super) warmup: Duration,
     /// Duration of the measurement.
-    pub(super) measure: Duration,
+    pub measure: Duration,
 }
 
 /// Resources used during a measurement.
@@ -176,20 +176,22 @@ pub(super) struct Outcome {
 }
 
 /// Running sessions. Dropping this ends them.
-pub(super) struct Sessions {
-    pub(super) shared: Rc<Shared>,
+pub struct Sessions {
+    /// The phase and the counters of all sessions.
+    pub shared: Rc<Shared>,
     /// Number of sessions that were started.
-    pub(super) started: usize,
+    pub started: usize,
     tasks: JoinSet<anyhow::Result<()>>,
 }
 
 impl Sessions {
-    pub(super) fn new() -> anyhow::Result<Self> {
+    /// No sessions yet.
+    pub fn new() -> anyhow::Result<Self> {
         Ok(Self { shared: Rc::new(Shared::new()?), started: 0, tasks: JoinSet::new() })
     }
 
     /// Starts a session.
-    pub(super) fn start(&mut self, session: impl Future<Output = anyhow::Result<()>> + 'static) {
+    pub fn start(&mut self, session: impl Future<Output = anyhow::Result<()>> + 'static) {
         self.started += 1;
         self.tasks.spawn_local(session);
     }
@@ -198,11 +200,7 @@ impl Sessions {
     ///
     /// # Errors
     /// If a session ends.
-    pub(super) async fn until(
-        &mut self,
-        limit: Duration,
-        mut done: impl FnMut() -> bool,
-    ) -> anyhow::Result<bool> {
+    pub async fn until(&mut self, limit: Duration, mut done: impl FnMut() -> bool) -> anyhow::Result<bool> {
         let end = Instant::now() + limit;
         while !done() {
             let rest = end.saturating_duration_since(Instant::now());
@@ -233,7 +231,7 @@ impl Sessions {
     ///
     /// # Errors
     /// If that takes too long, or a session ends.
-    pub(super) async fn all_live(&mut self, count: usize) -> anyhow::Result<()> {
+    pub async fn all_live(&mut self, count: usize) -> anyhow::Result<()> {
         let shared = self.shared.clone();
         let limit = OPEN_TIMEOUT * (1 + count as u32 / 1_000);
         if !self.until(limit, || shared.live.get() >= count).await? {
@@ -311,7 +309,7 @@ impl Opener {
 pub(super) type Pairs = Vec<Rc<RefCell<Pair>>>;
 
 /// The record of what a load has sent and received.
-pub(super) trait Ledger {
+pub trait Ledger {
     /// The number of deliveries that are still expected.
     fn outstanding(&self) -> u64;
 

@@ -7,7 +7,7 @@ use std::time::Duration;
 /// With fixed intervals, latencies are measured from the scheduled time. Pauses of the server are therefore not hidden
 /// (coordinated omission).
 #[derive(Clone, Copy, Debug, Default)]
-pub(super) struct Pace {
+pub struct Pace {
     /// Nanoseconds between two messages. 0: as soon as the window allows.
     every: u64,
     /// Scheduled time of the next message. 0: the load has not started.
@@ -20,18 +20,18 @@ pub(super) struct Pace {
 
 impl Pace {
     /// The schedule of the sender `number` of `all`. The first messages of all senders are distributed over `every`.
-    pub(super) fn new(every: Duration, number: usize, all: usize) -> Self {
+    pub fn new(every: Duration, number: usize, all: usize) -> Self {
         let every = every.as_nanos() as u64;
         Self { every, next: 0, offset: every * number as u64 / all.max(1) as u64, pauses: false }
     }
 
     /// A pause of `every` after each message. Latencies then exclude the error of the timer, which is up to a millisecond.
-    pub(super) fn with_pauses(every: Duration) -> Self {
+    pub fn with_pauses(every: Duration) -> Self {
         Self { pauses: true, ..Self::new(every, 0, 1) }
     }
 
     /// Schedules the first message. Later calls have no effect.
-    pub(super) fn start(&mut self, now: u64) {
+    pub fn start(&mut self, now: u64) {
         if self.next == 0 {
             self.next = now + self.offset;
         }
@@ -43,7 +43,7 @@ impl Pace {
     }
 
     /// The number of messages that are due.
-    pub(super) fn due(&self, now: u64) -> usize {
+    pub fn due(&self, now: u64) -> usize {
         match self.every {
             0 => usize::MAX,
             _ if self.pauses => usize::from(now >= self.next),
@@ -53,12 +53,12 @@ impl Pace {
     }
 
     /// Scheduled time of the next message. `None` without fixed intervals.
-    pub(super) fn next(&self) -> Option<u64> {
+    pub fn next(&self) -> Option<u64> {
         (self.every > 0).then_some(self.next)
     }
 
     /// Takes the next message from the schedule. Returns its scheduled time.
-    pub(super) fn take(&mut self, now: u64) -> u64 {
+    pub fn take(&mut self, now: u64) -> u64 {
         let due = if self.every == 0 || self.pauses { now } else { self.next };
         self.next = due + self.every;
         due

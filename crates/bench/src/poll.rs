@@ -141,7 +141,7 @@ struct Common<P> {
 }
 
 /// A polling session.
-pub(super) struct Session<P> {
+pub struct Session<P> {
     common: Common<P>,
     get: Connection,
     post: Connection,
@@ -174,7 +174,7 @@ pub(super) async fn open(
 ///
 /// # Errors
 /// If it fails.
-pub(super) async fn open_engine_io<P: Protocol>(
+pub async fn open_engine_io<P: Protocol>(
     endpoint: &Endpoint,
     index: usize,
     shared: Rc<Shared>,
@@ -235,7 +235,7 @@ impl<P: Protocol> Session<P> {
     ///
     /// # Errors
     /// Always, with the reason.
-    pub(super) async fn run(self) -> anyhow::Result<()> {
+    pub async fn run(self) -> anyhow::Result<()> {
         let Self { common, mut get, mut post, mut seq } = self;
         let receive = async {
             loop {

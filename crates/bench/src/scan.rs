@@ -5,18 +5,18 @@
 
 /// Identifies a message. Its text is `hb:PAIR:SEQ:SENT:` and words.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) struct Mark {
+pub struct Mark {
     /// Number of the pair.
-    pub(super) pair: u64,
+    pub pair: u64,
     /// Number of the message, from 0.
-    pub(super) seq: u64,
+    pub seq: u64,
     /// When it was sent, in nanoseconds since the run began.
-    pub(super) sent: u64,
+    pub sent: u64,
 }
 
 impl Mark {
     /// Writes a text of `size` bytes, or more if the mark is longer.
-    pub(super) fn write(&self, out: &mut Vec<u8>, size: usize) {
+    pub fn write(&self, out: &mut Vec<u8>, size: usize) {
         let start = out.len();
         let mut digits = itoa::Buffer::new();
         out.extend_from_slice(b"hb:");
@@ -29,7 +29,7 @@ impl Mark {
     }
 
     /// Parses the mark of a text.
-    pub(super) fn parse(text: &[u8]) -> Option<Self> {
+    pub fn parse(text: &[u8]) -> Option<Self> {
         let mut numbers = text.strip_prefix(b"hb:")?.splitn(4, |byte| *byte == b':').map(integer);
         Some(Self { pair: numbers.next()??, seq: numbers.next()??, sent: numbers.next()?? })
     }
@@ -100,7 +100,7 @@ pub(super) fn frames<'a>(message: &'a [u8], mut each: impl FnMut(Frame<'a>)) -> 
 }
 
 /// Parses a decimal number.
-pub(super) fn integer(digits: &[u8]) -> Option<u64> {
+pub fn integer(digits: &[u8]) -> Option<u64> {
     if digits.is_empty() || digits.len() > 19 {
         return None;
     }

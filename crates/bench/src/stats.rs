@@ -15,7 +15,7 @@ const LATE: u64 = 1_000_000_000;
 
 /// The phase of a run.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub(super) enum Phase {
+pub enum Phase {
     /// Sessions are being opened. No messages are sent.
     #[default]
     Opening,
@@ -29,21 +29,21 @@ pub(super) enum Phase {
 
 impl Phase {
     /// Whether messages are sent.
-    pub(super) const fn is_load(self) -> bool {
+    pub const fn is_load(self) -> bool {
         matches!(self, Self::Warming | Self::Measuring)
     }
 }
 
 /// Shared by all clients of a run.
-pub(super) struct Shared {
+pub struct Shared {
     began: Instant,
     phase: Cell<Phase>,
     /// Clients that wait for the next phase or the end of a burst.
     waiting: RefCell<Vec<Waker>>,
     /// Sessions that are live.
-    pub(super) live: Cell<usize>,
+    pub live: Cell<usize>,
     /// Messages delivered during the measurement.
-    pub(super) delivered: Cell<u64>,
+    pub delivered: Cell<u64>,
     /// When the last message arrived that took more than a second, in any phase.
     pub(super) last_late: Cell<u64>,
     /// Transport messages to receivers during the measurement.
@@ -55,11 +55,11 @@ pub(super) struct Shared {
     /// How long devices had no session while they moved to another node, in nanoseconds.
     pub(super) away: RefCell<Histogram<u64>>,
     /// Refused messages by code.
-    pub(super) refused: RefCell<BTreeMap<String, u64>>,
+    pub refused: RefCell<BTreeMap<String, u64>>,
     /// The buffer into which all sockets read. Buffers per session would need more memory.
     pub(super) scratch: RefCell<Vec<u8>>,
     /// The buffer in which transport messages are written.
-    pub(super) message: RefCell<Vec<u8>>,
+    pub message: RefCell<Vec<u8>>,
 }
 
 impl Shared {
@@ -67,7 +67,7 @@ impl Shared {
     ///
     /// # Errors
     /// See [`Self::histogram`].
-    pub(super) fn new() -> anyhow::Result<Self> {
+    pub fn new() -> anyhow::Result<Self> {
         let times = Self::histogram;
         Ok(Self {
             began: Instant::now(),
@@ -95,7 +95,7 @@ impl Shared {
     }
 
     /// Nanoseconds since the run began.
-    pub(super) fn now(&self) -> u64 {
+    pub fn now(&self) -> u64 {
         self.began.elapsed().as_nanos() as u64
     }
 
@@ -105,18 +105,18 @@ impl Shared {
     }
 
     /// The phase of the run.
-    pub(super) fn phase(&self) -> Phase {
+    pub fn phase(&self) -> Phase {
         self.phase.get()
     }
 
     /// Enters a phase and wakes the clients that wait for it.
-    pub(super) fn enter(&self, phase: Phase) {
+    pub fn enter(&self, phase: Phase) {
         self.phase.set(phase);
         self.wake();
     }
 
     /// Wakes the clients that wait.
-    pub(super) fn wake(&self) {
+    pub fn wake(&self) {
         self.waiting.take().into_iter().for_each(Waker::wake);
     }
 
@@ -129,7 +129,7 @@ impl Shared {
     }
 
     /// Counts the delivery of a message that was sent at `sent`. Ignored outside the measurement.
-    pub(super) fn deliver(&self, sent: u64, now: u64) {
+    pub fn deliver(&self, sent: u64, now: u64) {
         if now.saturating_sub(sent) > LATE {
             self.last_late.set(now);
         }
@@ -140,7 +140,7 @@ impl Shared {
     }
 
     /// Counts the `ok` for a message that was sent at `sent`. Ignored outside the measurement.
-    pub(super) fn acknowledge(&self, sent: u64, now: u64) {
+    pub fn acknowledge(&self, sent: u64, now: u64) {
         if self.phase.get() == Phase::Measuring {
             self.ack.borrow_mut().saturating_record(now.saturating_sub(sent));
         }

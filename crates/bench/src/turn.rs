@@ -1,12 +1,11 @@
 //! `hongyan bench --turn`: one load against one server, as JSON. `scripts/compare.sh` runs it for each server in turns.
 //!
-//! All servers are measured by the same function. The CPU time of a message includes the [`background`] work after the load.
+//! All servers are measured by the same function. The CPU time of a message includes the background work after the load.
 //! That work also covers the messages of the warm-up, so the warm-up has to be short.
 
 use super::{
     Arguments,
     background::{self, cpu},
-    brokers,
     cluster::{self, Cluster},
     echo::{self, Writes},
     fanout::{self, Pacing},
@@ -34,8 +33,9 @@ const WORK_TIMEOUT: Duration = Duration::from_mins(10);
 /// The value of `--turn`. The other options describe the load.
 #[derive(Clone, Debug, Deserialize)]
 #[serde(deny_unknown_fields)]
-pub(super) struct Turn {
-    server: Subject,
+pub struct Turn {
+    /// `hongyan-brokers` has its own option for this.
+    server: Option<Subject>,
     /// Replaces `--warmup`.
     warmup_ms: u64,
     /// Replaces `--seconds`.
@@ -52,7 +52,6 @@ enum Subject {
     Hongyan,
     Echo,
     BatchedEcho,
-    Broker(brokers::Broker),
 }
 
 /// Parses the value of `--turn`.
@@ -72,28 +71,36 @@ pub(super) async fn run(
     options: ServerOptions<'_>,
     run: String,
 ) -> anyhow::Result<Value> {
-    match &turn.server {
+    match turn.server.as_ref().context("--turn names no server")? {
         Subject::Hongyan => hongyan(turn, arguments, load, directory, options, run).await,
         Subject::Echo => echo(turn, load, Writes::Single, options.pin).await,
         Subject::BatchedEcho => echo(turn, load, Writes::Batched, options.pin).await,
-        Subject::Broker(broker) => {
-            if let Some(count) = arguments.idle {
-                let (opener, pid) =
-                    (brokers::Opener::new(broker), broker.pids.first().context("no process")?);
-                let start = |sessions: &mut Sessions, number: usize| opener.start_idle(sessions, number);
-                return Ok(idle_json(&idle::measure(count as usize, *pid, start).await?));
-            }
-            let members = arguments.fanout().map(|(_, members)| members);
-            let (mut sessions, topics) = brokers::open(broker, load, members).await?;
-            measure_load(turn, &mut sessions, &topics, &broker.pids, &[]).await
-        }
     }
+}
+
+/// Measures the memory of `count` idle sessions in a server that is not a node.
+pub async fn measure_idle(
+    count: usize,
+    pid: u32,
+    start: impl Fn(&mut Sessions, usize),
+) -> anyhow::Result<Value> {
+    Ok(idle_json(&idle::measure(count, pid, start).await?))
+}
+
+/// Runs a load against the processes of a server that is not a node.
+pub async fn measure_server(
+    turn: &Turn,
+    sessions: &mut Sessions,
+    ledger: &dyn Ledger,
+    pids: &[u32],
+) -> anyhow::Result<Value> {
+    measure_load(turn, sessions, ledger, pids, &[]).await
 }
 
 async fn echo(turn: &Turn, load: &Load, writes: Writes, pin: bool) -> anyhow::Result<Value> {
     let server = server::start_echo(pin).await?;
     let (mut sessions, echoes) = echo::open(load, &server, writes).await?;
-    measure_load(turn, &mut sessions, &echoes, &[server.pid()], &[]).await
+    measure_server(turn, &mut sessions, &echoes, &[server.pid()]).await
 }
 
 async fn hongyan(

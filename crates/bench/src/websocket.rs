@@ -35,7 +35,7 @@ const ACCEPT: &str = "s3pPLMBiTxaQ9kYGzzhZRbK+xOo=";
 ///
 /// # Errors
 /// If the connection cannot be opened.
-pub(super) async fn connect(address: SocketAddr, index: usize) -> anyhow::Result<TcpStream> {
+pub async fn connect(address: SocketAddr, index: usize) -> anyhow::Result<TcpStream> {
     let stream = match (address.ip(), index / PORTS) {
         (IpAddr::V4(ip), more @ 1..) if ip.is_loopback() => {
             let socket = TcpSocket::new_v4()?;
@@ -52,7 +52,7 @@ pub(super) async fn connect(address: SocketAddr, index: usize) -> anyhow::Result
 
 /// The frames in which a session sends and receives its messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(super) enum Frames {
+pub enum Frames {
     /// Text frames.
     Text,
     /// Binary frames.
@@ -62,7 +62,7 @@ pub(super) enum Frames {
 }
 
 /// A session over WebSocket.
-pub(super) struct WebSocketSession<P> {
+pub struct WebSocketSession<P> {
     stream: TcpStream,
     shared: Rc<Shared>,
     protocol: P,
@@ -88,7 +88,7 @@ pub(super) async fn upgrade(stream: TcpStream, host: &str, path: &str) -> anyhow
 ///
 /// # Errors
 /// If the server refuses.
-pub(super) async fn upgrade_to(
+pub async fn upgrade_to(
     mut stream: TcpStream,
     host: &str,
     path: &str,
@@ -118,20 +118,20 @@ pub(super) async fn upgrade_to(
 
 impl<P: Protocol> WebSocketSession<P> {
     /// A session over an open WebSocket.
-    pub(super) fn new(stream: TcpStream, shared: &Rc<Shared>, protocol: P) -> Self {
+    pub fn new(stream: TcpStream, shared: &Rc<Shared>, protocol: P) -> Self {
         let (decoder, shared) = (Decoder::default(), shared.clone());
         let (frames, out) = (Frames::Text, Vec::new());
         Self { stream, shared, protocol, frames, decoder, out, written: 0, timer: None, armed: u64::MAX }
     }
 
     /// Selects the frames of a session that has not begun.
-    pub(super) fn with_frames(self, frames: Frames) -> Self {
+    pub fn with_frames(self, frames: Frames) -> Self {
         let decoder = if frames == Frames::Binary { Decoder::binary() } else { Decoder::default() };
         Self { frames, decoder, ..self }
     }
 
     /// The protocol of the session.
-    pub(super) const fn protocol(&self) -> &P {
+    pub const fn protocol(&self) -> &P {
         &self.protocol
     }
 
@@ -144,7 +144,7 @@ impl<P: Protocol> WebSocketSession<P> {
     ///
     /// # Errors
     /// If the session ends first.
-    pub(super) async fn until(&mut self, done: impl Fn(&P) -> bool) -> anyhow::Result<()> {
+    pub async fn until(&mut self, done: impl Fn(&P) -> bool) -> anyhow::Result<()> {
         poll_fn(|cx| match self.poll(cx) {
             Poll::Pending if done(&self.protocol) => Poll::Ready(Ok(())),
             other => other,
@@ -156,7 +156,7 @@ impl<P: Protocol> WebSocketSession<P> {
     ///
     /// # Errors
     /// Always, with the reason.
-    pub(super) async fn run(&mut self) -> anyhow::Result<()> {
+    pub async fn run(&mut self) -> anyhow::Result<()> {
         poll_fn(|cx| self.poll(cx)).await
     }
 

@@ -3,9 +3,9 @@
 //! NATS core acknowledges a message with `+OK` if the client is `verbose`. JetStream acknowledges it with a message to its reply
 //! subject. In both cases, receivers have a plain subscription, which costs the server less than a consumer of the stream.
 
-use super::{Packet, Wire};
-use crate::scan;
+use super::wire::{Packet, Wire};
 use anyhow::{Context as _, bail};
+use hongyan_bench::scan;
 
 /// A connection.
 pub(super) struct Nats {

@@ -1,14 +1,12 @@
-//! Load for the servers of other projects, with which `scripts/compare.sh` compares Hongyan.
-//!
-//! The load is the same as Hongyan's: each sender keeps a window of messages that the server has not acknowledged, and each
-//! receiver checks that they arrive once and in order. A sender and its receivers share a topic.
-
-mod client;
-mod mqtt;
-mod nats;
-mod socket_io;
+//! Opens the sessions of a load at a broker.
 
 use crate::{
+    client::{Client, Role, Topic},
+    mqtt, nats, socket_io,
+    wire::Wire,
+};
+use anyhow::{Context as _, ensure};
+use hongyan_bench::{
     client::Protocol as _,
     load::{Endpoint, Ledger, Load, MAX_OPENING, Sessions},
     pace::Pace,
@@ -16,8 +14,6 @@ use crate::{
     stats::Shared,
     websocket::{self, Frames, WebSocketSession},
 };
-use anyhow::{Context as _, ensure};
-use client::{Client, Role, Topic};
 use serde::Deserialize;
 use std::{net::SocketAddr, rc::Rc, time::Duration};
 use tokio::sync::Semaphore;
@@ -51,39 +47,6 @@ pub(super) struct Broker {
     addresses: Vec<SocketAddr>,
     /// The processes of the servers.
     pub(super) pids: Vec<u32>,
-}
-
-/// What a packet of a server means.
-#[derive(Debug, PartialEq, Eq)]
-enum Packet<'a> {
-    /// The client is connected and subscribed.
-    Ready,
-    /// The oldest unacknowledged message was accepted.
-    Accepted,
-    /// The text of a message.
-    Message(&'a [u8]),
-    /// Anything else.
-    Other,
-}
-
-/// The encoding of a protocol, for one connection.
-trait Wire {
-    /// Writes the first packets. A receiver subscribes to the topic.
-    fn greet(&mut self, topic: u64, receives: bool, out: &mut Vec<u8>);
-
-    /// Writes a message.
-    fn publish(&mut self, topic: u64, text: &[u8], out: &mut Vec<u8>);
-
-    /// Parses the first packet of `bytes`, which are not empty, and writes the response that it needs to `out`. Returns the
-    /// packet and its length, or `None` if it is incomplete.
-    ///
-    /// # Errors
-    /// If the packet is invalid or reports an error.
-    fn parse<'a>(
-        &mut self,
-        bytes: &'a [u8],
-        out: &mut Vec<u8>,
-    ) -> anyhow::Result<Option<(Packet<'a>, usize)>>;
 }
 
 /// Opens sessions, at most [`MAX_OPENING`] concurrently.

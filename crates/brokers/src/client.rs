@@ -2,14 +2,14 @@
 //!
 //! A cluster confirms a subscription before all of its servers know it. A sender therefore sends probes until one has arrived.
 
-use super::{Packet, Wire};
-use crate::{
+use super::wire::{Packet, Wire};
+use anyhow::{Context as _, bail};
+use hongyan_bench::{
     client::{NEVER, Protocol},
     pace::Pace,
     scan::Mark,
     stats::Shared,
 };
-use anyhow::{Context as _, bail};
 use std::{cell::Cell, collections::VecDeque, mem, rc::Rc};
 
 /// The text of a probe.
@@ -231,7 +231,8 @@ impl Protocol for Client {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{brokers::nats::Nats, stats::Phase};
+    use crate::nats::Nats;
+    use hongyan_bench::stats::Phase;
 
     fn live(shared: &Rc<Shared>, topic: &Rc<Topic>, role: Role) -> Client {
         let mut client = Client::new(shared, Box::new(Nats::core()), topic, role);

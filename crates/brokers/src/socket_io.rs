@@ -4,7 +4,7 @@
 //! A packet begins with its type in Engine.IO: 2 ping, 3 pong, 4 message, 6 noop. In a message, its type in Socket.IO follows:
 //! 0 connect, 2 event, 3 acknowledgement.
 
-use super::{Packet, Wire};
+use super::wire::{Packet, Wire};
 use anyhow::{Context as _, bail};
 
 /// Separates the packets of a request or a response.

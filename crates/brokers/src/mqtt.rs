@@ -1,6 +1,6 @@
 //! MQTT 3.1.1 with clean sessions. Messages have `QoS` 1, so the server and the receiver acknowledge each of them.
 
-use super::{Packet, Wire};
+use super::wire::{Packet, Wire};
 use anyhow::{Context as _, bail};
 
 /// The first bytes of packets: type and flags.
