@@ -2,17 +2,21 @@
 //!
 //! Each file has two addresses. Browsers revalidate `/NAME` at each use, and keep `/assets/VERSION/NAME` for a year.
 
+mod checkout;
+
 use axum::{
     Router,
     body::Bytes,
     http::{HeaderMap, HeaderName, HeaderValue, StatusCode, Uri, header},
     response::{IntoResponse, Redirect, Response},
-    routing::get,
+    routing::{MethodRouter, get},
 };
+use checkout::Checkout;
 use hongyan_server::api::{
     error::{ApiError, Code},
     reply::{self, Format},
 };
+use std::{path::Path, sync::Arc};
 
 // Defines `VERSION`, a hash of all files, and `ASSETS`, sorted by name.
 include!(concat!(env!("OUT_DIR"), "/assets.rs"));
@@ -95,48 +99,105 @@ fn locate(path: &str) -> (&str, bool) {
     }
 }
 
-/// Responds with the file at this path. `/` is the chat page.
-pub async fn serve(uri: Uri, request: HeaderMap) -> Response {
-    let (name, is_immutable) = locate(uri.path());
-    let response = Some(name)
-        .filter(|name| !is_console(name))
-        .and_then(|name| respond(name, is_immutable, POLICY, &request));
-    response.unwrap_or_else(|| {
-        let why = match is_console(name) {
-            true => "the console is on the admin address, unless console.public is set. Run: hongyan console",
-            false => "there is no such file or call. See /docs.",
-        };
-        reply::respond(Format::Json, uri.path(), Err(ApiError::new(Code::NotFound, why)))
-    })
-}
-
 /// Whether a path belongs to the console.
 pub fn is_console(path: &str) -> bool {
     path == "/console" || path.starts_with("/console/")
 }
 
-/// The files of the console.
-pub fn console() -> Router {
-    // The page has relative links, which need the slash.
-    let routes = Router::new().route("/console", get(|| async { Redirect::temporary("console/") }));
-    CONSOLE.into_iter().fold(routes, |routes, (path, name)| {
-        let file = move |request: HeaderMap| async move {
-            // A page that opens the console in a window gets no reference to it.
-            let isolated = [("cross-origin-opener-policy", "same-origin")];
-            respond(name, false, CONSOLE_POLICY, &request)
-                .map(|file| (isolated, file))
-                .ok_or(StatusCode::NOT_FOUND)
-        };
-        routes.route(path, get(file))
-    })
+/// One form of a file.
+struct Form {
+    hash: String,
+    coding: Option<&'static str>,
+    body: Bytes,
 }
 
-fn respond(name: &str, is_immutable: bool, policy: &'static str, request: &HeaderMap) -> Option<Response> {
-    let asset = &ASSETS[ASSETS.binary_search_by_key(&name, |asset| asset.name).ok()?];
-    let (coding, body) = asset.form(request);
+/// The files that a node serves: the embedded ones, or those of a checkout.
+#[derive(Clone)]
+pub struct Assets(Option<Arc<Checkout>>);
+
+impl Assets {
+    /// Fails if the files of the checkout cannot be read.
+    pub fn new(checkout: Option<&Path>) -> anyhow::Result<Self> {
+        let checkout = checkout.map(Checkout::new);
+        if let Some(Err(why)) = checkout.as_ref().map(Checkout::bundle) {
+            anyhow::bail!("--assets must name a checkout of Hongyan: {why}");
+        }
+        Ok(Self(checkout.map(Arc::new)))
+    }
+
+    /// Responds to any path with its file. `/` is the chat page.
+    pub fn pages(&self) -> MethodRouter {
+        let assets = self.clone();
+        get(move |uri: Uri, request: HeaderMap| async move {
+            let not_found =
+                |why| reply::respond(Format::Json, uri.path(), Err(ApiError::new(Code::NotFound, why)));
+            let (name, is_immutable) = locate(uri.path());
+            if is_console(name) {
+                return not_found(
+                    "the console is on the admin address, unless console.public is set. Run: hongyan console",
+                );
+            }
+            let response = assets.respond(name, is_immutable, POLICY, &request).await;
+            response.unwrap_or_else(|| not_found("there is no such file or call. See /docs."))
+        })
+    }
+
+    /// The files of the console.
+    pub fn console(&self) -> Router {
+        // The page has relative links, which need the slash.
+        let routes = Router::new().route("/console", get(|| async { Redirect::temporary("console/") }));
+        CONSOLE.into_iter().fold(routes, |routes, (path, name)| {
+            let assets = self.clone();
+            let file = move |request: HeaderMap| async move {
+                // A page that opens the console in a window gets no reference to it.
+                let isolated = [("cross-origin-opener-policy", "same-origin")];
+                let response = assets.respond(name, false, CONSOLE_POLICY, &request).await;
+                response.map(|file| (isolated, file)).ok_or(StatusCode::NOT_FOUND)
+            };
+            routes.route(path, get(file))
+        })
+    }
+
+    /// `None` if there is no such file.
+    async fn respond(
+        &self,
+        name: &str,
+        is_immutable: bool,
+        policy: &'static str,
+        request: &HeaderMap,
+    ) -> Option<Response> {
+        let Some(checkout) = self.0.clone() else {
+            let asset = &ASSETS[ASSETS.binary_search_by_key(&name, |asset| asset.name).ok()?];
+            let (coding, body) = asset.form(request);
+            let form = Form { hash: asset.hash.into(), coding, body: Bytes::from_static(body) };
+            return Some(response(name, form, is_immutable, policy, request));
+        };
+        Some(match tokio::task::spawn_blocking(move || checkout.bundle()).await.ok()? {
+            Ok(bundle) => {
+                let form = Form {
+                    hash: bundle.version.clone(),
+                    coding: None,
+                    body: bundle.files.get(name)?.clone().into(),
+                };
+                response(name, form, false, policy, request)
+            }
+            // With a status of 500, the service worker would show its stored page instead of the error.
+            Err(why) => (StatusCode::CONFLICT, why).into_response(),
+        })
+    }
+}
+
+fn response(
+    name: &str,
+    form: Form,
+    is_immutable: bool,
+    policy: &'static str,
+    request: &HeaderMap,
+) -> Response {
+    let Form { hash, coding, body } = form;
     let tag = match coding {
-        Some(coding) => format!("\"{}-{coding}\"", asset.hash),
-        None => format!("\"{}\"", asset.hash),
+        Some(coding) => format!("\"{hash}-{coding}\""),
+        None => format!("\"{hash}\""),
     };
     // A proxy that compresses a response makes its tag weak.
     let is_fresh = items(request, header::IF_NONE_MATCH)
@@ -144,7 +205,7 @@ fn respond(name: &str, is_immutable: bool, policy: &'static str, request: &Heade
     let mut response = if is_fresh {
         ([(header::ETAG, tag)], StatusCode::NOT_MODIFIED).into_response()
     } else {
-        ([(header::ETAG, tag)], Bytes::from_static(body)).into_response()
+        ([(header::ETAG, tag)], body).into_response()
     };
     let mut set = |name: HeaderName, value: &'static str| {
         response.headers_mut().insert(name, HeaderValue::from_static(value));
@@ -163,32 +224,5 @@ fn respond(name: &str, is_immutable: bool, policy: &'static str, request: &Heade
         set(header::CONTENT_SECURITY_POLICY, policy);
         set(header::REFERRER_POLICY, "no-referrer");
     }
-    Some(response)
-}
-
-#[cfg(test)]
-#[path = "../sdk/js/tools/join.rs"]
-mod join;
-
-#[cfg(test)]
-mod tests {
-    use serde_json::Value;
-
-    /// `sdk/js/test/rongimlib-script.test.js` runs the expected scripts.
-    #[test]
-    fn modules_are_joined_or_refused_with_file_and_line() {
-        let cases: Vec<Value> =
-            serde_json::from_str(include_str!("../sdk/js/test/rongimlib-join-cases.json")).unwrap();
-        let text = |lines: &Value| -> String {
-            lines.as_array().unwrap().iter().flat_map(|line| [line.as_str().unwrap(), "\n"]).collect()
-        };
-        for case in cases {
-            let expected = match case["error"].as_str() {
-                Some(error) => Err(error.to_owned()),
-                None => Ok(text(&case["script"])),
-            };
-            let joined = super::join::join("main.js", &|name| Ok(text(&case["modules"][name])));
-            assert_eq!(joined, expected, "{}", case["name"]);
-        }
-    }
+    response
 }

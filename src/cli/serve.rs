@@ -33,13 +33,20 @@ pub(super) struct Arguments {
     /// complete data can start any more
     #[arg(long)]
     authoritative: bool,
+    /// For development: serve the page, the console and the SDK from this checkout of Hongyan, so that edits need no compilation
+    #[arg(long, value_name = "DIRECTORY")]
+    assets: Option<std::path::PathBuf>,
     /// Shut down when standard input is closed, which happens when the parent process ends
     #[arg(long, hide = true)]
     with_parent: bool,
 }
 
 pub(super) fn run(arguments: &Arguments, loaded: Loaded, sources: Sources) -> anyhow::Result<()> {
-    let mut config = Config { authoritative: arguments.authoritative, ..loaded.config.clone() };
+    let mut config = Config {
+        authoritative: arguments.authoritative,
+        assets: arguments.assets.clone(),
+        ..loaded.config.clone()
+    };
     logging::start(&config.log)?;
     let apps = load_apps(&config)?;
     if apps.is_empty() {

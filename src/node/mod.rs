@@ -29,7 +29,7 @@ mod written;
 pub use lifecycle::Drain;
 pub(crate) use storage::Storage;
 
-use crate::{admin::access::AccessFile, assets, services::Services};
+use crate::{admin::access::AccessFile, assets::Assets, services::Services};
 use anyhow::{Context as _, anyhow};
 use futures_util::{FutureExt as _, TryFutureExt as _, future::OptionFuture};
 use hongyan_config::{self as config, Config, apps_file};
@@ -73,6 +73,7 @@ const MAX_CLOCK_LAG: u64 = 60;
 /// A node with an open store and bound addresses.
 pub struct Node {
     config: Config,
+    assets: Assets,
     listener: TcpListener,
     admin: Option<TcpListener>,
     tls: Option<tls::Tls>,
@@ -105,6 +106,7 @@ impl Node {
     pub async fn bind(config: Config) -> anyhow::Result<Self> {
         let apps = SharedApps::new(runtime_apps(config.all_apps()?)?);
         hongyan_hub::apps::cluster::check(&config)?;
+        let assets = Assets::new(config.assets.as_deref())?;
         let listener = listen::bind("listen", config.listen).await?;
         let admin = match config.admin_listen {
             Some(address) => Some(listen::bind("admin_listen", address).await?),
@@ -152,6 +154,7 @@ impl Node {
         let tasks = Supervisor::new(metrics.clone(), services.failures.clone());
         Ok(Self {
             config,
+            assets,
             reloaded,
             listener,
             admin,
@@ -204,6 +207,7 @@ impl Node {
     pub async fn run(self, stop: CancellationToken) -> anyhow::Result<()> {
         let Self {
             config,
+            assets,
             reloaded,
             listener,
             admin,
@@ -279,14 +283,14 @@ impl Node {
             .merge(rong::routes(&edge, vendor.clone()))
             .merge(services.routes(&edge))
             .merge(documents)
-            .fallback(axum::routing::get(assets::serve));
+            .fallback(assets.pages());
         let server = HttpServer::new(
             &config,
             &metrics,
             Routes {
                 edge: pages,
                 api,
-                console: config.console.public.then(|| console.routes().merge(assets::console())),
+                console: config.console.public.then(|| console.routes().merge(assets.console())),
                 polls: edge.clone(),
                 files: readiness::guard(services.file_routes(&edge), &hub),
             },
@@ -341,6 +345,7 @@ impl Node {
             let operator = operator::Operator {
                 services: services.clone(),
                 console: console.clone(),
+                assets,
                 access,
                 requires_token: config.admin_require_token,
             };

@@ -12,7 +12,7 @@ use crate::{
         self,
         access::{self, AccessFile},
     },
-    assets,
+    assets::Assets,
     services::Services,
 };
 use axum::{
@@ -38,6 +38,7 @@ const MAX_VALUE: usize = 1_024;
 pub(super) struct Operator {
     pub services: Arc<Services>,
     pub console: Arc<Console>,
+    pub assets: Assets,
     /// `None` if the file could not be written. No request has the token then.
     pub access: Option<Arc<AccessFile>>,
     /// `admin_require_token`.
@@ -53,7 +54,7 @@ struct Gate {
 impl Operator {
     /// `is_local`: whether the admin address is a loopback address.
     pub fn router(self, metrics: Arc<Metrics>, collector: Arc<Collector>, is_local: bool) -> Router {
-        let Self { services, console, access, requires_token } = self;
+        let Self { services, console, assets, access, requires_token } = self;
         let gate = |requires_token| {
             middleware::from_fn_with_state(Gate { access: access.clone(), requires_token }, admit)
         };
@@ -64,7 +65,7 @@ impl Operator {
         let private =
             commands::router(console.clone()).merge(import_route(&services)).route_layer(gate(true));
         let routes =
-            admin::without_browsers(open).merge(private).merge(console.routes()).merge(assets::console());
+            admin::without_browsers(open).merge(private).merge(console.routes()).merge(assets.console());
         if is_local { routes.layer(middleware::from_fn(admin::only_local_names)) } else { routes }
     }
 }

@@ -1,13 +1,14 @@
 /** How a node serves the chat page and the SDK: compression, caching, and the addresses of earlier releases. */
 
 import assert from 'node:assert/strict';
-import { readdirSync, readFileSync } from 'node:fs';
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
 import { get } from 'node:http';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
+import { Machine } from './support/machine.js';
 
 const root = join(import.meta.dirname, '../..');
 const node = new RealNode(process.env.TEST_HONGYAN ?? join(root, 'target/debug/hongyan'));
@@ -82,4 +83,19 @@ test('each module and style sheet has an address of its own', async () => {
     assert.ok(names.length > 40);
     for (const name of names) assert.ok((await request(prefix + name)).body.equals(readFileSync(join(root, directory, name))), name);
   }
+});
+
+test('with --assets, an edit is served at once, and a missing file is named', async (t) => {
+  const machine = await Machine.create(t);
+  assert.match((await machine.run('serve', '--assets', '.')).err, /--assets must name a checkout/);
+  for (const name of ['web', 'sdk/js']) cpSync(join(root, name), machine.path(name), { recursive: true, filter: (path) => !/\/(node_modules|dist|types)$/.test(path) });
+  await machine.start('serve', '--assets', '.');
+  const served = async (path) => (await fetch(machine.url + path)).text();
+  const page = await served('/');
+  assert.equal(page, String((await request('/')).body));
+  machine.write('web/page.css', `${machine.read('web/page.css')}.edited-now { color: red; }\n`);
+  assert.match(await served('/page.css'), /edited-now/);
+  assert.notEqual(await served('/'), page);
+  machine.write('web/app.js', "import { lost } from './lost.js';\n");
+  assert.match(await served('/'), /lost\.js/);
 });

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 
 const root = join(import.meta.dirname, '../..');
-const script = readFileSync(join(root, 'build.rs'), 'utf8');
+const script = ['build.rs', 'crates/assets/src/lib.rs'].map((name) => readFileSync(join(root, name), 'utf8')).join('');
 const listIn = (name) => new RegExp(`const ${name}: [^=]*= &\\[([^\\]]*)\\]`).exec(script)[1].match(/(?<=")[\w.-]+(?=")/g);
 const [extensions, excluded] = [listIn('EXTENSIONS'), listIn('EXCLUDED')];
 

@@ -123,6 +123,9 @@ pub struct Config {
     /// Set by `hongyan serve --authoritative`: the cluster continues with the data of this node. Not a key.
     #[serde(skip)]
     pub authoritative: bool,
+    /// Set by `hongyan serve --assets`: the checkout whose page and SDK are served. Not a key.
+    #[serde(skip)]
+    pub assets: Option<PathBuf>,
 }
 
 impl Default for Config {
@@ -155,6 +158,7 @@ impl Default for Config {
             log: LogConfig::default(),
             local: false,
             authoritative: false,
+            assets: None,
         }
     }
 }
