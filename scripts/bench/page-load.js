@@ -9,12 +9,10 @@
 
 import { createServer as createSite } from 'node:http';
 import { connect, createServer } from 'node:net';
-import { resolve } from 'node:path';
 
-if (process.env.TEST_HONGYAN) process.env.HONGYAN_BIN = resolve(process.env.TEST_HONGYAN);
-const { launch } = await import('../../tests/browser/support/browser.js');
-const { Server } = await import('../../tests/browser/support/server.js');
-const { sleep, until } = await import('../../tests/browser/support/wait.js');
+import { launch } from '../../tests/browser/support/browser.js';
+import { Server } from '../../tests/browser/support/server.js';
+import { sleep, until } from '../../tests/browser/support/wait.js';
 
 const RUNS = Number(process.argv[2] ?? 5);
 const ROUND_TRIP = 150;

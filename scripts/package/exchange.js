@@ -1,23 +1,17 @@
 /** Starts the command in the arguments as a node, loads its page and scripts, and sends a message from one user to another. */
 
 import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { once } from 'node:events';
+import { NodeProcess } from '../../sdk/js/test/support/node-process.js';
 import { client, text, until } from '../../sdk/js/test/support/clients.js';
 import { login } from '../../sdk/js/test/support/real-node.js';
 
 const [program, ...list] = process.argv.slice(2);
 const env = { PATH: process.env.PATH, HONGYAN_APPS: `test:${randomBytes(16).toString('hex')}` };
-const node = spawn(program, [...list, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--dev-login=true'], { env });
-const ended = once(node, 'exit');
-let output = '';
-for (const stream of [node.stdout, node.stderr]) stream.on('data', (chunk) => (output += chunk));
+const node = new NodeProcess().launch(program, [...list, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--dev-login=true'], { env });
 const clients = [];
 try {
-  const address = () => /127\.0\.0\.1:[1-9]\d*/.exec(output)?.[0];
-  await until(() => address() || node.exitCode !== null, 'the node is up', 60_000);
-  const url = `http://${address() ?? assert.fail(output)}`;
+  const url = await node.listening();
   for (const path of ['/', '/docs', '/sdk/hongyan.js', '/sdk/RongIMLib.js']) assert.equal((await fetch(url + path)).status, 200, path);
   for (const name of ['ann', 'bo']) {
     clients.push(client({ url }));
@@ -27,6 +21,6 @@ try {
   await until(() => clients[1].texts().includes('hello'), 'the message arrives', 60_000);
 } finally {
   clients.forEach((one) => one.disconnect());
-  node.kill();
+  node.drain();
 }
-assert.deepEqual(await ended, [0, null], output);
+assert.equal(await node.ended, 0, node.output);

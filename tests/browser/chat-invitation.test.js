@@ -53,7 +53,7 @@ test('an invitation survives a preview and a lost response, works once, and stay
   const machine = await start(t, 'proxy.trusted = ["127.0.0.1"]');
   const port = await machine.nginx((site) => site.replace(/location \/ \{(\s+proxy_pass)/, 'location /im/ {$1').replace('Prefix ""', 'Prefix /im'));
   const base = `https://127.0.0.1:${port}/im/`;
-  const link = await machine.output('invite', '--user', 'ann', '--name', 'Ann <b>', '--url', base);
+  const link = await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann <b>', '--url', base);
   const preview = await follow(link, { ...PHONE, locale: 'zh-CN' });
   await preview.page.getByText('邀请你以“Ann <b>”的身份加入。').waitFor();
   await inspect(preview, 'invitation-zh-phone');
@@ -78,7 +78,7 @@ test('an invitation survives a preview and a lost response, works once, and stay
   const restarted = await follow(link, { ...DESK, storageState });
   await restarted.page.locator('#chat').waitFor();
   const second = await ann.context.newPage();
-  await second.goto(await machine.output('invite', '--user', 'bo', '--url', base));
+  await second.goto(await machine.succeeds('invite', '--user', 'bo', '--url', base));
   await second.getByText('This logs out ann in this browser.').waitFor();
   await second.getByRole('button', { name: 'Not now' }).click();
   await second.locator('#logout').click();
@@ -88,7 +88,7 @@ test('an invitation survives a preview and a lost response, works once, and stay
     await page.getByLabel('Access token').waitFor();
     assert.doesNotMatch(await page.evaluate('JSON.stringify([{ ...localStorage }, { ...sessionStorage }])'), new RegExp(`${token}|Ann <b>`));
   }
-  await second.getByLabel('Access token').fill(await machine.output('invite', '--user', 'ann', '--url', base));
+  await second.getByLabel('Access token').fill(await machine.succeeds('invite', '--user', 'ann', '--url', base));
   await second.keyboard.press('Enter');
   await second.getByText('You are invited to chat as Ann <b>.').waitFor();
   assert.match(machine.read('access.log'), /sign-in\/accept/);
@@ -98,18 +98,18 @@ test('an invitation survives a preview and a lost response, works once, and stay
 test('a login outlasts a disabled app and a ban, and the user can end it meanwhile', { timeout }, async (t) => {
   const machine = await start(t);
   const api = (path, fields) => callApi(machine.url, path, fields);
-  const ann = await accept(await machine.output('invite', '--user', 'ann', '--name', 'Ann'), PHONE);
+  const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'), PHONE);
   const { page } = ann;
   const stored = () => page.evaluate('JSON.stringify({ ...localStorage })');
   await api('message/private/publish', { fromUserId: 'bo', toUserId: 'ann', objectName: 'RC:TxtMsg', content: '{"content":"a secret message"}' });
   await ann.open('bo');
   await page.locator('#input').fill('a draft');
 
-  await machine.output('app', 'disable', 'test');
+  await machine.succeeds('app', 'disable', 'test');
   await page.getByText('The server does not accept your login at the moment.').waitFor();
   assert.doesNotMatch(await stored(), /secret/);
   await inspect(ann, 'refused-phone');
-  await machine.output('app', 'enable', 'test');
+  await machine.succeeds('app', 'enable', 'test');
   await ann.message('a secret message').waitFor({ timeout: 30_000 }); // without a click
   assert.equal(await page.inputValue('#input'), 'a draft');
 
@@ -131,8 +131,8 @@ test('a login outlasts a disabled app and a ban, and the user can end it meanwhi
 
 test('with the keyboard alone: name and picture, reply, edit, react, forward, delete, log out', { timeout }, async (t) => {
   const machine = await start(t);
-  const bo = await accept(await machine.output('invite', '--user', 'bo', '--name', 'Bo'), PHONE);
-  const ann = await accept(await machine.output('invite', '--user', 'ann', '--name', 'Ann'));
+  const bo = await accept(await machine.succeeds('invite', '--user', 'bo', '--name', 'Bo'), PHONE);
+  const ann = await accept(await machine.succeeds('invite', '--user', 'ann', '--name', 'Ann'));
   const { page } = ann;
   const { keyboard } = page;
   const press = async (locator) => {

@@ -2,12 +2,13 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { binary } from '../../sdk/js/test/support/node-process.js';
 import { applyAmendment } from '../../sdk/js/hongyan.js';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { Users, eventually, levelReached, oldClient } from './support/users.js';
 
-const cluster = new Cluster(process.env.TEST_HONGYAN, ['east', 'west']);
+const cluster = new Cluster(binary, ['east', 'west']);
 const users = new Users();
 let east;
 let west;

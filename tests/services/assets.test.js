@@ -7,11 +7,12 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { after, before, test } from 'node:test';
 import { brotliDecompressSync, gunzipSync } from 'node:zlib';
+import { binary } from '../../sdk/js/test/support/node-process.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { Machine } from './support/machine.js';
 
 const root = join(import.meta.dirname, '../..');
-const node = new RealNode(process.env.TEST_HONGYAN ?? join(root, 'target/debug/hongyan'));
+const node = new RealNode(binary);
 
 before(() => node.start());
 after(() => node.remove());

@@ -226,13 +226,13 @@ describe('on one machine', () => {
     machine.configure(lines);
     await machine.start();
     machine.adminUrl = `http://127.0.0.1:${machine.admin}`;
-    await soon(() => machine.output('console'));
+    await soon(() => machine.succeeds('console'));
     return machine;
   }
 
   test('the console works below the sub-path of the public address', async (t) => {
     const machine = await start(t, 'console.public = true\nmesh.public_url = "https://example.com/a/im"');
-    const [page, link] = (await machine.output('console')).split('#link=');
+    const [page, link] = (await machine.succeeds('console')).split('#link=');
     assert.equal(page, 'https://example.com/a/im/console/');
     const base = `${machine.url}/a/im`;
     assert.equal(new URL((await get(`${base}/console`)).headers.location, `${base}/console`).href, `${base}/console/`);
@@ -263,7 +263,7 @@ describe('on one machine', () => {
     assert.equal(existsSync(copy), false);
     for (const route of ['healthz', 'readyz', 'metrics', 'status', 'webhooks']) assert.equal((await get(`${machine.adminUrl}/${route}`)).status, 200, route);
 
-    await machine.output('backup', copy);
+    await machine.succeeds('backup', copy);
     assert.equal(existsSync(copy), true);
     for (const [words, answer] of [
       [['forget', 'lost'], /no cluster|lost/],
@@ -275,17 +275,17 @@ describe('on one machine', () => {
       assert.match(text, answer);
       assert.doesNotMatch(text, /403|needs access/);
     }
-    await machine.output('drain');
-    assert.equal(await machine.node.ended, 0);
+    await machine.succeeds('drain');
+    assert.equal(await machine.ended, 0);
   });
 
   test('without that setting, the routes need no token, and the audit log names the route', async (t) => {
     const machine = await start(t, '');
     assert.equal((await send(`${machine.adminUrl}/backup?directory=${machine.path('copy')}`, { headers: { 'hongyan-operator': 'somebody' } })).status, 200);
-    const { who, via, action, target } = JSON.parse(await machine.output('audit', '--search', 'backup', '--json'));
+    const { who, via, action, target } = JSON.parse(await machine.succeeds('audit', '--search', 'backup', '--json'));
     assert.deepEqual([who, via, action, target], ['', 'route', 'backup', `directory=${machine.path('copy')}`]);
     assert.equal((await send(`${machine.adminUrl}/drain`)).status, 202);
-    assert.equal(await machine.node.ended, 0);
+    assert.equal(await machine.ended, 0);
   });
 
   test('check warns if those routes are open beyond loopback', async (t) => {

@@ -57,7 +57,7 @@ test('files in all usual forms pass the check, and clients get the whole chain',
     await machine.stop();
   }
   machine.write('chain', new X509Certificate(own).raw);
-  await machine.output('check');
+  await machine.succeeds('check');
 });
 
 test('check and serve name the same cause for files that cannot be used', async (t) => {
@@ -108,7 +108,7 @@ test('a renewal that has failed is tried again, although no time has changed', {
   await machine.start();
   chmodSync(machine.path('key'), 0o600);
   for (const [name, from] of [['key', 'other.key'], ['chain', 'other.pem']]) utimesSync(machine.write(name, machine.read(from)), 1, 1);
-  machine.node.kill('SIGHUP');
+  machine.process.kill('SIGHUP');
   await machine.logged('Permission denied (os error 13) for uid 12345');
   assert.deepEqual(await served(machine), ['own']);
   chmodSync(machine.path('key'), 0o640);
@@ -121,13 +121,13 @@ test('SIGHUP loads a certificate from a new path, and token registers names over
   machine.write('key', key);
   await machine.start();
   machine.configure('tls.certificate = "other.pem"\ntls.key = "other.key"');
-  machine.node.kill('SIGHUP');
+  machine.process.kill('SIGHUP');
   await machine.logged('TLS certificate loaded');
   assert.deepEqual(await served(machine), ['other']);
   assert.doesNotMatch(machine.log, /after a restart/);
   assert.equal((await machine.run('token', '--user', 'ann', '--name', '安 Ann')).err, '');
   assert.equal(await machine.metric('hongyan_api_requests_total{method="user/getToken"}'), 1);
-  await machine.output('check');
+  await machine.succeeds('check');
 });
 
 test('a SIGHUP while the node is starting is not lost', async (t) => {
@@ -138,7 +138,7 @@ test('a SIGHUP while the node is starting is not lost', async (t) => {
   // The node listens before it opens its store.
   await until(() => accepts(machine.port), 'the node listens');
   machine.configure('tls.certificate = "other.pem"\ntls.key = "other.key"', '[[apps]]\nkey = "added"\nsecret = "not-a-secret-but-another-test"');
-  machine.node.kill('SIGHUP');
+  machine.process.kill('SIGHUP');
   await started;
   await machine.logged('TLS certificate loaded');
   assert.deepEqual(await served(machine), ['other']);

@@ -36,11 +36,11 @@ test('values are read as people type them', async (t) => {
     ['log.filter = "WARNING"', 'log.filter = "warn"'],
   ]) {
     machine.configure(line);
-    assert.ok((await machine.output('check')).includes(`${shown}  (`), line);
+    assert.ok((await machine.succeeds('check')).includes(`${shown}  (`), line);
   }
   machine.write('hongyan.toml', Buffer.from(`\ufeff${machine.read('hongyan.toml').replaceAll('\n', '\r\n')}`, 'utf16le'));
   machine.environment.HONGYAN_LIMITS_QUEUE = '"100"';
-  assert.match(await machine.output('check'), /limits.queue = 100[^]*log.filter = "warn"/);
+  assert.match(await machine.succeeds('check'), /limits.queue = 100[^]*log.filter = "warn"/);
 });
 
 test('check names the cause of what cannot work', async (t) => {
@@ -88,7 +88,7 @@ test('check tells its own node from another program on the same port', async (t)
     assert.ok(code === 1 && err.includes(`hongyan: ${key} = 127.0.0.1:${port}: address already in use`), err);
   }
   await machine.start();
-  await machine.output('check');
+  await machine.succeeds('check');
   assert.equal((await machine.run('check', '--set', 'node=second')).code, 1);
   assert.match((await machine.run('check', '--admin-listen', 'off', '--data', 'second')).err, /address already in use/);
   assert.match((await machine.run('check', '--admin-listen', 'off', '--listen', `127.0.0.1:${await freePort()}`)).err, /in use by another process/);
@@ -101,7 +101,7 @@ test('the secret of the examples is refused where others can connect', async (t)
   const machine = await Machine.create(t);
   const example = app('my-app', /secret = "(.*)"/.exec(readFileSync(join(root, 'config/region-eu.toml'), 'utf8'))[1]);
   machine.configure('', example);
-  await machine.output('check');
+  await machine.succeeds('check');
   for (const line of ['listen = "0.0.0.0:0"', 'proxy.trusted = ["127.0.0.1"]']) {
     machine.configure(line, example);
     const { code, err } = await machine.run('check');
@@ -114,7 +114,7 @@ test('the secret of the examples is refused where others can connect', async (t)
 test('secrets come from files, and a variable that overrides the file is logged', async (t) => {
   const machine = await Machine.create(t);
   machine.environment = { HONGYAN_APPS_FILE: machine.write('apps', '\ufeffone:secret-one\r\n\r\ntwo:secret-two\r# a comment\r\n'), HONGYAN_STORE_RESERVE: '17' };
-  assert.match(await machine.output('app', 'list', '--show-secret'), /one +enabled +secret-one\ntwo +enabled +secret-two$/);
+  assert.match(await machine.succeeds('app', 'list', '--show-secret'), /one +enabled +secret-one\ntwo +enabled +secret-two$/);
   await machine.start();
   assert.match(machine.log, /HONGYAN_STORE_RESERVE overrides store.reserve in hongyan.toml:2[^]*HONGYAN_APPS_FILE overrides apps/);
   for (const [environment, cause] of [
@@ -133,13 +133,13 @@ test('SIGHUP reloads the apps, keeps other sessions, and survives an invalid fil
   const machine = await Machine.create(t);
   machine.configure('', app('test') + app('old'));
   await machine.start();
-  const token = (key) => machine.output('token', '--app', key, '--user', 'ann');
+  const token = (key) => machine.succeeds('token', '--app', key, '--user', 'ann');
   const [stays, leaves] = [await connected(t, machine, await token('test')), await connected(t, machine, await token('old'))];
   machine.configure('nonsense');
-  machine.node.kill('SIGHUP');
+  machine.process.kill('SIGHUP');
   await machine.logged('cannot reload the configuration');
   machine.configure('limits.window = 5', app('test') + app('new'));
-  machine.node.kill('SIGHUP');
+  machine.process.kill('SIGHUP');
   await until(() => leaves.state === 'closed', 'the session of the removed app ends');
   await connected(t, machine, await token('new'));
   await machine.logged('after a restart keys="limits.window"');
@@ -160,7 +160,7 @@ test('token registers a new user, and keeps the name of a known one', async (t) 
   assert.match((await machine.run('token', '--user', 'bo')).err, /others find its user only after a registration/);
   machine.configure('groups.user_search = true');
   await machine.start();
-  await machine.output('token', '--user', 'ann', '--name', 'Ann');
+  await machine.succeeds('token', '--user', 'ann', '--name', 'Ann');
   await machine.token('bo');
   const ann = await connected(t, machine, await machine.token('ann'));
   assert.deepEqual((await ann.searchUsers('bo')).users.map((user) => user.id), ['bo']);
@@ -181,8 +181,8 @@ test('a user who does not own the data directory can run a node, and errors name
   mkdirSync(machine.path('data'), 0o750);
   for (const command of ['check', 'serve']) assert.match((await machine.run(command)).err, /Permission denied.* for uid 1000660000, gid 0/);
   chmodSync(machine.path('data'), 0o770);
-  await machine.output('check');
-  await machine.output('app', 'create');
+  await machine.succeeds('check');
+  await machine.succeeds('app', 'create');
   await machine.start();
 });
 
@@ -194,7 +194,7 @@ test('a backup to another mount of the same disk can be restored', namespaces, a
   machine.wrapper = [];
   const ann = await connected(t, machine, await machine.token('ann'));
   await ann.send(text('before'));
-  await Promise.all(['one', 'two'].map((name) => machine.output('backup', `backups/${name}`)));
+  await Promise.all(['one', 'two'].map((name) => machine.succeeds('backup', `backups/${name}`)));
   await ann.send(text('after'));
   ann.disconnect();
   await machine.stop();
@@ -211,24 +211,24 @@ test('local mode takes a free admin port if the default one is in use', namespac
     process.argv[1], process.argv.slice(2), { stdio: ['pipe', 1, 2], input: '' }).status))`;
   machine.wrapper = ['unshare', '--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', process.execPath, '-e', occupy];
   machine.environment = { HONGYAN_CONFIG: '', HONGYAN_STORE_RESERVE: '16' };
-  assert.match(await machine.output('serve', '--with-parent'), /Metrics +http:\/\/127.0.0.1:(?!9090)\d+/);
+  assert.match(await machine.succeeds('serve', '--with-parent'), /Metrics +http:\/\/127.0.0.1:(?!9090)\d+/);
   assert.match((await machine.run('serve', '--admin-listen', '127.0.0.1:9090')).err, /Prometheus/);
 });
 
 test('a new cluster reports no problems at once, and stops without waiting', async (t) => {
   const machines = [await Machine.create(t), await Machine.create(t), await Machine.create(t)];
   const certs = machines[0].path('certs');
-  await machines[0].output('certs', 'init');
+  await machines[0].succeeds('certs', 'init');
   const seeds = JSON.stringify(machines.map((machine) => `localhost:${machine.port}`));
   for (const [number, machine] of machines.entries()) {
-    await machines[0].output('certs', 'issue', '--node', `n${number}`, '--dir', certs);
+    await machines[0].succeeds('certs', 'issue', '--node', `n${number}`, '--dir', certs);
     const mesh = `listen = "127.0.0.1:${machine.port}", advertise = "localhost:${machine.port}", seeds = ${seeds}, certs = "${certs}"`;
     machine.configure(`node = "n${number}"\nsessions.drain_timeout = 20\nmesh = { ${mesh} }`);
-    await machine.output('check');
+    await machine.succeeds('check');
   }
   await Promise.all(machines.map((machine) => machine.start()));
-  assert.deepEqual(JSON.parse(await machines[0].output('status', '--json')).nodes.map((peer) => peer.node), ['n1', 'n2']);
-  await machines[2].output('check');
+  assert.deepEqual(JSON.parse(await machines[0].succeeds('status', '--json')).nodes.map((peer) => peer.node), ['n1', 'n2']);
+  await machines[2].succeeds('check');
   await machines[2].token('ann');
   // The cluster has to be idle. New nodes write facts of their own, and rightly wait if no other node has confirmed them.
   const statuses = () => Promise.all(machines.map(async ({ admin }) => (await fetch(`http://127.0.0.1:${admin}/status`)).json()));

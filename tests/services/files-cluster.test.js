@@ -62,7 +62,6 @@ test('a backup has the files of all nodes, import copies them, and a drain leave
   for (const path of [...onDisk(b), ...onDisk(c)]) rmSync(path);
   await ann.disconnect();
   const drained = await run(['drain', '--timeout', '60', ...admin(a)]);
-  a.running = false;
   assert.equal(drained.code, 0, drained.text);
   for (const { url, bytes } of files) await assertContent(at(b, url), bytes);
 

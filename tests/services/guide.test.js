@@ -1,13 +1,13 @@
 /** The guide of the sample group in local mode. */
 
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { test } from 'node:test';
+import { binary } from '../../sdk/js/test/support/node-process.js';
 import { client, until } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 
 test('the guide answers the second member of the sample group, until it has given its tips', async (t) => {
-  const node = new RealNode(process.env.TEST_HONGYAN ?? join(import.meta.dirname, '../../target/debug/hongyan'), { HONGYAN_GROUPS_SAMPLE: 'true' });
+  const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'true' });
   await node.start();
   const bo = client({ url: node.url });
   t.after(() => bo.disconnect().then(() => node.remove()));

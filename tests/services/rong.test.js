@@ -3,13 +3,14 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, test } from 'node:test';
+import { binary } from '../../sdk/js/test/support/node-process.js';
 import { until as waitFor } from '../../sdk/js/test/support/clients.js';
 import { RealNode } from '../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../sdk/js/test/support/ws-client.js';
 import { ulid } from '../../sdk/js/ulid.js';
 import { RongClient, decode, encode, toMessage } from './support/rong-client.js';
 
-const node = new RealNode(process.env.TEST_HONGYAN, { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SENDS_PER_SECOND: '0', HONGYAN_LIMITS_FRAMES_PER_SECOND: '0' });
+const node = new RealNode(binary, { HONGYAN_GROUPS_SAMPLE: 'false', HONGYAN_LIMITS_SENDS_PER_SECOND: '0', HONGYAN_LIMITS_FRAMES_PER_SECOND: '0' });
 before(() => node.start());
 after(() => node.remove());
 
@@ -177,7 +178,7 @@ test('the conversation list pages by time in both directions, with pinned conver
 });
 
 test('these sessions have the quotas of native ones', async (t) => {
-  const strict = new RealNode(process.env.TEST_HONGYAN, { HONGYAN_LIMITS_SENDS_PER_SECOND: '1', HONGYAN_LIMITS_SENDS_BURST: '3', HONGYAN_LIMITS_SESSIONS_PER_USER: '1' });
+  const strict = new RealNode(binary, { HONGYAN_LIMITS_SENDS_PER_SECOND: '1', HONGYAN_LIMITS_SENDS_BURST: '3', HONGYAN_LIMITS_SESSIONS_PER_USER: '1' });
   await strict.start();
   t.after(() => strict.remove());
   const client = await connect('ann', {}, strict);

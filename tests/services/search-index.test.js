@@ -70,11 +70,11 @@ describe('the search index', { concurrency: 3 }, () => {
     await sleep(2500);
     assert.deepEqual(files(), before, 'an idle node writes nothing');
     assert.equal(statSync(node.parts()[0]).mode & 0o077, 0);
-    await node.machine.output('backup', node.machine.path('backup'));
+    await node.machine.succeeds('backup', node.machine.path('backup'));
     assert.equal(existsSync(node.machine.path('backup/search')), false);
     await node.stop();
-    await node.machine.output('check');
-    await node.machine.output('repair');
+    await node.machine.succeeds('check');
+    await node.machine.succeeds('repair');
 
     await node.start('search.enabled = false');
     await until(() => node.parts().length === 0, 'the index is deleted');
@@ -118,9 +118,9 @@ describe('the search index', { concurrency: 3 }, () => {
     await node.index();
     const terms = () => [KEPT, RECALLED, EDITED, ERASED].map((character) => node.hasTerm(character));
     await ann.recall(recalled);
-    await node.machine.output('user', 'erase', '--user', 'cy', '--yes');
+    await node.machine.succeeds('user', 'erase', '--user', 'cy', '--yes');
     assert.deepEqual(terms(), [true, true, true, true]);
-    await node.machine.output('purge');
+    await node.machine.succeeds('purge');
     assert.deepEqual(terms(), [true, false, false, false]);
     assert.deepEqual(await ann.find(KEPT), [KEPT]);
   });

@@ -137,7 +137,7 @@ describe('search', { concurrency: 2 }, () => {
     await assert.rejects((await node.user('di')).searchMessages({ kind: 3, target: 'g' }), { code: 'not_member' });
     assert.equal((await node.api('group/history/set', { groupId: 'g', open: '1' })).code, 200);
     assert.equal(await found(cy), 'before,during,edited');
-    await node.machine.output('user', 'erase', '--user', 'ann', '--yes');
+    await node.machine.succeeds('user', 'erase', '--user', 'ann', '--yes');
     assert.deepEqual([await found(bo), await found(cy)], ['', '']);
   });
 

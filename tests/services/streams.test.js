@@ -2,11 +2,12 @@
 
 import assert from 'node:assert/strict';
 import { after, before, describe, test } from 'node:test';
+import { binary } from '../../sdk/js/test/support/node-process.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { Users, eventually, levelReached, oldClient } from './support/users.js';
 import { device, messages, say, to } from './support/wire.js';
 
-const cluster = new Cluster(process.env.TEST_HONGYAN, ['east', 'west', 'south']);
+const cluster = new Cluster(binary, ['east', 'west', 'south']);
 const users = new Users();
 let east;
 let west;

@@ -1,17 +1,17 @@
 /** Data, settings, routes and clients of commit 921edc7. `scripts/record-921edc7.js` has written the fixture. */
 
 import assert from 'node:assert/strict';
-import { execFileSync, spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, readdirSync, rmSync, truncateSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { client, text, until } from '../../sdk/js/test/support/clients.js';
+import { NodeProcess, binary } from '../../sdk/js/test/support/node-process.js';
+import { client, text } from '../../sdk/js/test/support/clients.js';
 import { RealNode, callApi } from '../../sdk/js/test/support/real-node.js';
 import { open, view } from './support/frames.js';
 
-const binary = process.env.TEST_HONGYAN;
 const fixture = join(import.meta.dirname, 'fixtures/921edc7');
 const { time, tokens, late, peers, views } = JSON.parse(readFileSync(join(fixture, 'views.json'), 'utf8'));
 const faketime = readdirSync('/usr/lib').map((name) => `/usr/lib/${name}/faketime/libfaketimeMT.so.1`).find(existsSync);
@@ -20,17 +20,14 @@ const faketime = readdirSync('/usr/lib').map((name) => `/usr/lib/${name}/faketim
 function unpack(t, env = {}) {
   const cwd = mkdtempSync(join(tmpdir(), 'hongyan-921edc7-'));
   const nodes = [];
-  const stop = () => Promise.all(nodes.splice(0).map((node) => node.kill('SIGKILL') && once(node, 'exit')));
+  const stop = () => Promise.all(nodes.splice(0).map((node) => node.kill()));
   t.after(() => stop().then(() => rmSync(cwd, { recursive: true })));
   execFileSync('tar', ['--no-same-owner', '-xzf', join(fixture, 'data.tar.gz')], { cwd });
   const run = (...list) => spawnSync(binary, list, { cwd, env, encoding: 'utf8', timeout: 120_000 });
   const serve = async (data) => {
-    const node = spawn(binary, ['--data', data, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--set', 'groups.sample=false'], { cwd, env });
+    const node = new NodeProcess().launch(binary, ['--data', data, '--listen', '127.0.0.1:0', '--admin-listen', 'off', '--set', 'groups.sample=false'], { cwd, env });
     nodes.push(node);
-    let output = '';
-    for (const stream of [node.stdout, node.stderr]) stream.on('data', (chunk) => (output += chunk));
-    await until(() => /127\.0\.0\.1:[1-9]/.test(output) || node.exitCode !== null, 'the node is up', 60_000);
-    return `http://${/127\.0\.0\.1:[1-9]\d*/.exec(output)?.[0] ?? assert.fail(output)}`;
+    return node.listening();
   };
   const sums = (directory) => execFileSync('sh', ['-c', 'find . -type f -exec cksum {} + | sort'], { cwd: join(cwd, directory), encoding: 'utf8' });
   return { cwd, run, serve, stop, sums };
@@ -46,7 +43,7 @@ function fails({ status, stderr }, pattern) {
   assert.match(stderr, pattern);
 }
 
-describe('commit 921edc7', { skip: !binary && 'TEST_HONGYAN is not set' }, () => {
+describe('commit 921edc7', () => {
   test('after an import, users see what they saw, and can go on', async (t) => {
     const { run, serve, stop, sums } = unpack(t);
     const before = sums('b');

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { binary } from '../../sdk/js/test/support/node-process.js';
 import { text } from '../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../sdk/js/test/support/cluster.js';
 import { environment, RealNode } from '../../sdk/js/test/support/real-node.js';
 import { marksBelow as marks } from './support/features.js';
 import { Users, eventually, levelReached } from './support/users.js';
 
-const binary = process.env.TEST_HONGYAN;
 const cluster = new Cluster(binary, ['east', 'west', 'south']);
 const users = new Users();
 let east;

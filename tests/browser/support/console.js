@@ -1,25 +1,23 @@
 /** `hongyan demo` with three regions, and an administrator in its console. */
 
 import assert from 'node:assert/strict';
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import axe from 'axe-core';
+import { NodeProcess } from '../../../sdk/js/test/support/node-process.js';
 import { collectErrors, CONNECTION_ERRORS, newPage } from './browser.js';
 import { DESK, Person } from './person.js';
 import { binary, Server } from './server.js';
-import { until } from './wait.js';
 
 const env = { PATH: process.env.PATH };
 
-export class Demo {
+export class Demo extends NodeProcess {
   /** The addresses of the chat pages: eu, us and ap. @type {string[]} */
   origins = [];
   /** Calls the server API of the first node. */
   server = new Server();
-  #child;
   #data = '';
 
   /** @param {string[]} [flags] of `hongyan demo` */
@@ -33,11 +31,8 @@ export class Demo {
   }
 
   async #start(flags) {
-    this.#child = spawn(binary, ['demo', '--port', '0', ...flags], { env });
-    let output = '';
-    for (const stream of [this.#child.stdout, this.#child.stderr]) stream.on('data', (data) => (output += data));
-    await until('the demo starts', () => output.includes('Commands to type here') || this.#child.exitCode !== null, 60_000);
-    assert.equal(this.#child.exitCode, null, output);
+    await this.launch(binary, ['demo', '--port', '0', ...flags], { env }).started(() => this.output.includes('Commands to type here'));
+    const { output } = this;
     this.origins = [...output.matchAll(/^ +\w+ +\w+-1 +(http:\S+)\//gm)].map(([, origin]) => origin);
     this.#data = dirname(/App secret +in (.+)/.exec(output)[1]);
     const apps = await readFile(join(this.#data, 'apps.toml'), 'utf8');
@@ -54,12 +49,12 @@ export class Demo {
 
   /** @param {string} command such as `cut us` */
   type(command) {
-    this.#child.stdin.write(`${command}\n`);
+    this.process.stdin.write(`${command}\n`);
   }
 
   /** Ends the nodes and deletes their data. */
   async stop() {
-    if (this.#child.kill()) await once(this.#child, 'exit');
+    await this.drain();
   }
 }
 

@@ -3,32 +3,25 @@
  * at the same address.
  */
 
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';
-import { existsSync } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
+import { NodeProcess, binary } from '../../../sdk/js/test/support/node-process.js';
 import { freePort } from '../../../sdk/js/test/support/ports.js';
 import { within } from './wait.js';
 
-/** The program under test. */
-export const binary = resolve(import.meta.dirname, process.env.HONGYAN_BIN ?? '../../../target/debug/hongyan');
+export { binary, freePort };
 
-export { freePort };
-
-export class Server {
-  /** @type {import('node:child_process').ChildProcess | undefined} */
-  #child;
+export class Server extends NodeProcess {
   #folder = '';
-  #output = '';
 
   /** Environment of `hongyan`. Without the sample group, new users have no conversations. */
   env = { HONGYAN_GROUPS_SAMPLE: 'false' };
 
   /** @param {string[]} [flags] additional arguments of `hongyan` */
   static async start(flags = []) {
-    if (!existsSync(binary)) throw new Error(`${binary} not found. Run cargo build, or set HONGYAN_BIN to its absolute path`);
     const server = new Server();
     server.#folder = await mkdtemp(join(tmpdir(), 'hongyan-browser-'));
     server.flags = flags;
@@ -44,43 +37,14 @@ export class Server {
   /** Starts or restarts the server with the same address and data, and waits until it is ready. */
   async up() {
     const ports = ['--listen', `127.0.0.1:${this.port}`, '--admin-listen', '127.0.0.1:0'];
-    const child = spawn(binary, [...ports, '--data', 'data', ...this.flags], {
-      cwd: this.#folder,
-      env: { PATH: process.env.PATH, HONGYAN_LOG: process.env.HONGYAN_LOG ?? 'warn', ...this.env },
-      stdio: ['ignore', 'pipe', 'pipe'],
-    });
-    this.#child = child;
-    const ready = new Promise((done, fail) => {
-      const take = (/** @type {Buffer} */ data) => {
-        this.#output += data;
-        if (data.includes('is ready')) done(undefined);
-      };
-      child.stdout.on('data', take);
-      child.stderr.on('data', take);
-      child.once('exit', (code) => fail(new Error(`the server has ended with exit code ${code}:\n${this.#output}`)));
-      child.once('error', fail);
-    });
-    await within(20_000, 'the server starts', ready);
-  }
-
-  /** Kills the server with SIGKILL. */
-  kill() {
-    return this.#end('SIGKILL');
+    const env = { PATH: process.env.PATH, HONGYAN_LOG: process.env.HONGYAN_LOG ?? 'warn', ...this.env };
+    this.launch(binary, [...ports, '--data', 'data', ...this.flags], { cwd: this.#folder, env });
+    await this.started(() => this.log.includes('is ready'));
   }
 
   /** Shuts the server down with SIGTERM. */
   stop() {
-    return this.#end('SIGTERM');
-  }
-
-  /** @param {NodeJS.Signals} signal */
-  async #end(signal) {
-    const child = this.#child;
-    this.#child = undefined;
-    if (!child || child.exitCode !== null || child.signalCode !== null) return;
-    const ended = new Promise((done) => child.once('exit', done));
-    child.kill(signal);
-    await within(20_000, 'the server ends', ended);
+    return within(20_000, 'the server ends', this.drain());
   }
 
   /** Kills the server and deletes its data. */
@@ -93,11 +57,6 @@ export class Server {
   command(...words) {
     const flags = ['--listen', `127.0.0.1:${this.port}`, '--data', 'data'];
     return execFileSync(binary, [...words, ...flags], { cwd: this.#folder, env: { PATH: process.env.PATH }, encoding: 'utf8', stdio: 'pipe' }).trim();
-  }
-
-  /** The output so far. */
-  get output() {
-    return this.#output;
   }
 
   /**

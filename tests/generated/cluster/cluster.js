@@ -68,8 +68,8 @@ export class Cluster {
       && (await node.linked()) === NAMES.length - 1
       && (await node.status())?.level >= LEVEL;
     for (const node of this.nodes) {
-      await repeat(this.options.recovery, async () => !node.isRunning || isReady(node));
-      if (!(await repeat(node.isRunning ? this.options.patience : 0, () => isReady(node)))) return node;
+      await repeat(this.options.recovery, async () => !node.running || isReady(node));
+      if (!(await repeat(node.running ? this.options.patience : 0, () => isReady(node)))) return node;
     }
     return undefined;
   }

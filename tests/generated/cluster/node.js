@@ -1,9 +1,9 @@
 /** The process of one node, its configuration and its commands. */
 
-import { execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
+import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { NodeProcess } from '../../../sdk/js/test/support/node-process.js';
 import { freePort } from '../../../sdk/js/test/support/ports.js';
 import { APP, http } from '../clients/http.js';
 import { Disk } from './disk.js';
@@ -46,13 +46,11 @@ export function appTable(webhooks, friendsOnly = false) {
   return ['[[apps]]', ...app, ...Object.entries(tables).map(([name, table]) => `${name} = { ${toml(table).join(', ')} }`), ''].join('\n');
 }
 
-export class Node {
+export class Node extends NodeProcess {
   /** What a failure has done to it: `healthy`, `down`, `cut` or `full`. */
   state = 'healthy';
-  log = '';
   /** How often its process has started. */
   starts = 0;
-  #process;
 
   static async create(name, directory, { program, patience }) {
     const ports = { clients: await freePort(), admin: await freePort(), mesh: await freePort(), advertised: await freePort() };
@@ -83,18 +81,11 @@ export class Node {
   start() {
     this.starts += 1;
     // Without an environment, the node uses no proxy and no settings of the machine.
-    this.#process = spawn(this.program, ['--config', this.configuration, 'serve'], { env: {}, stdio: ['ignore', 'pipe', 'pipe'] });
-    for (const stream of [this.#process.stdout, this.#process.stderr]) stream.on('data', (chunk) => (this.log += chunk));
+    this.launch(this.program, ['--config', this.configuration, 'serve'], { env: {} });
   }
 
-  get isRunning() {
-    return this.#process?.exitCode === null && this.#process.signalCode === null;
-  }
-
-  async stop(signal = 'SIGKILL') {
-    if (!this.isRunning) return;
-    this.#process.kill(signal);
-    await once(this.#process, 'exit');
+  stop(signal = 'SIGKILL') {
+    return this.end(signal);
   }
 
   /** Runs a command of the program. Returns its exit code and its output. */
@@ -124,13 +115,13 @@ export class Node {
 
   /** The largest resident memory of the process so far, in MiB. Only Linux tells it. */
   get peakMib() {
-    if (process.platform !== 'linux' || !this.isRunning) return undefined;
-    return /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${this.#process.pid}/status`, 'utf8'))?.[1] >> 10;
+    if (process.platform !== 'linux' || !this.running) return undefined;
+    return /VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${this.process.pid}/status`, 'utf8'))?.[1] >> 10;
   }
 
   /** The end of its log. */
   get lastWords() {
-    return `${this.isRunning ? 'it runs' : 'it has ended'}. Its log ends with\n${this.log.trimEnd().split('\n').slice(-8).join('\n')}`;
+    return `${this.running ? 'it runs' : 'it has ended'}. Its log ends with\n${this.output.trimEnd().split('\n').slice(-8).join('\n')}`;
   }
 
   toString() {

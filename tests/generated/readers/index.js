@@ -51,7 +51,7 @@ async function readUntilRight(step, reader, victim, patience) {
 export async function read(step, victim) {
   let { patience } = step.options;
   for (const reader of READERS.filter(({ inFailure }) => inFailure || step.cluster.isHealthy)) {
-    const ended = step.cluster.running.find((node) => !node.isRunning);
+    const ended = step.cluster.running.find((node) => !node.running);
     if (ended) step.report.abort({ kind: 'a node ends by itself', subject: ended.name, detail: ended.lastWords });
     const began = Date.now();
     if (!(await readUntilRight(step, reader, victim, patience))) patience = SHORT_PATIENCE;

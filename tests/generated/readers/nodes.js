@@ -55,10 +55,10 @@ export const NODES = [
     read(check) {
       for (const node of check.cluster.running) {
         const about = (detail) => () => ({ subject: node.name, detail, isPermanent: true });
-        const panic = /.*panicked.*\n?.*/.exec(node.log)?.[0];
-        const marks = marksIn(node.log);
+        const panic = /.*panicked.*\n?.*/.exec(node.output)?.[0];
+        const marks = marksIn(node.output);
         check.expect(!panic, 'a task panics', about(panic));
-        check.expect(marks.length === 0, 'the log has content', about(node.log.split('\n').find((line) => line.includes(marks[0]))));
+        check.expect(marks.length === 0, 'the log has content', about(node.output.split('\n').find((line) => line.includes(marks[0]))));
         check.step.report.peakMib = Math.max(check.step.report.peakMib, node.peakMib ?? 0);
         check.expect(!(node.peakMib > MEMORY_MIB), `a node needs more than ${MEMORY_MIB} MiB`, about(`${node.peakMib} MiB`));
       }

@@ -2,11 +2,11 @@
 
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
-import { resolve } from 'node:path';
+import { binary } from '../../../sdk/js/test/support/node-process.js';
 import { client, until } from '../../../sdk/js/test/support/clients.js';
 import { environment } from '../../../sdk/js/test/support/real-node.js';
 
-export const binary = process.env.TEST_HONGYAN ?? resolve(import.meta.dirname, '../../../target/debug/hongyan');
+export { binary };
 
 /** Waits for a condition, on a machine that may be busy. */
 export const eventually = (condition, what) => until(condition, what, 60_000);

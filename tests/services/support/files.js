@@ -6,11 +6,12 @@ import { createHash, randomBytes } from 'node:crypto';
 import { closeSync, existsSync, openSync, readFileSync, readSync, readdirSync, writeSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { basename, join } from 'node:path';
+import { binary } from '../../../sdk/js/test/support/node-process.js';
 import { client, until } from '../../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../../sdk/js/test/support/cluster.js';
 import { RealNode, environment } from '../../../sdk/js/test/support/real-node.js';
 
-export const binary = process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../../target/debug/hongyan');
+export { binary };
 export const MIB = 1 << 20;
 export const PNG = Buffer.from('89504e470d0a1a0a0000000d49484452', 'hex');
 

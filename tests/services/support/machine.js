@@ -7,11 +7,12 @@ import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { NodeProcess, binary } from '../../../sdk/js/test/support/node-process.js';
 import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
 import { freePort } from '../../../sdk/js/test/support/ports.js';
 
 export const root = resolve(import.meta.dirname, '../../..');
-export const binary = resolve(process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(root, 'target/debug/hongyan'));
+export { binary };
 export const nginx = ['/usr/sbin/nginx', '/usr/bin/nginx', '/usr/local/bin/nginx'].find(existsSync);
 export const until = (condition, what) => untilWithin(condition, what, 30_000);
 
@@ -24,13 +25,12 @@ export function accepts(port) {
   });
 }
 
-export class Machine {
+export class Machine extends NodeProcess {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-machine-'));
   environment = {};
   /** A command that runs the program, such as `setpriv`. */
   wrapper = [];
   program = binary;
-  log = '';
   #children = [];
 
   /** `context` is a test, at whose end everything is removed. */
@@ -83,14 +83,14 @@ export class Machine {
   }
 
   /** Runs a command that has to succeed. */
-  async output(...words) {
+  async succeeds(...words) {
     const { code, out, text } = await this.run(...words);
     assert.equal(code, 0, text);
     return out.trim();
   }
 
   token(user) {
-    return this.output('token', '--user', user);
+    return this.succeeds('token', '--user', user);
   }
 
   /** Starts a process that ends with the machine. */
@@ -102,11 +102,7 @@ export class Machine {
   }
 
   async start(...words) {
-    this.log = '';
-    this.node = this.spawn(...this.#command(words));
-    for (const stream of [this.node.stdout, this.node.stderr]) stream.on('data', (chunk) => (this.log += chunk));
-    await until(() => this.log.includes(' serving ') || this.node.exitCode !== null, 'the node has started');
-    assert.equal(this.node.exitCode, null, this.log);
+    await this.launch(...this.#command(words)).started(() => this.log.includes(' serving '));
   }
 
   logged(text) {
@@ -114,8 +110,7 @@ export class Machine {
   }
 
   async stop() {
-    this.node.kill();
-    assert.equal(await this.node.ended, 0, this.log);
+    assert.equal(await this.drain(), 0, this.log);
   }
 
   async metric(series) {
@@ -152,6 +147,7 @@ export class Machine {
   }
 
   async remove() {
+    await this.kill();
     for (const child of this.#children) child.kill(child.stopSignal ?? 'SIGKILL');
     await Promise.all(this.#children.map((child) => child.ended));
     rmSync(this.directory, { recursive: true, force: true });

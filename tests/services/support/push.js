@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { createECDH, createHash, createPublicKey, randomBytes, verify } from 'node:crypto';
 import { once } from 'node:events';
 import { createServer, request as httpRequest } from 'node:http';
-import { join, resolve } from 'node:path';
 import ece from 'http_ece';
+import { binary } from '../../../sdk/js/test/support/node-process.js';
 import { until as untilWithin } from '../../../sdk/js/test/support/clients.js';
 import { Cluster } from '../../../sdk/js/test/support/cluster.js';
 import { environment } from '../../../sdk/js/test/support/real-node.js';
 import { TinyWebSocket } from '../../../sdk/js/test/support/ws-client.js';
 
-export const binary = resolve(process.env.TEST_HONGYAN ?? process.env.HONGYAN_BIN ?? join(import.meta.dirname, '../../../target/debug/hongyan'));
+export { binary };
 
 export const until = (condition, what) => untilWithin(condition, what, 60_000);
 export const sleep = (ms) => new Promise((done) => setTimeout(done, ms));

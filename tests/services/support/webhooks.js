@@ -1,17 +1,17 @@
 /** A receiver of webhooks, and real nodes whose app has some. */
 
-import assert from 'node:assert/strict';
 import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { chownSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { NodeProcess, binary, issueCertificates, meshSettings, setFlags } from '../../../sdk/js/test/support/node-process.js';
 import { freePort } from '../../../sdk/js/test/support/ports.js';
 import { callApi, environment } from '../../../sdk/js/test/support/real-node.js';
 import { eventually } from './users.js';
 
-export const BINARY = process.env.TEST_HONGYAN;
+export const BINARY = binary;
 export const [KEY, SECRET] = environment.HONGYAN_APPS.split(':');
 
 export { freePort };
@@ -75,12 +75,12 @@ function toml(value) {
   return `{ ${Object.entries(value).map(([name, inner]) => `${name} = ${toml(inner)}`).join(', ')} }`;
 }
 
-class HookNode {
-  output = '';
+class HookNode extends NodeProcess {
   /** Settings that only this node has. */
   settings = {};
 
   constructor(group, name, [port, adminPort, meshPort]) {
+    super();
     Object.assign(this, { group, name, meshPort, url: `http://127.0.0.1:${port}`, admin: `http://127.0.0.1:${adminPort}` });
     this.data = join(group.directory, name);
   }
@@ -97,25 +97,18 @@ class HookNode {
   async start(webhooks = this.group.webhooks) {
     this.configure(webhooks);
     const { nodes, directory, settings } = this.group;
-    const seeds = nodes.filter((node) => node !== this).map((node) => `127.0.0.1:${node.meshPort}`);
-    const mesh = seeds.length > 0 && { 'mesh.listen': `127.0.0.1:${this.meshPort}`, 'mesh.seeds': seeds.join(','), 'mesh.certs': join(directory, 'certs') };
+    const mesh = nodes.length > 1 && meshSettings(this, nodes, join(directory, 'certs'));
     const limits = { 'limits.sends_per_second': 0, 'limits.frames_per_second': 0, 'limits.bytes_per_second': 0, 'sessions.drain_timeout': 8 };
     const all = { node: this.name, listen: new URL(this.url).host, 'groups.sample': false, ...limits, ...mesh, ...settings, ...this.settings };
-    const args = Object.entries(all).flatMap(([key, value]) => ['--set', `${key}=${value}`]);
-    this.process = spawn(BINARY, [...this.#flags(), ...args], { stdio: ['ignore', 'pipe', 'pipe'] });
-    for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', (chunk) => (this.output += chunk));
-    await eventually(async () => this.process.exitCode !== null || (await fetch(`${this.admin}/readyz`).catch(() => null))?.ok, 60_000);
-    assert.equal(this.process.exitCode, null, this.output);
+    await this.launch(BINARY, [...this.#flags(), ...setFlags(all)]).ready(this.admin);
   }
 
   #flags() {
     return ['--admin-listen', new URL(this.admin).host, '--data', this.data, ...this.group.flags];
   }
 
-  async stop(signal = 'SIGKILL') {
-    if (this.process?.exitCode !== null || this.process.signalCode) return;
-    this.process.kill(signal);
-    await once(this.process, 'exit');
+  stop(signal = 'SIGKILL') {
+    return this.end(signal);
   }
 
   /** Runs a command of the program for this node. */
@@ -158,10 +151,9 @@ export class Nodes {
   /** Returns the nodes once they can store the positions of webhooks. `prepare` gets them before they start. */
   async start(count, webhooks, settings = {}, prepare = () => {}) {
     Object.assign(this, { webhooks, settings });
-    const certs = (...args) => count > 1 && execFileSync(BINARY, ['certs', ...args, '--dir', join(this.directory, 'certs')]);
-    certs('init');
-    for (const name of ['east', 'west', 'north'].slice(0, count)) {
-      certs('issue', '--node', name);
+    const names = ['east', 'west', 'north'].slice(0, count);
+    if (count > 1) issueCertificates(BINARY, join(this.directory, 'certs'), names);
+    for (const name of names) {
       this.nodes.push(new HookNode(this, name, [await freePort(), await freePort(), await freePort()]));
     }
     await prepare(this.nodes);

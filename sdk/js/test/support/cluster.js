@@ -2,11 +2,10 @@
  * Starts a cluster of real nodes on this machine.
  */
 
-import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { NodeProcess, issueCertificates, meshSettings, setFlags } from './node-process.js';
 import { until } from './clients.js';
 import { freePort } from './ports.js';
 import { callApi, environment, login } from './real-node.js';
@@ -28,9 +27,8 @@ export class Cluster {
 
   /** Creates the certificates and starts all nodes. */
   async start() {
-    this.#run('certs', 'init', '--dir', join(this.directory, 'certs'));
+    issueCertificates(this.binary, join(this.directory, 'certs'), this.names);
     for (const name of this.names) {
-      this.#run('certs', 'issue', '--node', name, '--dir', join(this.directory, 'certs'));
       this.nodes.set(name, new ClusterNode(this, name, await freePort(), await freePort(), await freePort()));
     }
     await Promise.all([...this.nodes.values()].map((node) => node.start()));
@@ -49,60 +47,20 @@ export class Cluster {
     await Promise.all([...this.nodes.values()].map((node) => node.kill()));
     rmSync(this.directory, { recursive: true, force: true });
   }
-
-  /** @param {string[]} args */
-  #run(...args) {
-    const { status, stderr } = spawnSync(this.binary, args, { encoding: 'utf8', env: environment });
-    assert.equal(status, 0, stderr);
-  }
 }
 
-class ClusterNode {
-  running = false;
-  output = '';
-
+class ClusterNode extends NodeProcess {
   constructor(cluster, name, port, adminPort, meshPort) {
+    super();
     Object.assign(this, { cluster, name, port, adminPort, meshPort, url: `http://127.0.0.1:${port}`, admin: `http://127.0.0.1:${adminPort}` });
   }
 
   async start(...more) {
     const { directory, nodes, binary } = this.cluster;
     mkdirSync(join(directory, this.name), { recursive: true });
-    const seeds = [...nodes.values()].filter((node) => node !== this).map((node) => `127.0.0.1:${node.meshPort}`);
-    const set = {
-      node: this.name,
-      region: this.name,
-      'mesh.listen': `127.0.0.1:${this.meshPort}`,
-      'mesh.seeds': seeds.join(','),
-      'mesh.certs': join(directory, 'certs'),
-      'mesh.public_url': this.url,
-    };
+    const set = { node: this.name, region: this.name, ...meshSettings(this, [...nodes.values()], join(directory, 'certs')), 'mesh.public_url': this.url };
     const args = ['--listen', `127.0.0.1:${this.port}`, '--admin-listen', `127.0.0.1:${this.adminPort}`, '--data', join(directory, this.name), '--dev-login=true'];
-    for (const [key, value] of Object.entries(set)) args.push('--set', `${key}=${value}`);
-    this.process = spawn(binary, [...args, ...more], { stdio: ['ignore', 'pipe', 'pipe'], env: { ...environment, ...this.cluster.settings } });
-    this.running = true;
-    for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', (chunk) => (this.output += chunk));
-    const ready = async () => this.process.exitCode !== null || (await fetch(`${this.admin}/readyz`).catch(() => null))?.ok;
-    await until(ready, `${this.name} is ready`, 15_000);
-    assert.equal(this.process.exitCode, null, this.output);
-  }
-
-  /** @param {NodeJS.Signals} signal @returns {Promise<number | null>} its exit code */
-  #end(signal) {
-    if (!this.running) return Promise.resolve(null);
-    this.running = false;
-    return new Promise((resolve) => {
-      this.process.once('exit', (code) => resolve(code));
-      this.process.kill(signal);
-    });
-  }
-
-  kill() {
-    return this.#end('SIGKILL');
-  }
-
-  drain() {
-    return this.#end('SIGTERM');
+    await this.launch(binary, [...args, ...setFlags(set), ...more], { env: { ...environment, ...this.cluster.settings } }).ready(this.admin);
   }
 
   token(name) {

@@ -1,12 +1,10 @@
 /** Starts a real node without a cluster, and calls the server API of real nodes. */
 
-import assert from 'node:assert/strict';
-import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { until } from './clients.js';
+import { NodeProcess } from './node-process.js';
 import { freePort } from './ports.js';
 
 const KEY = 'test';
@@ -36,12 +34,13 @@ export async function callApi(url, path, fields) {
   return response.json();
 }
 
-export class RealNode {
+export class RealNode extends NodeProcess {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-sdk-'));
   url = '';
 
   /** @param {string} binary @param {Record<string, string>} [settings] environment variables */
   constructor(binary, settings = {}) {
+    super();
     this.binary = binary;
     this.environment = { ...environment, ...settings };
   }
@@ -49,20 +48,7 @@ export class RealNode {
   async start() {
     const listen = this.url ? new URL(this.url).host : `127.0.0.1:${await freePort()}`;
     const flags = ['--listen', listen, '--admin-listen', 'off', '--data', join(this.directory, 'data'), '--dev-login=true'];
-    this.process = spawn(this.binary, flags, { stdio: ['ignore', 'pipe', 'pipe'], env: this.environment });
-    let output = '';
-    for (const stream of [this.process.stdout, this.process.stderr]) stream.on('data', (chunk) => (output += chunk));
-    const address = () => /127\.0\.0\.1:\d+/.exec(output)?.[0];
-    await until(() => address() || this.process.exitCode !== null, 'the node is up', 10_000);
-    this.url = `http://${address() ?? assert.fail(output)}`;
-  }
-
-  kill() {
-    return new Promise((resolve) => {
-      if (this.process.exitCode !== null) return resolve();
-      this.process.once('exit', resolve);
-      this.process.kill('SIGKILL');
-    });
+    this.url = await this.launch(this.binary, flags, { env: this.environment }).listening();
   }
 
   /** Kills the node and deletes its data. */
