@@ -1,0 +1,47 @@
+# Untried: checked with actionlint, but never run on GitHub.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+
+permissions:
+  contents: read
+
+jobs:
+  build:
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    steps:
+      - uses: actions/checkout@v4
+      - name: Compare the tag with the version
+        run: grep --line-regexp --fixed-strings "version = \"${GITHUB_REF_NAME#v}\"" Cargo.toml
+      # The image's program is built on Debian 12, so the packages run there, too.
+      - name: Build the image and the packages
+        run: |
+          docker build --tag "hongyan:$GITHUB_REF_NAME" .
+          docker cp "$(docker create "hongyan:$GITHUB_REF_NAME"):/usr/local/bin/hongyan" "$RUNNER_TEMP/hongyan"
+          scripts/package.sh "$RUNNER_TEMP/hongyan"
+          docker save --output "target/packages/hongyan-${GITHUB_REF_NAME#v}-image-$(uname -m).tar" "hongyan:$GITHUB_REF_NAME"
+          gzip target/packages/*.tar
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ matrix.runner }}
+          path: target/packages
+
+  publish:
+    needs: build
+    runs-on: ubuntu-24.04
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          merge-multiple: true
+      - run: sha256sum hongyan* >SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." hongyan* SHA256SUMS
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
