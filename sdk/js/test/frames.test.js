@@ -1,0 +1,59 @@
+/** The server, the SDK and the manual name the same frames, fields of messages and error codes. */
+
+import assert from 'node:assert/strict';
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+
+const root = join(import.meta.dirname, '../../..');
+const read = (...paths) => paths.map((path) => readFileSync(join(root, path), 'utf8').split('#[cfg(test)]')[0]).join('\n');
+const server = (...names) => read(...names.map((name) => `crates/edge/src/protocol/${name}.rs`));
+
+/** The first group of each match, sorted, each once. */
+function all(text, ...patterns) {
+  const found = patterns.flatMap((pattern) => [...text.matchAll(pattern)].map((match) => match[1]));
+  assert.notEqual(found.length, 0, `nothing matches ${patterns}`);
+  return [...new Set(found)].sort();
+}
+
+const without = (list, others) => list.filter((name) => !others.includes(name));
+
+const manual = read('docs/protocol.md', 'docs/push.md');
+const sdk = read(...readdirSync(join(root, 'sdk/js')).filter((name) => name.endsWith('.js')).map((name) => `sdk/js/${name}`));
+const encoder = server('codec/json/encode', 'codec/json/amendments');
+const decoded = all(server('codec/json/requests', 'contacts'), /"(\w+)"(?= =>| \| ")/g);
+const encoded = all(encoder, /Object::frame\(out, "(\w+)"/g);
+
+/** The names in the first column of the manual's tables that match. */
+function firstColumn(pattern) {
+  const tables = manual.split('\n\n').filter((block) => block.startsWith('|') && pattern.test(block));
+  return all(tables.flatMap((table) => table.split('\n').slice(2).map((row) => row.split('|')[1])).join(), /`(\w+)`/g);
+}
+
+test('the manual has exactly the frames of the server', () => {
+  const documented = [...all(manual, /"t":"(\w+)"/g), ...firstColumn(/^\| (`t`|request) \|/)];
+  // `none` stands for the items that are never sent.
+  assert.deepEqual(without([...decoded, ...encoded], documented), ['none']);
+  assert.deepEqual(without(documented, [...decoded, ...encoded]), []);
+});
+
+test('the SDK sends exactly the frames that the server decodes', () => {
+  assert.deepEqual(without(decoded, all(sdk, /['"](\w+)['"]/g)), []);
+  // The SDK also makes `err` frames for itself.
+  assert.deepEqual(without(all(sdk, /\bt: '(\w+)'/g, /#(?:about|amend)\('(\w+)'/g), decoded), ['err']);
+});
+
+test('a message has the same fields in the server, the manual and the types of the SDK', () => {
+  const documented = firstColumn(/`to_users` \|/);
+  const functions = all(encoder, /fn (?:stored|origin|message|fields(?=.{0,40}amended))\b(.*?)\n\}/gs, /last(\.flag.*)/g).join();
+  const written = all(functions, /(?:\.\w+\(|Flags::\w+, )"(\w+)"/g);
+  const nested = ['text', 'data', 'emoji', 'users'];
+  assert.deepEqual(without(written, nested), documented);
+  const typed = all(/@typedef \{object\} Message .*?@typedef/s.exec(sdk)[0], /@property \{.*?\} \[?(\w+)/g);
+  const addedBySdk = ['target', 'mine', 'time', 'dup', 'dropped'];
+  assert.deepEqual(without(typed, addedBySdk), documented);
+});
+
+test('the manual has exactly the error codes of the server', () => {
+  assert.deepEqual(firstColumn(/^\| error code/), all(read('crates/core/src/code.rs'), /=> \("(\w+)"/g));
+});
