@@ -18,6 +18,7 @@ pub use rustls::pki_types::CertificateDer;
 
 use bytes::Bytes;
 use connect::Connector;
+use futures_util::future::BoxFuture;
 use http::{HeaderValue, Request, Response, header};
 use http_body_util::{BodyExt as _, Full, combinators::BoxBody};
 use hyper_util::{
@@ -103,6 +104,8 @@ pub fn full(bytes: Bytes) -> Body {
 }
 
 /// An HTTP client. Clones share their connections.
+///
+/// Its futures are boxed, because each crate that awaits them would otherwise compile all of hyper again.
 #[derive(Clone)]
 pub struct Client {
     inner: legacy::Client<Connector, Body>,
@@ -133,38 +136,42 @@ impl Client {
     ///
     /// # Errors
     /// See [`Error`]. `max_body` limits the body of the response, in bytes.
-    pub async fn send(
+    pub fn send(
         &self,
         request: Request<Bytes>,
         timeout: Duration,
         max_body: usize,
-    ) -> Result<Response<Bytes>, Error> {
-        let exchange = async {
-            let (head, mut body) = self.start(request.map(full)).await?.into_parts();
-            let mut bytes = Vec::new();
-            while let Some(frame) = body.frame().await {
-                let frame = frame.map_err(|error| Error::Transport(describe(&error)))?;
-                let Some(data) = frame.data_ref() else { continue };
-                if bytes.len() + data.len() > max_body {
-                    return Err(Error::TooLarge(max_body));
+    ) -> BoxFuture<'_, Result<Response<Bytes>, Error>> {
+        Box::pin(async move {
+            let exchange = async {
+                let (head, mut body) = self.start(request.map(full)).await?.into_parts();
+                let mut bytes = Vec::new();
+                while let Some(frame) = body.frame().await {
+                    let frame = frame.map_err(|error| Error::Transport(describe(&error)))?;
+                    let Some(data) = frame.data_ref() else { continue };
+                    if bytes.len() + data.len() > max_body {
+                        return Err(Error::TooLarge(max_body));
+                    }
+                    bytes.extend_from_slice(data);
                 }
-                bytes.extend_from_slice(data);
-            }
-            Ok(Response::from_parts(head, Bytes::from(bytes)))
-        };
-        tokio::time::timeout(timeout, exchange).await.map_err(|_| Error::Timeout(timeout))?
+                Ok(Response::from_parts(head, Bytes::from(bytes)))
+            };
+            tokio::time::timeout(timeout, exchange).await.map_err(|_| Error::Timeout(timeout))?
+        })
     }
 
     /// Sends a request and waits at most `timeout` for the head of the response. The caller limits the rest.
     ///
     /// # Errors
     /// See [`Error`].
-    pub async fn stream(
+    pub fn stream(
         &self,
         request: Request<Body>,
         timeout: Duration,
-    ) -> Result<Response<Incoming>, Error> {
-        tokio::time::timeout(timeout, self.start(request)).await.map_err(|_| Error::Timeout(timeout))?
+    ) -> BoxFuture<'_, Result<Response<Incoming>, Error>> {
+        Box::pin(async move {
+            tokio::time::timeout(timeout, self.start(request)).await.map_err(|_| Error::Timeout(timeout))?
+        })
     }
 
     async fn start(&self, mut request: Request<Body>) -> Result<Response<Incoming>, Error> {

@@ -1,6 +1,7 @@
 //! Carries out changes of profiles, friends and hosted groups. [`hongyan_core::contacts`] decides them.
 
 use super::{Hub, reads::Admission};
+use futures_util::future::BoxFuture;
 use hongyan_core::{
     contacts::{Decision, Event, Plan, Rules},
     discussion::Requests,
@@ -99,20 +100,28 @@ impl Hub {
             let mut plan = Plan::new(view, &rules, user.as_ref(), now, notice);
             Ok(change(&mut plan).and_then(|result| Ok((result, plan.finish()?))))
         });
-        let (result, Decision { checks, requests, dismissed, hints, unused_picture, events }) =
-            decided.await??;
-        self.write(checks).await?;
-        self.write(requests).await?;
-        self.report_unused(unused_picture);
-        if let Some(group) = dismissed {
-            Self { quota: None, ..self.clone() }.dismiss(&group).await?;
-        }
-        if let Some(listener) = self.inner.observers.contacts.listener.get() {
-            events.iter().for_each(|event| listener(author, event));
-        }
-        // A full node refuses hints. Devices also read again when they connect.
-        let _ = self.write(hints).await;
+        let (result, decision) = decided.await??;
+        self.carry_out(author, decision).await?;
         Ok(result)
+    }
+
+    /// Boxed, so that the program contains it once.
+    fn carry_out<'a>(&'a self, author: &'a Author, decision: Decision) -> BoxFuture<'a, Result<(), Refused>> {
+        let Decision { checks, requests, dismissed, hints, unused_picture, events } = decision;
+        Box::pin(async move {
+            self.write(checks).await?;
+            self.write(requests).await?;
+            self.report_unused(unused_picture);
+            if let Some(group) = dismissed {
+                Self { quota: None, ..self.clone() }.dismiss(&group).await?;
+            }
+            if let Some(listener) = self.inner.observers.contacts.listener.get() {
+                events.iter().for_each(|event| listener(author, event));
+            }
+            // A full node refuses hints. Devices also read again when they connect.
+            let _ = self.write(hints).await;
+            Ok(())
+        })
     }
 
     /// Tells the members of hosted groups to read them again, because the owner or the members have changed in another way.

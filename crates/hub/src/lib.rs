@@ -40,6 +40,7 @@ pub use records::MAX_RECORD;
 pub use register::NotRegistered;
 pub use watch::{Change, Changed, Changes, Watch};
 
+use futures_util::future::BoxFuture;
 use hongyan_core::{
     log::{ConversationSetting, Item},
     model::{Conversation, Message, MessageId, NodeId, Timestamp, UserId, UserKey},
@@ -228,39 +229,43 @@ impl Hub {
     ///
     /// # Errors
     /// If the store cannot be read, or no thread can be started.
-    pub async fn start(
+    pub fn start(
         store: Arc<dyn Store>,
         options: HubOptions,
         metrics: Arc<Metrics>,
         tracker: &TaskTracker,
-    ) -> Result<(Self, oneshot::Receiver<DriverEnd>), StoreError> {
-        let (queue, jobs) = mpsc::channel(options.queue);
-        let erasing = tokio::task::spawn_blocking(move || Erasing::new(store)).await;
-        let erasing = Arc::new(erasing.map_err(|_| StoreError::Failed("a read was aborted".into()))??);
-        let driver = driver::Driver::new(erasing.clone(), options, metrics.clone(), queue.clone()).await?;
-        let (reads, ready, watchers) = (driver.reads.clone(), driver.ready.clone(), driver.watchers.clone());
-        let observers = driver.observers.clone();
-        let (sender, end) = oneshot::channel();
-        tracker.spawn(async move {
-            // An error means that the node no longer waits for the driver.
-            let _ = sender.send(driver.run(jobs).await);
-        });
-        let next_session = AtomicU64::new(1);
-        let closed = AtomicBool::new(false);
-        let last_id = AtomicU64::new(0);
-        let inner = Inner {
-            queue,
-            reads,
-            erasing,
-            observers,
-            watchers,
-            next_session,
-            last_id,
-            metrics,
-            ready,
-            closed,
-        };
-        Ok((Self { inner: Arc::new(inner), quota: None, user: None }, end))
+    ) -> BoxFuture<'_, Result<(Self, oneshot::Receiver<DriverEnd>), StoreError>> {
+        Box::pin(async move {
+            let (queue, jobs) = mpsc::channel(options.queue);
+            let erasing = tokio::task::spawn_blocking(move || Erasing::new(store)).await;
+            let erasing = Arc::new(erasing.map_err(|_| StoreError::Failed("a read was aborted".into()))??);
+            let driver =
+                driver::Driver::new(erasing.clone(), options, metrics.clone(), queue.clone()).await?;
+            let (reads, ready, watchers) =
+                (driver.reads.clone(), driver.ready.clone(), driver.watchers.clone());
+            let observers = driver.observers.clone();
+            let (sender, end) = oneshot::channel();
+            tracker.spawn(async move {
+                // An error means that the node no longer waits for the driver.
+                let _ = sender.send(driver.run(jobs).await);
+            });
+            let next_session = AtomicU64::new(1);
+            let closed = AtomicBool::new(false);
+            let last_id = AtomicU64::new(0);
+            let inner = Inner {
+                queue,
+                reads,
+                erasing,
+                observers,
+                watchers,
+                next_session,
+                last_id,
+                metrics,
+                ready,
+                closed,
+            };
+            Ok((Self { inner: Arc::new(inner), quota: None, user: None }, end))
+        })
     }
 
     /// A handle whose reads are subject to `quota`. Those of the original handle have no limit.
@@ -285,26 +290,28 @@ impl Hub {
     }
 
     /// Sends several requests at once. The answers have the same order.
-    pub async fn call_all(&self, requests: Vec<(UserKey, Request)>) -> Vec<Result<Answer, Refused>> {
-        let count = requests.len();
-        let busy = || (0..count).map(|_| Err(Refused::Busy(RETRY))).collect();
-        if count == 0 || self.inner.closed.load(Ordering::Acquire) || !self.is_ready() {
-            return busy();
-        }
-        if self.user.is_some_and(|(user, erased)| self.inner.erasing.erased_at(user) != erased) {
-            return vec![Err(Refused::TokenRevoked); count];
-        }
-        let (sender, answers) = oneshot::channel();
-        if self
-            .inner
-            .queue
-            .send(Job::Call(Call { requests, caller: sender, quota: self.quota.clone() }))
-            .await
-            .is_err()
-        {
-            return busy();
-        }
-        answers.await.unwrap_or_else(|_| busy())
+    pub fn call_all(&self, requests: Vec<(UserKey, Request)>) -> BoxFuture<'_, Vec<Result<Answer, Refused>>> {
+        Box::pin(async move {
+            let count = requests.len();
+            let busy = || (0..count).map(|_| Err(Refused::Busy(RETRY))).collect();
+            if count == 0 || self.inner.closed.load(Ordering::Acquire) || !self.is_ready() {
+                return busy();
+            }
+            if self.user.is_some_and(|(user, erased)| self.inner.erasing.erased_at(user) != erased) {
+                return vec![Err(Refused::TokenRevoked); count];
+            }
+            let (sender, answers) = oneshot::channel();
+            if self
+                .inner
+                .queue
+                .send(Job::Call(Call { requests, caller: sender, quota: self.quota.clone() }))
+                .await
+                .is_err()
+            {
+                return busy();
+            }
+            answers.await.unwrap_or_else(|_| busy())
+        })
     }
 
     /// Refuses further calls. During a shutdown, their changes might not reach other nodes any more.
@@ -316,16 +323,24 @@ impl Hub {
     ///
     /// # Errors
     /// If `read` fails or panics.
-    pub async fn read<T, F>(&self, read: F) -> Result<T, StoreError>
+    pub fn read<T, F>(&self, read: F) -> impl Future<Output = Result<T, StoreError>> + Send
     where
         T: Send + 'static,
         F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
     {
-        let result = self.inner.reads.run(self.quota.as_ref(), read).await;
-        if result.is_err() {
-            self.inner.metrics.store_read_errors.inc();
-        }
-        result
+        reads::typed(self.read_any(reads::untyped(read)))
+    }
+
+    /// Not generic, because the program has hundreds of reads.
+    fn read_any(&self, read: reads::Read) -> reads::Reading<'_> {
+        Box::pin(async move {
+            let admission = reads::Admission::of(self.quota.as_ref()).await;
+            let result = self.inner.reads.start(admission, read).await;
+            if result.is_err() {
+                self.inner.metrics.store_read_errors.inc();
+            }
+            result
+        })
     }
 
     /// The position of the last item that reads see.
@@ -386,10 +401,12 @@ impl Hub {
     }
 
     /// The state of the node. `None` if the driver has ended.
-    pub async fn status(&self) -> Option<HubStatus> {
-        let (sender, answer) = oneshot::channel();
-        self.inner.queue.send(Job::Status(sender)).await.ok()?;
-        answer.await.ok()
+    pub fn status(&self) -> BoxFuture<'_, Option<HubStatus>> {
+        Box::pin(async move {
+            let (sender, answer) = oneshot::channel();
+            self.inner.queue.send(Job::Status(sender)).await.ok()?;
+            answer.await.ok()
+        })
     }
 
     /// The driver's queue, for callers that poll it for free capacity.

@@ -8,7 +8,7 @@
 
 pub use hongyan_mesh::Stream;
 
-use futures_util::FutureExt as _;
+use futures_util::{FutureExt as _, future::BoxFuture};
 use hongyan_core::model::NodeId;
 use hongyan_mesh::{Handler, MeshHandle, PeerState, Purpose};
 use serde::{Serialize, de::DeserializeOwned};
@@ -23,6 +23,11 @@ const OPEN_TIMEOUT: Duration = Duration::from_secs(30);
 const ANSWERED: u8 = 0;
 const INVALID: u8 = 1;
 const TOO_LARGE: u8 = 2;
+
+/// The bytes of a request or an answer.
+type Encoded = Result<Vec<u8>, CallError>;
+type EncodedHandler =
+    Arc<dyn Fn(NodeId, &[u8]) -> Result<BoxFuture<'static, Encoded>, CallError> + Send + Sync>;
 
 /// The number of a service. A service can have a handler for calls and one for bulk streams.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
@@ -96,7 +101,18 @@ impl PeerCalls {
         timeout: Duration,
     ) -> Result<A, CallError> {
         let request = encode(request)?;
-        let exchange = async {
+        decode(&self.exchange(node, service, request, timeout).await?)
+    }
+
+    /// Not generic, so that the program contains it once.
+    fn exchange(
+        &self,
+        node: NodeId,
+        service: Service,
+        request: Vec<u8>,
+        timeout: Duration,
+    ) -> BoxFuture<'_, Encoded> {
+        let exchange = async move {
             let mut stream = self.stream(node, service, Purpose::Call).await?;
             stream.write_all(&request).await?;
             stream.shutdown().await?;
@@ -106,7 +122,9 @@ impl PeerCalls {
                 _ => Err(CallError::Invalid),
             }
         };
-        tokio::time::timeout(timeout, exchange).await.map_err(|_| CallError::Timeout)?
+        Box::pin(
+            async move { tokio::time::timeout(timeout, exchange).await.map_err(|_| CallError::Timeout)? },
+        )
     }
 
     /// Sets the handler for the calls of a service. A handler runs to its end even if the caller has given up.
@@ -116,17 +134,23 @@ impl PeerCalls {
         A: Serialize + Send + 'static,
         F: Future<Output = A> + Send + 'static,
     {
-        let handler = Arc::new(handler);
+        self.answer_encoded(
+            service,
+            Arc::new(move |from, request| {
+                Ok(handler(from, decode(request)?).map(|answer| encode(&answer)).boxed())
+            }),
+        );
+    }
+
+    fn answer_encoded(&self, service: Service, handler: EncodedHandler) {
         let respond = move |from: NodeId, mut stream: Stream| {
             let handler = handler.clone();
             async move {
-                let answer = match receive::<Q>(&mut stream).await {
-                    Ok(request) => {
-                        let answer = handler(from, request).await;
-                        encode(&answer)
-                    }
-                    Err(error) => Err(error),
+                let answer = async {
+                    let request = receive(&mut stream).await?;
+                    handler(from, &request)?.await
                 };
+                let answer = answer.await;
                 let (status, body) = match answer {
                     Ok(body) => (ANSWERED, body),
                     Err(CallError::TooLarge) => (TOO_LARGE, Vec::new()),
@@ -177,11 +201,15 @@ fn encode<T: Serialize + ?Sized>(value: &T) -> Result<Vec<u8>, CallError> {
     if bytes.len() > MAX_MESSAGE { Err(CallError::TooLarge) } else { Ok(bytes) }
 }
 
-/// Reads the rest of a stream as one value.
-async fn receive<T: DeserializeOwned>(stream: &mut Stream) -> Result<T, CallError> {
+/// Reads the rest of a stream.
+async fn receive(stream: &mut Stream) -> Encoded {
     let mut bytes = Vec::new();
     if stream.take(MAX_MESSAGE as u64 + 1).read_to_end(&mut bytes).await? > MAX_MESSAGE {
         return Err(CallError::TooLarge);
     }
-    postcard::from_bytes(&bytes).map_err(|_| CallError::Invalid)
+    Ok(bytes)
+}
+
+fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, CallError> {
+    postcard::from_bytes(bytes).map_err(|_| CallError::Invalid)
 }

@@ -77,7 +77,22 @@ impl Admission {
     }
 }
 
-type Read = Box<dyn FnOnce(View<'_>) -> Result<Box<dyn Any + Send>, StoreError> + Send>;
+/// A read of any type.
+pub(super) type Read = Box<dyn FnOnce(View<'_>) -> Result<Box<dyn Any + Send>, StoreError> + Send>;
+/// A [`Read`] that waits or runs.
+pub(super) type Reading<'a> = BoxFuture<'a, Result<Box<dyn Any + Send>, StoreError>>;
+
+/// Hides the type of a read's result.
+pub(super) fn untyped<T: Send + 'static>(
+    read: impl FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
+) -> Read {
+    Box::new(|view| Ok(Box::new(read(view)?)))
+}
+
+/// Restores the type that [`untyped`] has hidden.
+pub(super) async fn typed<T: 'static>(reading: Reading<'_>) -> Result<T, StoreError> {
+    Ok(*reading.await?.downcast().expect("the read returns this type"))
+}
 
 /// Runs reads on the blocking thread pool.
 #[derive(Clone)]
@@ -138,16 +153,11 @@ impl Reads {
         T: Send + 'static,
         F: FnOnce(View<'_>) -> Result<T, StoreError> + Send + 'static,
     {
-        let read: Read = Box::new(|view| Ok(Box::new(read(view)?)));
-        Ok(*self.start(admission, read).await?.downcast().expect("`read` returns this type"))
+        typed(self.start(admission, untyped(read))).await
     }
 
     /// Not generic, because a copy of the task for each read would add megabytes to the program.
-    fn start(
-        &self,
-        admission: Admission,
-        read: Read,
-    ) -> BoxFuture<'_, Result<Box<dyn Any + Send>, StoreError>> {
+    pub fn start(&self, admission: Admission, read: Read) -> Reading<'_> {
         Box::pin(self.wait_and_read(admission, read))
     }
 

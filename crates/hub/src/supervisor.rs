@@ -110,6 +110,10 @@ impl Supervisor {
         task: &'static str,
         run: impl Future<Output = Result<(), String>> + Send + 'static,
     ) {
+        self.supervise_once(task, run.boxed());
+    }
+
+    fn supervise_once(&mut self, task: &'static str, run: BoxFuture<'static, Result<(), String>>) {
         let metrics = self.metrics.clone();
         metrics.task_failures.get(task);
         self.tasks.spawn(async move {
