@@ -7,19 +7,17 @@
 //! there is noticed through the watched file that names it, which `web/test/embedded.test.js` checks. A file that only the program
 //! names is listed here: `docs.css`.
 
-use hongyan_assets::{Bundle, Files, hash};
+use hongyan_assets::{
+    Bundle, Files,
+    compress::{brotli, gzip},
+    hash,
+};
 use std::{
     env,
     fmt::Write as _,
     fs,
-    io::Write as _,
     path::{Path, PathBuf},
 };
-
-/// The highest quality. All files take about 15 s, and are 8 % smaller than with 9, which a first visit on a slow line notices.
-const BROTLI_QUALITY: u32 = 11;
-/// Base-2 logarithm of the window size. The largest file fits into the window.
-const BROTLI_WINDOW: u32 = 20;
 
 fn main() {
     let root = PathBuf::from(env::var_os("CARGO_MANIFEST_DIR").expect("cargo sets it"));
@@ -64,15 +62,4 @@ fn table(out: &Path, version: &str, files: &Files) -> String {
         .expect("writing to a string cannot fail");
     }
     code + "];\n"
-}
-
-fn brotli(bytes: &[u8]) -> Vec<u8> {
-    let mut writer = brotli::CompressorWriter::new(Vec::new(), 1 << 16, BROTLI_QUALITY, BROTLI_WINDOW);
-    writer.write_all(bytes).expect("writing to memory cannot fail");
-    writer.into_inner()
-}
-
-fn gzip(bytes: &[u8]) -> Vec<u8> {
-    let mut writer = flate2::write::GzEncoder::new(Vec::new(), flate2::Compression::best());
-    writer.write_all(bytes).and_then(|()| writer.finish()).expect("writing to memory cannot fail")
 }

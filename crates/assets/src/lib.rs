@@ -3,6 +3,8 @@
 //! Some files are joined from others. `RongIMLib.js` is one script because pages use it as soon as it has loaded, and copy it to their own
 //! sites. The chat is joined so that it loads with few round trips.
 
+#[cfg(feature = "compress")]
+pub mod compress;
 mod join;
 mod scripts;
 
