@@ -1,260 +1,154 @@
 #!/usr/bin/env bash
-# Runs the checks and tests, and stops at the first step that fails. Needs Rust. `--help` lists the steps.
+# Runs the checks and tests. A failed step does not stop the others. Needs Rust. `--help` lists the steps.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-# NAME:WHAT IT DOES, in the order of a full run. The function of a step is step_NAME.
+# NAME:LANE:WHAT IT DOES. The steps of a lane run one after the other. run_lanes says which lanes run together.
 STEPS=(
-    "debian:installs missing Debian packages, with sudo unless this is root"
-    "npm:installs the npm packages of the tests"
-    "format:rustfmt"
-    "eslint:ESLint"
-    "types:the types of SDK and page"
-    "clippy:clippy"
-    "rustdoc:the documentation of the crates"
-    "unit:the unit tests of all crates"
-    "simulator:thousands of simulated clusters"
-    "rust:the Rust tests with real nodes, stores and networks, and short fuzzing"
-    "page:the logic of the chat page"
-    "sdk:the browser SDK"
-    "vendor:RongCloud's server SDKs"
-    "services:push, webhooks, files, sign-in and deployment"
-    "generated:the generated test of the whole product"
-    "packages:the crates, the tarball, the Debian package and the installation guide"
-    "browser:the page, the SDKs and the examples in Chromium and Firefox"
+    "debian:install:installs missing Debian packages, with sudo unless this is root"
+    "npm:install:installs the npm packages of the tests"
+    "tools:install:installs nextest, cargo-deny, actionlint and SeaweedFS with micromamba"
+    "program:program:builds the program"
+    "compile:compile:compiles the Rust tests"
+    "format:computing:rustfmt and Prettier"
+    "eslint:computing:ESLint"
+    "types:computing:the types of SDK and page"
+    "workflows:computing:actionlint"
+    "dependencies:computing:the licences and sources of the crates"
+    "clippy:computing:clippy"
+    "rustdoc:computing:the documentation of the crates"
+    "simulator:computing:simulated clusters"
+    "rust:waiting:the Rust tests with real nodes, stores and networks, and short fuzzing"
+    "page:waiting:the logic of the chat page"
+    "sdk:waiting:the browser SDK"
+    "vendor:waiting:RongCloud's server SDKs"
+    "services:waiting:push, webhooks, files, sign-in and deployment"
+    "generated:waiting:the generated test of the whole product"
+    "packages:waiting:the crates, the tarball, the Debian package and the installation guide"
+    "browser:waiting:the page, the SDKs and the examples in Chromium and Firefox"
+    "unit:waiting:the unit tests of all crates"
 )
 QUICK=(format eslint types clippy unit page)
+NEED_PROGRAM=(sdk vendor services generated packages browser)
+# The exit status of a step that lacks a tool.
+SKIPPED=77
 
-target=${CARGO_TARGET_DIR:-$PWD/target}
-binary=$target/debug/hongyan
+target=${CARGO_TARGET_DIR:-target}
+[[ $target == /* ]] || target=$PWD/$target
 tools=$target/tools
-export PATH=$PATH:$tools
-export CARGO_TERM_COLOR=${CARGO_TERM_COLOR:-never}
+logs=$target/test-logs
+export PATH=$PATH:$tools TEST_HONGYAN=$target/debug/hongyan CARGO_TERM_COLOR=${CARGO_TERM_COLOR:-never}
 
-step_debian() {
-    local missing=() fonts
-    fonts=$(fc-list 2>/dev/null || true)
-    command -v chromium >/dev/null || missing+=(chromium chromium-driver)
-    command -v firefox-esr >/dev/null || missing+=(firefox-esr)
-    command -v node >/dev/null || missing+=(nodejs npm)
-    { command -v cc && command -v make; } >/dev/null || missing+=(build-essential)
-    # tests/mesh_faults runs nodes in network namespaces.
-    command -v ip >/dev/null || missing+=(iproute2)
-    command -v nft >/dev/null || [ -x /usr/sbin/nft ] || missing+=(nftables)
-    command -v mount >/dev/null || missing+=(mount)
-    type -P kill >/dev/null || missing+=(procps)
-    command -v unshare >/dev/null || missing+=(util-linux)
-    # The tests start servers of their own.
-    { command -v initdb || ls /usr/lib/postgresql/*/bin/initdb; } >/dev/null 2>&1 || missing+=(postgresql)
-    { command -v psql || ls /usr/lib/postgresql/*/bin/psql; } >/dev/null 2>&1 || missing+=(postgresql-client)
-    command -v pgbouncer >/dev/null || [ -x /usr/sbin/pgbouncer ] || missing+=(pgbouncer)
-    command -v nginx >/dev/null || [ -x /usr/sbin/nginx ] || missing+=(nginx-light)
-    command -v faketime >/dev/null || missing+=(faketime)
-    command -v objdump >/dev/null || missing+=(binutils)
-    # The examples of the tutorial, and tests/vendor.
-    php -r 'exit(extension_loaded("curl") ? 0 : 1);' >/dev/null 2>&1 || missing+=(php-cli php-curl)
-    python3 -m pip --version >/dev/null 2>&1 || missing+=(python3-pip)
-    command -v curl >/dev/null || missing+=(curl)
-    command -v openssl >/dev/null || missing+=(openssl)
-    # The failover test runs only as root.
-    if [ "$(id -u)" -eq 0 ]; then
-        command -v patroni >/dev/null || missing+=(patroni)
-        command -v etcd >/dev/null || missing+=(etcd-server)
-    fi
-    # It makes and decodes the voice messages of the browser tests.
-    command -v sox >/dev/null || missing+=(sox libsox-fmt-base)
-    # The browser tests render Chinese text and emoji.
-    grep -qi 'noto.*cjk' <<<"$fonts" || missing+=(fonts-noto-cjk)
-    grep -qi 'noto.*emoji' <<<"$fonts" || missing+=(fonts-noto-color-emoji)
-    if [ ${#missing[@]} -gt 0 ] && ! apt_install "${missing[@]}"; then
-        echo "Cannot install ${missing[*]}. Tests that need them are skipped or fail." >&2
-    fi
-    command -v promtool >/dev/null || unpack_promtool || echo "Cannot install promtool. Its test is skipped." >&2
-    scripts/compare/install.sh nats-server mosquitto || echo "Cannot install nats-server or mosquitto. Their tests are skipped." >&2
-}
+source scripts/test/install.sh
+source scripts/test/steps.sh
 
-apt_install() {
-    local as_root=(env)
-    [ "$(id -u)" -eq 0 ] || as_root=(sudo)
-    command -v apt-get >/dev/null && "${as_root[@]}" apt-get update -qq &&
-        "${as_root[@]}" DEBIAN_FRONTEND=noninteractive apt-get install -y -qq "$@" >/dev/null
-}
-
-# Installing the package would start a Prometheus server on the admin port of nodes. Debian 13 has promtool in a package of its own.
-unpack_promtool() (
-    command -v apt-get >/dev/null && mkdir -p "$tools" && cd "$tools" &&
-        { apt-get download -qq promtool || apt-get download -qq prometheus; } 2>/dev/null &&
-        dpkg-deb --fsys-tarfile ./prom*.deb | tar -x --strip-components=3 ./usr/bin/promtool && rm ./prom*.deb
-)
-
-# npm_packages DIRECTORY...: installs those that are missing, or older than their lock file.
-npm_packages() {
-    local directory
-    node -e 'const [major, minor] = process.versions.node.split(".").map(Number);
-        if (major * 1000 + minor < 20019) { console.error(`Node.js 20.19 or later is required, found ${process.version}`); process.exit(1); }'
-    for directory in "$@"; do
-        if ! [ "$directory/node_modules/.package-lock.json" -nt "$directory/package-lock.json" ]; then
-            (cd "$directory" && npm ci --no-audit --no-fund --silent)
-        fi
-    done
-}
-
-# With the features of a test build, so that nothing is compiled twice.
-build_program() {
-    cargo test --workspace --test integration --no-run --quiet
-}
-
-# rust_tests ARGUMENTS OF CARGO TEST...
-rust_tests() {
-    if cargo nextest --version >/dev/null 2>&1; then
-        cargo nextest run --workspace --no-fail-fast --final-status-level skip "$@"
-    else
-        cargo test --workspace --no-fail-fast "$@"
-    fi
-}
-
-step_npm() {
-    npm_packages sdk/js tests/browser tests/vendor tests/services scripts/compare scripts/lint
-}
-
-step_format() {
-    cargo fmt --all --check
-}
-
-step_eslint() {
-    npm_packages scripts/lint
-    scripts/lint.sh
-}
-
-step_types() {
-    npm_packages sdk/js scripts/compare
-    (cd sdk/js && npx --no-install tsc --noEmit -p .)
-    sdk/js/node_modules/.bin/tsc --noEmit -p web/test/tsconfig.json
-    sdk/js/node_modules/.bin/tsc --noEmit -p scripts/compare
-    sdk/js/node_modules/.bin/tsc --noEmit -p scripts/bench/rush-hour
-}
-
-step_clippy() {
-    cargo clippy --workspace --all-targets --quiet -- -D warnings
-}
-
-# The documentation has no examples to run.
-step_rustdoc() {
-    RUSTDOCFLAGS="-D warnings" cargo doc --workspace --no-deps --quiet
-}
-
-step_unit() {
-    rust_tests --lib -- --skip sim::
-}
-
-step_simulator() {
-    rust_tests --lib -- sim::
-}
-
-step_rust() {
-    FUZZ_SECONDS=${FUZZ_SECONDS:-5} rust_tests --test '*'
-}
-
-step_page() {
-    node --test web/test/*.test.js
-}
-
-step_sdk() {
-    npm_packages sdk/js
-    build_program
-    (cd sdk/js && TEST_HONGYAN="$binary" npm test --silent)
-}
-
-step_vendor() {
-    npm_packages tests/vendor
-    build_program
-    (cd tests/vendor && npm run --silent python-packages && HONGYAN_BIN="$binary" npm test --silent)
-}
-
-step_services() {
-    npm_packages tests/services scripts/compare
-    build_program
-    TEST_WEED=$(scripts/install-s3.sh "$target/seaweedfs")
-    export TEST_WEED
-    (cd tests/services && TEST_HONGYAN="$binary" npm test --silent)
-}
-
-step_generated() {
-    npm_packages tests/services
-    build_program
-    TEST_HONGYAN="$binary" node --test --test-reporter=spec tests/generated/generated.test.js
-}
-
-step_packages() {
-    build_program
-    cargo package --workspace --no-verify --allow-dirty --quiet
-    if command -v dpkg-deb >/dev/null; then
-        PACKAGE_BINARY=$binary PACKAGE_MAX_MB=1000 scripts/test-packages.sh tarball debian guide
-    else
-        echo "tarball, debian, guide: skipped, because dpkg-deb is not installed"
-    fi
-}
-
-step_browser() {
-    npm_packages sdk/js tests/browser
-    build_program
-    (cd tests/browser && HONGYAN_BIN="$binary" npm test --silent)
-}
-
-# Whether a Rust test is skipped is decided when it is compiled, see crates/needs. A change of these values compiles the tests again.
-look_for_tools() {
-    TEST_TOOLS=$(id -u; PATH=$PATH:/usr/sbin type -P ip pgbouncer patroni etcd promtool systemd-analyze sox openssl; ls -d /usr/lib/postgresql/* 2>/dev/null || true)
-    export TEST_TOOLS
-    # As root, everything could be installed, so these tests fail instead of being skipped.
-    if [ "$(id -u)" -eq 0 ]; then
-        export TEST_NEED_NAMESPACES=${TEST_NEED_NAMESPACES:-1} TEST_NEED_POSTGRES=${TEST_NEED_POSTGRES:-1}
-    fi
-}
-
-# list_steps [EXCEPT...]
-list_steps() {
-    local step
-    for step in "${STEPS[@]}"; do
-        [[ " $* " == *" ${step%%:*} "* ]] || printf '  %-10s %s\n' "${step%%:*}" "${step#*:}"
-    done
+# among WORD LIST...
+among() {
+    [[ " ${*:2} " == *" $1 "* ]]
 }
 
 usage() {
-    printf '%s\n' "scripts/test.sh           all steps" \
-        "scripts/test.sh quick     ${QUICK[*]}. They need neither root nor a server" \
-        "scripts/test.sh STEP...   these steps" "" "Steps:"
-    list_steps
+    local step
+    printf '%s\n' "scripts/test.sh                  all steps" \
+        "scripts/test.sh quick            ${QUICK[*]}. They need neither root nor a server" \
+        "scripts/test.sh STEP...          these steps" \
+        "scripts/test.sh long [STEP...]   with more seeds, longer fuzzing and all versions of RongCloud's SDKs" "" "Steps:"
+    for step in "${STEPS[@]}"; do
+        printf '  %-13s %s\n' "${step%%:*}" "${step#*:*:}"
+    done
 }
+
+# Prints `passed`, `skipped` or `FAILED`. A step without a result has failed.
+result_of() {
+    case $(cat "$logs/$1.status" 2>/dev/null) in
+    0) echo passed ;;
+    "$SKIPPED") echo skipped ;;
+    *) echo FAILED ;;
+    esac
+}
+
+# run_step NAME NICENESS. A process of its own, because bash ignores `set -e` in a function whose status is tested.
+run_step() {
+    local status=0 TIMEFORMAT='%0R %0U %0S'
+    echo "== $1: started after $SECONDS s. Its output goes to ${logs#"$PWD"/}/$1.log"
+    if among "$1" "${NEED_PROGRAM[@]}" && [ "$(result_of program)" != passed ]; then
+        echo "== $1: FAILED, because the program was not built"
+        return
+    fi
+    { time nice -n "$2" scripts/test.sh --step "$1" >"$logs/$1.log" 2>&1 </dev/null; } 2>"$logs/$1.time" || status=$?
+    echo "$status" >"$logs/$1.status"
+    echo "== $1: $(result_of "$1")" | cat "$logs/$1.log" -
+}
+
+# run_lane LANE [NICENESS]
+run_lane() {
+    local step name lane
+    for step in "${STEPS[@]}"; do
+        IFS=: read -r name lane _ <<<"$step"
+        if [ "$lane" = "$1" ] && among "$name" "${names[@]}"; then run_step "$name" "${2:-0}"; fi
+    done
+}
+
+# together 'LANE [NICENESS]' LANE: a pipeline, because Ctrl-C does not reach the background jobs of a script.
+together() {
+    # shellcheck disable=SC2086
+    { run_lane $1 >&3 | run_lane "$2"; } 3>&1
+}
+
+run_lanes() {
+    if command -v cc >/dev/null && command -v make >/dev/null; then
+        together program install
+    else
+        run_lane install
+        run_lane program
+    fi
+    # Both of the last two lanes use these packages, and must not install them at the same time.
+    if among types "${names[@]}"; then scripts/test.sh --step shared_packages || true; fi
+    run_lane compile
+    # Tests with real nodes mostly wait, and have deadlines. The other steps get the time that they leave.
+    together 'computing 19' waiting
+}
+
+# Fails if a step has failed.
+summarise() {
+    local name result seconds user system passed=0 failed=0 skipped=0 left_out=''
+    printf '\n%-13s %-8s %7s %11s\n' step result seconds 'CPU seconds'
+    for name in "${STEPS[@]%%:*}"; do
+        among "$name" "${names[@]}" || { left_out+=" $name" && continue; }
+        result=$(result_of "$name")
+        read -r seconds user system < <(tail -n 1 "$logs/$name.time" 2>/dev/null || echo 0 0 0)
+        printf '%-13s %-8s %7d %11d\n' "$name" "$result" "$seconds" "$((user + system))"
+        case $result in
+        passed) passed=$((passed + 1)) ;;
+        skipped) skipped=$((skipped + 1)) ;;
+        *) failed=$((failed + 1)) ;;
+        esac
+    done
+    printf '\nTogether: %d s.%s\n%d passed, %d failed, %d skipped\n' "$SECONDS" "${left_out:+ Left out:$left_out}" "$passed" "$failed" "$skipped"
+    [ "$failed" -eq 0 ]
+}
+
+if [ "${1:-}" = --step ]; then
+    "step_$2"
+    exit
+fi
 
 names=()
 for name in "$@"; do
-    if [ "$name" = quick ]; then
-        names+=("${QUICK[@]}")
-    elif declare -F "step_$name" >/dev/null; then
+    case $name in
+    -h | --help) usage && exit ;;
+    quick) names+=("${QUICK[@]}") ;;
+    long) export TEST_LONG=1 SIM_RUNS=${SIM_RUNS:-2000} FUZZ_SECONDS=${FUZZ_SECONDS:-5} ;;
+    *)
+        among "$name" "${STEPS[@]%%:*}" || { echo "There is no step \"$name\"." >&2 && usage >&2 && exit 2; }
         names+=("$name")
-    elif [[ $name =~ ^(-h|--help)$ ]]; then
-        usage && exit
-    else
-        echo "There is no step \"$name\"." >&2 && usage >&2 && exit 2
-    fi
+        if among "$name" "${NEED_PROGRAM[@]}"; then names+=(program); fi
+        ;;
+    esac
 done
-[ $# -gt 0 ] || names=("${STEPS[@]%%:*}")
+[ ${#names[@]} -gt 0 ] || names=("${STEPS[@]%%:*}")
 
-passed=0
-trap '[ $? -eq 0 ] || printf "\nFAILED in step: %s (after %d s, %d steps passed)\n" "$name" "$SECONDS" "$passed" >&2' EXIT
-for name in "${names[@]}"; do
-    began=$SECONDS
-    printf '\n== %s\n' "$name"
-    look_for_tools
-    "step_$name"
-    passed=$((passed + 1))
-    printf '== %s: passed in %d s (%d s so far)\n' "$name" "$((SECONDS - began))" "$SECONDS"
-done
-
-left_out=$(list_steps "${names[@]}")
-if [ -z "$left_out" ]; then
-    printf '\nAll steps passed in %d s.\n' "$SECONDS"
-else
-    printf '\nThese steps passed in %d s: %s\nLeft out:\n%s\n' "$SECONDS" "${names[*]}" "$left_out"
-fi
-printf '%d passed, 0 failed\n' "$passed"
+mkdir -p "$logs"
+for name in "${names[@]}"; do rm -f "$logs/$name".{status,time,log}; done
+run_lanes
+summarise

@@ -17,7 +17,7 @@ import { freePort } from '../../../sdk/js/test/support/ports.js';
 const weed = process.env.TEST_WEED || 'weed';
 
 /** For the option `skip` of a test. */
-export const noS3 = spawnSync(weed, ['version']).status !== 0 && 'SeaweedFS is not installed, see scripts/install-s3.sh';
+export const noS3 = spawnSync(weed, ['version']).status !== 0 && 'SeaweedFS is not installed, see scripts/test.sh tools';
 
 export class S3 {
   directory = mkdtempSync(join(tmpdir(), 'hongyan-s3-'));
